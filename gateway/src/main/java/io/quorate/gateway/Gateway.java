@@ -60,9 +60,7 @@ public final class Gateway implements AutoCloseable {
   private final HttpServer server;
   private final Supplier<RouteTable> routes;
 
-  /**
-   * Null if the gateway was created by a {@link Builder}.
-   */
+  /** Null if the gateway was created by a {@link Builder}. */
   private final @Nullable FileGateway file;
 
   private Gateway(HttpServer server, Supplier<RouteTable> routes, @Nullable FileGateway file) {

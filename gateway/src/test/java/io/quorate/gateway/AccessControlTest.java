@@ -46,9 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Authentication by token and API key, rate limiting, and trusted proxies.
- */
+/** Authentication by token and API key, rate limiting, and trusted proxies. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AccessControlTest {
@@ -165,9 +163,7 @@ class AccessControlTest {
     }
   }
 
-  /**
-   * Otherwise the service could read a token that the gateway has not verified.
-   */
+  /** Otherwise the service could read a token that the gateway has not verified. */
   @Test
   void only_the_verified_token_is_forwarded() throws Exception {
     try (Gateway gateway = Shop.start(write(tokens("keys.json"), ""))) {
@@ -352,7 +348,8 @@ class AccessControlTest {
         "x-forwarded-for | 2001:db8::1                             | for=\"[2001:db8::1]\"",
         "x-forwarded-for | ''                                      | for=127.0.0.1",
       })
-  void trusted_proxy_reports_the_client_address(String header, String sent, String seen) throws Exception {
+  void trusted_proxy_reports_the_client_address(String header, String sent, String seen)
+      throws Exception {
     String proxies = "proxies: {addresses: 127.0.0.0/8, header: %s}".formatted(header);
     try (Gateway gateway = Shop.start(write(proxies, ""))) {
       String ignored = header.equals("forwarded") ? "x-forwarded-for" : "forwarded";
@@ -380,7 +377,8 @@ class AccessControlTest {
         "'' | 'public: perhaps' | services[0].public: \"perhaps\" (expected: true or false)",
         "'' | 'importance: high' | services[0].importance: \"high\" (expected: critical",
       })
-  void invalid_access_or_limit_setting_is_rejected(String callers, String service, String message) throws Exception {
+  void invalid_access_or_limit_setting_is_rejected(String callers, String service, String message)
+      throws Exception {
     write(callers, service);
     assertThatThrownBy(() -> Gateway.start(file).close())
         .isInstanceOf(GatewayConfigException.class)

@@ -30,9 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Canary routing by percentage, by sticky header and by header match.
- */
+/** Canary routing by percentage, by sticky header and by header match. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CanaryTest {
@@ -153,7 +151,8 @@ class CanaryTest {
         "', header: a b=c'       | canary.header: \"a b\" (expected",
         "', weight: 10'          | canary.weight: no such field",
       })
-  void invalid_canary_is_rejected_with_its_position_in_the_file(String canary, String message) throws Exception {
+  void invalid_canary_is_rejected_with_its_position_in_the_file(String canary, String message)
+      throws Exception {
     write(canary);
     assertThatThrownBy(() -> Gateway.start(file).close())
         .isInstanceOf(GatewayConfigException.class)
@@ -165,7 +164,8 @@ class CanaryTest {
   void canary_with_a_registry_target_requires_a_configured_registry() throws Exception {
     Files.writeString(
         write(", percent: 1"),
-        Files.readString(file).replace("dns:///127.0.0.1:" + canaryServer.getPort(), "registry:///shop"));
+        Files.readString(file)
+            .replace("dns:///127.0.0.1:" + canaryServer.getPort(), "registry:///shop"));
     assertThatThrownBy(() -> Gateway.start(file).close())
         .hasMessageContaining("canary.to: \"registry:///shop\" without a registry");
   }

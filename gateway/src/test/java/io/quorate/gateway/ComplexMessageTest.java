@@ -34,9 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * Transcoding of nested messages, {@code Any} fields and raw {@code HttpBody} streams.
- */
+/** Transcoding of nested messages, {@code Any} fields and raw {@code HttpBody} streams. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ComplexMessageTest {
@@ -45,9 +43,7 @@ class ComplexMessageTest {
   private ManagedChannel channel;
   private Gateway gateway;
 
-  /**
-   * Echoes each request, except for special names and content types that trigger an error.
-   */
+  /** Echoes each request, except for special names and content types that trigger an error. */
   private static final class Archive extends ArchiveGrpc.ArchiveImplBase {
     @Override
     public void store(Folder folder, StreamObserver<Folder> response) {

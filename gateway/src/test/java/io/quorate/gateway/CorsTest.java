@@ -12,9 +12,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * CORS preflight and response headers for an embedded gateway.
- */
+/** CORS preflight and response headers for an embedded gateway. */
 @Timeout(300)
 class CorsTest {
 

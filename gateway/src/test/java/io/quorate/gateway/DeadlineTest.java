@@ -21,14 +21,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * An expired deadline or a client disconnect cancels the upstream call.
- */
+/** An expired deadline or a client disconnect cancels the upstream call. */
 @Timeout(300)
 class DeadlineTest {
-  /**
-   * A request for a practically endless stream.
-   */
+  /** A request for a practically endless stream. */
   private static final WatchItemsRequest ENDLESS =
       WatchItemsRequest.newBuilder().setCount(Integer.MAX_VALUE - 1).setBytes(100_000).build();
 

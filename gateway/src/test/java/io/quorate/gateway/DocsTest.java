@@ -13,9 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * The documentation page and the OpenAPI document of an embedded gateway.
- */
+/** The documentation page and the OpenAPI document of an embedded gateway. */
 @Timeout(300)
 class DocsTest {
 

@@ -18,9 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * A graceful shutdown completes the calls in flight.
- */
+/** A graceful shutdown completes the calls in flight. */
 @Timeout(300)
 @Tag("repeat")
 class DrainTest {

@@ -34,9 +34,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Loading, validating and reloading a configuration file.
- */
+/** Loading, validating and reloading a configuration file. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GatewayFileTest {
@@ -83,9 +81,7 @@ class GatewayFileTest {
     }
   }
 
-  /**
-   * Writes a descriptor set without its imports, which the gateway bundles.
-   */
+  /** Writes a descriptor set without its imports, which the gateway bundles. */
   private void writeDescriptors(String name) throws IOException {
     Files.write(
         file.resolveSibling(name),
@@ -123,8 +119,8 @@ class GatewayFileTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("encodings")
-  void file_is_read_in_common_encodings_and_line_endings(String name, Charset charset, String before, String newline)
-      throws Exception {
+  void file_is_read_in_common_encodings_and_line_endings(
+      String name, Charset charset, String before, String newline) throws Exception {
     Files.write(file, (before + plain.replace("\n", newline)).getBytes(charset));
     try (Gateway gateway = Shop.start(file)) {
       assertThat(gateway.routes()).as(name).hasSize(6);
@@ -142,7 +138,8 @@ class GatewayFileTest {
         "listen:                 | 'services: []\nlisten:' | services: is there twice",
         "shop.Shop               | shop.Shops           | descriptor",
       })
-  void configuration_error_reports_its_position(String good, String bad, String message) throws IOException {
+  void configuration_error_reports_its_position(String good, String bad, String message)
+      throws IOException {
     writeDescriptors("shop.pb");
     Files.writeString(file, (plain + "    descriptors: shop.pb\n").replace(good, bad));
     assertThatThrownBy(() -> Gateway.start(file).close())
@@ -169,9 +166,7 @@ class GatewayFileTest {
     }
   }
 
-  /**
-   * The other services are routed while one is unavailable.
-   */
+  /** The other services are routed while one is unavailable. */
   @Test
   @Tag("repeat")
   void service_that_is_down_at_startup_is_discovered_later() throws Exception {
@@ -212,9 +207,7 @@ class GatewayFileTest {
     }
   }
 
-  /**
-   * A stream in flight completes normally after a reload removes its route.
-   */
+  /** A stream in flight completes normally after a reload removes its route. */
   @Test
   void stream_outlives_its_route() throws Exception {
     try (Gateway gateway = Shop.start(file);

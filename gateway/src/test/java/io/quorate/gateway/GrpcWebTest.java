@@ -23,9 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * gRPC-Web framing over HTTP/1.1, in its binary and text variants.
- */
+/** gRPC-Web framing over HTTP/1.1, in its binary and text variants. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GrpcWebTest {
@@ -85,7 +83,8 @@ class GrpcWebTest {
   void trailers_are_the_last_frame() throws Exception {
     HttpResponse<byte[]> response =
         call("GetItem", "application/grpc-web+proto", frame(item("items/tea")));
-    assertThat(response.headers().firstValue("content-type")).contains("application/grpc-web+proto");
+    assertThat(response.headers().firstValue("content-type"))
+        .contains("application/grpc-web+proto");
     List<Frame> frames = Frame.all(response.body());
     assertThat(frames).hasSize(2);
     assertThat(Item.parseFrom(frames.getFirst().data()).getLeft()).isEqualTo(3);

@@ -34,16 +34,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Interoperability with installed third-party clients: curl, h2load and Chromium.
- */
+/** Interoperability with installed third-party clients: curl, h2load and Chromium. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("integration")
 class InstalledClientsTest {
-  /**
-   * The output of {@code npm run build} in {@code src/test/browser}.
-   */
+  /** The output of {@code npm run build} in {@code src/test/browser}. */
   private static final Path PAGE = Path.of("target", "browser", "page.js");
 
   private Shop shop;
@@ -120,9 +116,7 @@ class InstalledClientsTest {
         .contains("2000 succeeded, 0 failed, 0 errored", "2000 2xx");
   }
 
-  /**
-   * The page is served from another origin, so this also covers CORS.
-   */
+  /** The page is served from another origin, so this also covers CORS. */
   @ParameterizedTest
   @ValueSource(strings = {"http", "https"})
   void page_in_a_browser_calls_by_grpc_web(String scheme, @TempDir Path profile) throws Exception {
@@ -193,9 +187,7 @@ class InstalledClientsTest {
     return set.build().toByteArray();
   }
 
-  /**
-   * Adds each file after its imports.
-   */
+  /** Adds each file after its imports. */
   private static void add(Collection<FileDescriptor> files, Set<FileDescriptor> to) {
     for (FileDescriptor file : files) {
       add(file.getDependencies(), to);

@@ -12,9 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Transcoding between HTTP/JSON and gRPC.
- */
+/** Transcoding between HTTP/JSON and gRPC. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JsonTest {

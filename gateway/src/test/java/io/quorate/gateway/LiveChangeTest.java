@@ -51,18 +51,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Configuration reloads and upstream crashes under a load of 2,000 requests per second.
- */
+/** Configuration reloads and upstream crashes under a load of 2,000 requests per second. */
 @Timeout(300)
 @Tag("integration")
 class LiveChangeTest {
   private static final int CHANGES = 100;
   private static final int CALLS_BETWEEN = 50;
 
-  /**
-   * A server that never responds to requests for {@code items/held}.
-   */
+  /** A server that never responds to requests for {@code items/held}. */
   private static final class Store extends ShopGrpc.ShopImplBase {
 
     final Server server;
@@ -94,14 +90,16 @@ class LiveChangeTest {
   }
 
   /**
-   * A {@link Store} in a child process. It prints its port, and each item name on its first request.
+   * A {@link Store} in a child process. It prints its port, and each item name on its first
+   * request.
    */
   static final class StoreProcess implements AutoCloseable {
     final Set<String> requested = ConcurrentHashMap.newKeySet();
     final ChildProcess process;
 
     StoreProcess(int port) throws IOException, InterruptedException {
-      process = Command.java(StoreProcess.class, Command.SHORT_LIVED).with(port).start(requested::add);
+      process =
+          Command.java(StoreProcess.class, Command.SHORT_LIVED).with(port).start(requested::add);
       process.awaitReady(() -> requested.contains("listening on " + port));
     }
 
@@ -119,9 +117,7 @@ class LiveChangeTest {
       System.exit(System.in.read()); // Ends with the test's process.
     }
 
-    /**
-     * Kills the process with SIGKILL.
-     */
+    /** Kills the process with SIGKILL. */
     void kill() {
       process.close();
     }
@@ -133,7 +129,8 @@ class LiveChangeTest {
   }
 
   /**
-   * Bounds the calls in flight, each of which needs a connection. On a slow machine the load generator blocks here and catches up later, so no call is skipped.
+   * Bounds the calls in flight, each of which needs a connection. On a slow machine the load
+   * generator blocks here and catches up later, so no call is skipped.
    */
   private final Semaphore inFlightPermits = new Semaphore(4_000);
 
@@ -142,9 +139,7 @@ class LiveChangeTest {
   private final AtomicInteger requested = new AtomicInteger();
   private final AtomicInteger completed = new AtomicInteger();
 
-  /**
-   * The sequence numbers of the failed calls.
-   */
+  /** The sequence numbers of the failed calls. */
   private final Queue<Integer> failures = new ConcurrentLinkedQueue<>();
 
   private EtcdNode etcd;
@@ -176,7 +171,8 @@ class LiveChangeTest {
   }
 
   /**
-   * Writes configuration N, which adds the path {@code /N/items/…}. Even numbers route through the registry, and odd numbers to a fixed address.
+   * Writes configuration N, which adds the path {@code /N/items/…}. Even numbers route through the
+   * registry, and odd numbers to a fixed address.
    */
   private Path write(int number, Store store) throws IOException {
     FileDescriptorProto.Builder shop = ShopProto.getDescriptor().toProto().toBuilder();
@@ -263,9 +259,7 @@ class LiveChangeTest {
     }
   }
 
-  /**
-   * Only calls that started before the gateway detected the crash may fail.
-   */
+  /** Only calls that started before the gateway detected the crash may fail. */
   @Test
   void killed_server_fails_only_its_calls() throws Exception {
     Store survivor = new Store();

@@ -30,9 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Request headers as gRPC metadata, and response metadata as HTTP status and headers.
- */
+/** Request headers as gRPC metadata, and response metadata as HTTP status and headers. */
 @Timeout(300)
 class MetadataTest {
   private ScriptedShop shop;
@@ -109,7 +107,8 @@ class MetadataTest {
 
   @ParameterizedTest
   @CsvSource({"422, 422", "200, 400"})
-  void error_status_can_be_overridden_only_by_another_error_status(String set, int status) throws Exception {
+  void error_status_can_be_overridden_only_by_another_error_status(String set, int status)
+      throws Exception {
     shop.serve("", "");
     CompletableFuture<HttpResponse<String>> response = shop.get(TEA);
     shop.next().server().close(Status.INVALID_ARGUMENT, metadata("quorate-http-status", set));

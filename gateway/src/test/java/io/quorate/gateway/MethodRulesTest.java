@@ -20,9 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Route timeouts and per-method rules.
- */
+/** Route timeouts and per-method rules. */
 @Timeout(300)
 class MethodRulesTest {
   private ScriptedShop shop;
@@ -51,8 +49,7 @@ class MethodRulesTest {
   }
 
   @Test
-  void earlier_deadline_is_propagated_and_streams_ignore_the_route_timeout()
-      throws Exception {
+  void earlier_deadline_is_propagated_and_streams_ignore_the_route_timeout() throws Exception {
     String route = "timeout: 1h\nheartbeat: 1h";
     Gateway gateway = shop.serve("", route);
     assertThat(deadline(shop.request(TEA))).hasSize(1).allMatch(each -> each.matches("3\\d{6}m"));
@@ -141,9 +138,7 @@ class MethodRulesTest {
     assertThat(grpcStatus("/other.Service/Get")).isEqualTo("16");
   }
 
-  /**
-   * Returns the status of a gRPC-Web call, or "forwarded" if the upstream rejected the method.
-   */
+  /** Returns the status of a gRPC-Web call, or "forwarded" if the upstream rejected the method. */
   private String grpcStatus(String method) {
     HttpResponse<String> response =
         shop.served(

@@ -31,9 +31,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Operational features: health and metrics endpoints, limits, reloads and filters.
- */
+/** Operational features: health and metrics endpoints, limits, reloads and filters. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OperationTest {

@@ -21,9 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Heartbeats keep an idle stream alive, and an end marker stops browsers from reconnecting.
- */
+/** Heartbeats keep an idle stream alive, and an end marker stops browsers from reconnecting. */
 @Timeout(300)
 class QuietStreamTest {
   private ScriptedShop shop;

@@ -6,9 +6,7 @@ import io.quorate.gateway.shop.Item;
 import java.util.concurrent.BlockingQueue;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Records each received item's name in a queue, followed by "end" or the stream's error.
- */
+/** Records each received item's name in a queue, followed by "end" or the stream's error. */
 final class RecordingObserver implements ClientResponseObserver<Object, Item> {
   private final BlockingQueue<String> received;
   boolean usesManualFlowControl;

@@ -15,9 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Parsing of raw HTTP/1.1 requests: path escapes, headers, size limits and framing.
- */
+/** Parsing of raw HTTP/1.1 requests: path escapes, headers, size limits and framing. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RequestParsingTest {
@@ -68,7 +66,8 @@ class RequestParsingTest {
         "http://x/v1/items/a   | 200 | items/a",
         "*                     | 404 | no such path"
       })
-  void path_is_matched_without_normalization_and_rejected_if_invalid(String path, int status, String text) throws IOException {
+  void path_is_matched_without_normalization_and_rejected_if_invalid(
+      String path, int status, String text) throws IOException {
     assertThat(get(path)).startsWith("HTTP/1.1 " + status + " ").contains(text);
   }
 
@@ -115,9 +114,7 @@ class RequestParsingTest {
     assertThat(raw("GET /v1/items/a HTTP/1.1", header)).startsWith("HTTP/1.1 431 ");
   }
 
-  /**
-   * Conflicting lengths would allow request smuggling (RFC 9112 §6.3).
-   */
+  /** Conflicting lengths would allow request smuggling (RFC 9112 §6.3). */
   @Test
   void request_with_two_lengths_is_refused() throws IOException {
     assertThat(

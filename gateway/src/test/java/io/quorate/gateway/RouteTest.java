@@ -46,9 +46,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * The settings of gRPC routes, and their protection against invalid or slow clients.
- */
+/** The settings of gRPC routes, and their protection against invalid or slow clients. */
 @Timeout(300)
 class RouteTest {
   private static final String TEA = "/v1/items/tea";
@@ -370,7 +368,8 @@ class RouteTest {
         "tls: {certificates: a, key: b} | '' | :2:21: tls.certificates",
         "limits: {memory: 1MiB} | '' | (expected: room for the largest message)"
       })
-  void validation_rejects_invalid_settings_before_startup(String top, String route, String message) {
+  void validation_rejects_invalid_settings_before_startup(
+      String top, String route, String message) {
     assertThatThrownBy(() -> Gateway.routes(write(top, route)))
         .isInstanceOf(GatewayConfigException.class)
         .hasMessageContaining(message);

@@ -29,9 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A test fixture with a shop service, a gateway in front of it, and an HTTP client.
- */
+/** A test fixture with a shop service, a gateway in front of it, and an HTTP client. */
 final class Shop implements AutoCloseable {
   final ShopService service = new ShopService();
   final Gateway gateway;

@@ -27,27 +27,19 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A test service with unary and streaming methods. Special item names trigger errors or delays.
- */
+/** A test service with unary and streaming methods. Special item names trigger errors or delays. */
 final class ShopService extends ShopGrpc.ShopImplBase {
-  /**
-   * The number of messages that {@code WatchItems} has sent.
-   */
+  /** The number of messages that {@code WatchItems} has sent. */
   final AtomicInteger watched = new AtomicInteger();
 
   final CountDownLatch cancelled = new CountDownLatch(1);
 
-  /**
-   * Opens when a request for {@code items/held} arrives.
-   */
+  /** Opens when a request for {@code items/held} arrives. */
   final CountDownLatch isHeld = new CountDownLatch(1);
 
   private volatile @Nullable StreamObserver<Item> held;
 
-  /**
-   * Responds to the pending request for {@code items/held}.
-   */
+  /** Responds to the pending request for {@code items/held}. */
   void release() {
     StreamObserver<Item> response = requireNonNull(held, "held");
     response.onNext(Item.getDefaultInstance());
@@ -89,7 +81,8 @@ final class ShopService extends ShopGrpc.ShopImplBase {
   }
 
   /**
-   * Echoes the request metadata. Text headers are also returned with the prefix {@code seen-}, so that tests can observe those that the gateway strips from responses.
+   * Echoes the request metadata. Text headers are also returned with the prefix {@code seen-}, so
+   * that tests can observe those that the gateway strips from responses.
    */
   static final ServerInterceptor ECHO =
       new ServerInterceptor() {

@@ -35,9 +35,7 @@ class StandaloneTest {
   private static final String TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";
   private static final String PARENT = "00-" + TRACE + "-00f067aa0ba902b7-01";
 
-  /**
-   * The collector's requests by path: the {@code x-team} header, then the body in ISO 8859-1.
-   */
+  /** The collector's requests by path: the {@code x-team} header, then the body in ISO 8859-1. */
   private final Map<String, String> exported = new ConcurrentHashMap<>();
 
   @TempDir Path files;

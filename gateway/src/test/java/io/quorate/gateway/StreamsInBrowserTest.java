@@ -126,7 +126,8 @@ class StreamsInBrowserTest {
     pages.createContext(
         "/",
         exchange ->
-            InstalledClientsTest.respond(exchange, "text/html;charset=utf-8", PAGE.getBytes(UTF_8)));
+            InstalledClientsTest.respond(
+                exchange, "text/html;charset=utf-8", PAGE.getBytes(UTF_8)));
     pages.createContext(
         "/report",
         exchange -> {

@@ -28,9 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * TLS termination for HTTP/1.1 and HTTP/2, and authentication by client certificate.
- */
+/** TLS termination for HTTP/1.1 and HTTP/2, and authentication by client certificate. */
 @Timeout(300)
 class TlsTest {
 

@@ -28,7 +28,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A gateway in front of two instances of an HTTP or gRPC service, with fault injection in the second.
+ * A gateway in front of two instances of an HTTP or gRPC service, with fault injection in the
+ * second.
  */
 final class TwoEndpoints implements AutoCloseable {
   enum Fault {

@@ -28,9 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * The errors that clients get when an upstream fails, and the isolation between calls.
- */
+/** The errors that clients get when an upstream fails, and the isolation between calls. */
 @Timeout(300)
 class UpstreamFailureTest {
   private ScriptedShop shop;

@@ -4,7 +4,8 @@ import io.quorate.raft.transport.TransportException;
 import java.util.concurrent.CompletionException;
 
 /**
- * Maps a failure to forward a proposal to its outcome: rejected if the request was certainly not delivered to the leader, and otherwise unknown.
+ * Maps a failure to forward a proposal to its outcome: rejected if the request was certainly not
+ * delivered to the leader, and otherwise unknown.
  */
 final class Forwarded {
   private Forwarded() {}

@@ -12,9 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Dispatches incoming messages, snapshots and forwarded proposals to their groups.
- */
+/** Dispatches incoming messages, snapshots and forwarded proposals to their groups. */
 record GroupReceiver(Map<Integer, JoinedGroup> groups, EventLoop loop) implements Receiver {
 
   @Override

@@ -18,9 +18,7 @@ import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
-/**
- * Opens and deletes the stored state of each group in a server's directory. Thread-safe.
- */
+/** Opens and deletes the stored state of each group in a server's directory. Thread-safe. */
 final class GroupStores {
   private final RaftStore store;
   private final Path directory;
@@ -28,7 +26,8 @@ final class GroupStores {
   private final Set<Integer> taken = new HashSet<>();
 
   /**
-   * The groups that are open but not joined. If opening failed, the supplier rethrows the failure when the group is joined.
+   * The groups that are open but not joined. If opening failed, the supplier rethrows the failure
+   * when the group is joined.
    */
   private final Map<Integer, Supplier<StoredReplica>> preopened = new HashMap<>();
 
@@ -41,9 +40,7 @@ final class GroupStores {
     return directory.resolve("snapshots-" + group);
   }
 
-  /**
-   * Returns the stored state of a group that is being joined, opening it if necessary.
-   */
+  /** Returns the stored state of a group that is being joined, opening it if necessary. */
   StoredReplica take(int group, Membership members) {
     lock.lock();
     try {
@@ -72,7 +69,8 @@ final class GroupStores {
   }
 
   /**
-   * Opens the groups that are not joined, so that the log cleaner can relocate their entries; returns the log size of each in bytes.
+   * Opens the groups that are not joined, so that the log cleaner can relocate their entries;
+   * returns the log size of each in bytes.
    */
   Map<Integer, Long> openUnjoined() {
     lock.lock();

@@ -18,9 +18,7 @@ record JoinedGroup(
     EventLoop apply,
     SnapshotExecutor snapshots,
     Replica replica) {
-  /**
-   * Shuts down the threads of a stopped replica; returns false if one had to be abandoned.
-   */
+  /** Shuts down the threads of a stopped replica; returns false if one had to be abandoned. */
   boolean release(LongSupplier nanosLeft) {
     // Always wait briefly, so that an idle thread is not abandoned just because another group used
     // up the shared timeout.

@@ -12,21 +12,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps idle groups from pinning old segments of the shared log, which can only be deleted from its oldest end.
- * 
- * <p>If a group has few entries, they are rewritten at the end of the log. A group with many entries is asked to compact them. If it cannot, because it has no quorum or no snapshot, they are eventually rewritten too.
+ * Keeps idle groups from pinning old segments of the shared log, which can only be deleted from its
+ * oldest end.
+ *
+ * <p>If a group has few entries, they are rewritten at the end of the log. A group with many
+ * entries is asked to compact them. If it cannot, because it has no quorum or no snapshot, they are
+ * eventually rewritten too.
  */
 final class LogCleaner {
   private static final Logger LOG = LoggerFactory.getLogger(RaftServer.class);
 
   /**
-   * The segment size divided by this value is both the number of bytes written between checks and the size up to which a group's log counts as small.
+   * The segment size divided by this value is both the number of bytes written between checks and
+   * the size up to which a group's log counts as small.
    */
   private static final int SEGMENT_PARTS = 16;
 
-  /**
-   * A large group is rewritten only if it pins more than this multiple of its own size.
-   */
+  /** A large group is rewritten only if it pins more than this multiple of its own size. */
   private static final int GAIN_MIN = 4;
 
   private final RaftStore store;
@@ -53,11 +55,11 @@ final class LogCleaner {
     checkedPosition = store.position();
   }
 
-  /**
-   * Starts a background cleaning pass if one is due. Called on the consensus thread.
-   */
+  /** Starts a background cleaning pass if one is due. Called on the consensus thread. */
   void tick() {
-    if (isCleaning || (!isCheckRequested && store.position() - checkedPosition < segmentBytes / SEGMENT_PARTS)) {
+    if (isCleaning
+        || (!isCheckRequested
+            && store.position() - checkedPosition < segmentBytes / SEGMENT_PARTS)) {
       return;
     }
     checkedPosition = store.position();
@@ -73,7 +75,8 @@ final class LogCleaner {
   }
 
   /**
-   * Requests a check at the next tick, so that the space of a dropped group is reclaimed without waiting for further writes.
+   * Requests a check at the next tick, so that the space of a dropped group is reclaimed without
+   * waiting for further writes.
    */
   void afterDrop() {
     isCheckRequested = true;
@@ -91,9 +94,7 @@ final class LogCleaner {
         .orElse(0L);
   }
 
-  /**
-   * Returns the maximum number of bytes of the shared log that a group may pin.
-   */
+  /** Returns the maximum number of bytes of the shared log that a group may pin. */
   private long limit(Map<Integer, Long> sizes, long retained) {
     long live = sizes.values().stream().mapToLong(Long::longValue).sum();
     return Math.max(retained, live + live / 4 + segmentBytes);
@@ -118,7 +119,8 @@ final class LogCleaner {
   }
 
   /**
-   * Rewrites small groups using the reserved disk space. Dropping a group must free space even on a full disk, where the other groups cannot write snapshots.
+   * Rewrites small groups using the reserved disk space. Dropping a group must free space even on a
+   * full disk, where the other groups cannot write snapshots.
    */
   private void unpinFromReserve(Map<Integer, Long> sizes) {
     List<Integer> old =

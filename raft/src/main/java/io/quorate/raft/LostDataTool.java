@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Command line tool that marks a node as having lost data, for example after its directory was restored from a backup. A node detects this automatically if it can reach a peer that recorded one of its later starts; use the tool when no such peer is available.
+ * Command line tool that marks a node as having lost data, for example after its directory was
+ * restored from a backup. A node detects this automatically if it can reach a peer that recorded
+ * one of its later starts; use the tool when no such peer is available.
  *
  * <pre>{@code
  * lost DIRECTORY --group N
@@ -26,7 +28,8 @@ public final class LostDataTool {
   private LostDataTool() {}
 
   /**
-   * Runs the tool. Exits with 0 on success, 1 if the directory cannot be used, and 2 for invalid arguments.
+   * Runs the tool. Exits with 0 on success, 1 if the directory cannot be used, and 2 for invalid
+   * arguments.
    */
   public static void main(String[] arguments) {
     System.exit(run(arguments, System.out, System.err));

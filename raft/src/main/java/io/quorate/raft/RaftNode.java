@@ -141,7 +141,8 @@ public final class RaftNode {
 
   private CompletableFuture<byte[]> submit(byte[] command) {
     ByteBuffer bytes = ByteBuffer.wrap(command);
-    CompletableFuture<byte[]> local = runner.propose(new Proposal(bytes, new CompletableFuture<>()));
+    CompletableFuture<byte[]> local =
+        runner.propose(new Proposal(bytes, new CompletableFuture<>()));
     if (!forwarding) {
       return local;
     }

@@ -69,13 +69,12 @@ import org.slf4j.LoggerFactory;
 public final class RaftServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftServer.class);
 
-  /**
-   * The total time that state machines and snapshot writers are given to finish at shutdown.
-   */
+  /** The total time that state machines and snapshot writers are given to finish at shutdown. */
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
   /**
-   * The maximum number of concurrent snapshot writes. More than one, so that a large snapshot does not block all other groups.
+   * The maximum number of concurrent snapshot writes. More than one, so that a large snapshot does
+   * not block all other groups.
    */
   static final int SNAPSHOT_WRITERS = 2;
 
@@ -98,7 +97,8 @@ public final class RaftServer implements AutoCloseable {
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /**
-   * Whether groups are being stopped deliberately, which is not logged as an error. Confined to the event loop.
+   * Whether groups are being stopped deliberately, which is not logged as an error. Confined to the
+   * event loop.
    */
   private boolean isStopping;
 

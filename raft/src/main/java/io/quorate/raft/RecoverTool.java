@@ -18,19 +18,21 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Command line tool that recovers a group which has permanently lost its quorum: it replaces the group's voters with the surviving nodes (in etcd: {@code --force-new-cluster}).
+ * Command line tool that recovers a group which has permanently lost its quorum: it replaces the
+ * group's voters with the surviving nodes (in etcd: {@code --force-new-cluster}).
  *
  * <pre>{@code
  * recover DIRECTORY --group N --force-members 1[,2...]
  * }</pre>
  *
  * <p><b>Unsafe</b>, and a last resort. Entries that were committed but are not in this node's log
- * are lost, even if they were acknowledged to clients. If the lost nodes come back, there are two groups (split
- * brain). Stop all nodes, run the tool on the one with the most complete log, and start every other
- * named node with an empty directory.
+ * are lost, even if they were acknowledged to clients. If the lost nodes come back, there are two
+ * groups (split brain). Stop all nodes, run the tool on the one with the most complete log, and
+ * start every other named node with an empty directory.
  *
  * <p>The tool appends a configuration with the named voters to this node's log, in a new term. From
- * then on it is a configuration like any other. The node becomes leader without the votes of the other nodes, and promotes them to voters once they have started and caught up.
+ * then on it is a configuration like any other. The node becomes leader without the votes of the
+ * other nodes, and promotes them to voters once they have started and caught up.
  *
  * @hidden
  */

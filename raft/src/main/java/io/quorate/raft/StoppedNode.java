@@ -12,18 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
 
-/**
- * Applies a command line tool's offline change to the data directory of a stopped node.
- */
+/** Applies a command line tool's offline change to the data directory of a stopped node. */
 final class StoppedNode {
 
-  /**
-   * An offline change, made of writes that are numbered consecutively from 1.
-   */
+  /** An offline change, made of writes that are numbered consecutively from 1. */
   interface Change {
-    /**
-     * Issues the writes, and returns the number of the last one.
-     */
+    /** Issues the writes, and returns the number of the last one. */
     long write(StoredReplica replica);
 
     /** Describes what was changed, to be printed. */

@@ -50,9 +50,7 @@ final class ContainerNode implements StateMachine {
     new String(in.readAllBytes(), UTF_8).lines().forEach(words::add);
   }
 
-  /**
-   * Starts the node whose id is the only argument.
-   */
+  /** Starts the node whose id is the only argument. */
   public static void main(String[] arguments) throws IOException {
     long id = Long.parseLong(arguments[0]);
     GrpcTransportConfig transport =

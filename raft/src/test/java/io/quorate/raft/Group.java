@@ -42,9 +42,7 @@ final class Group implements AutoCloseable {
   /** The longest stall of the JVM or the disk that causes no election in a steady group. */
   private static final Duration STALL_MAX = Duration.ofSeconds(30);
 
-  /**
-   * Uses small segments, because preallocating large ones slows down startup.
-   */
+  /** Uses small segments, because preallocating large ones slows down startup. */
   static final RaftStoreConfig STORAGE =
       RaftStoreConfig.defaults()
           .wal(
@@ -53,9 +51,7 @@ final class Group implements AutoCloseable {
                   .queueBytesMax(6 << 20)
                   .recordBytesMax(5 << 20));
 
-  /**
-   * A state machine that appends each new word and returns the number of words.
-   */
+  /** A state machine that appends each new word and returns the number of words. */
   static final class Words implements StateMachine {
     private final List<String> words = new java.util.concurrent.CopyOnWriteArrayList<>();
 
@@ -200,16 +196,12 @@ final class Group implements AutoCloseable {
     requireNonNull(servers.remove(id), "server").close();
   }
 
-  /**
-   * Returns the state machine of a node.
-   */
+  /** Returns the state machine of a node. */
   Words words(long id) {
     return requireNonNull(words.get(id), "words");
   }
 
-  /**
-   * Returns a running node.
-   */
+  /** Returns a running node. */
   RaftNode node(long id) {
     return requireNonNull(nodes.get(id), "node");
   }
@@ -235,16 +227,12 @@ final class Group implements AutoCloseable {
         .orElseThrow();
   }
 
-  /**
-   * Proposes a word, retrying rejections, and returns the number of words.
-   */
+  /** Proposes a word, retrying rejections, and returns the number of words. */
   int put(String word) {
     return ByteBuffer.wrap(untilAccepted(() -> get(leader().propose(bytes(word))))).getInt();
   }
 
-  /**
-   * Changes the membership, retrying while an earlier change is in progress.
-   */
+  /** Changes the membership, retrying while an earlier change is in progress. */
   Membership change(MembershipChange change) {
     return untilAccepted(() -> get(leader().changeMembership(List.of(change))));
   }
@@ -261,9 +249,7 @@ final class Group implements AutoCloseable {
     return word.getBytes(StandardCharsets.UTF_8);
   }
 
-  /**
-   * Waits for a result, and rethrows the unwrapped cause of a failure.
-   */
+  /** Waits for a result, and rethrows the unwrapped cause of a failure. */
   static <T> T get(CompletableFuture<T> future) {
     try {
       return future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -277,9 +263,7 @@ final class Group implements AutoCloseable {
     }
   }
 
-  /**
-   * Waits until every running node has {@code count} words, and returns the words of each.
-   */
+  /** Waits until every running node has {@code count} words, and returns the words of each. */
   Map<Long, List<String>> settled(int count) {
     await(count + " words everywhere")
         .until(() -> nodes.keySet().stream().allMatch(id -> words(id).words().size() == count));

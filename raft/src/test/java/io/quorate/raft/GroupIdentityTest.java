@@ -18,7 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that nodes of two groups with the same membership are kept apart, and that an upgraded group acquires an identity.
+ * Tests that nodes of two groups with the same membership are kept apart, and that an upgraded
+ * group acquires an identity.
  */
 @Timeout(300)
 class GroupIdentityTest {

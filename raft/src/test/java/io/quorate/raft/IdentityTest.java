@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests servers whose data directory belongs to another node, was wiped, or was restored from a backup.
+ * Tests servers whose data directory belongs to another node, was wiped, or was restored from a
+ * backup.
  */
 @Timeout(300)
 final class IdentityTest {

@@ -25,13 +25,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The example service of the operations manual. It increments a replicated counter in a loop, and appends each acknowledged total with a timestamp to the file {@code acks}.
+ * The example service of the operations manual. It increments a replicated counter in a loop, and
+ * appends each acknowledged total with a timestamp to the file {@code acks}.
  */
 final class ManualNode {
   private ManualNode() {}
 
   /**
-   * A disk that is full while the file {@code ballast} exists, and slow while the file {@code slow} exists.
+   * A disk that is full while the file {@code ballast} exists, and slow while the file {@code slow}
+   * exists.
    */
   private record FaultyDisk(Disk disk, Path directory) implements ForwardingDisk {
     @Override
@@ -54,7 +56,8 @@ final class ManualNode {
   }
 
   /**
-   * Starts a node. The arguments are the pid of the parent shell, the node's id, and the addresses of all nodes in id order.
+   * Starts a node. The arguments are the pid of the parent shell, the node's id, and the addresses
+   * of all nodes in id order.
    */
   public static void main(String[] arguments) throws IOException {
     ProcessHandle shell = ProcessHandle.of(Long.parseLong(arguments[0])).orElseThrow();

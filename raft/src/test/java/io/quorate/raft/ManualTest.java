@@ -53,9 +53,7 @@ final class ManualTest {
     return Ports.reserve(NODES).stream().map(port -> "127.0.0.1:" + port).toList();
   }
 
-  /**
-   * Packs the class path into jars, because class data sharing does not support directories.
-   */
+  /** Packs the class path into jars, because class data sharing does not support directories. */
   private String classPathOfJars() {
     List<String> jars = new ArrayList<>();
     for (String entry : System.getProperty("java.class.path").split(":", -1)) {
@@ -100,7 +98,8 @@ final class ManualTest {
   }
 
   /**
-   * Returns the nodes' logs for a failure message, since the temporary directory is deleted after the test.
+   * Returns the nodes' logs for a failure message, since the temporary directory is deleted after
+   * the test.
    */
   private String logs() throws IOException {
     StringBuilder logs = new StringBuilder();
@@ -113,9 +112,7 @@ final class ManualTest {
     return logs.toString();
   }
 
-  /**
-   * Checks that no total was acknowledged twice, which would reveal a lost write.
-   */
+  /** Checks that no total was acknowledged twice, which would reveal a lost write. */
   private static void check(String acks) {
     TreeSet<Long> sums = new TreeSet<>();
     long lastMillis = Long.MAX_VALUE;

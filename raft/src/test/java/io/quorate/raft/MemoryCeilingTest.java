@@ -20,9 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests the computed memory bound, and that an overloaded process stays within it.
- */
+/** Tests the computed memory bound, and that an overloaded process stays within it. */
 class MemoryCeilingTest {
   private static final long MIB = 1 << 20;
 
@@ -38,8 +36,7 @@ class MemoryCeilingTest {
   @Tag("long")
   @Test
   @Timeout(300)
-  void an_overloaded_leader_stays_under_its_ceiling_while_a_follower_is_paused()
-      throws Exception {
+  void an_overloaded_leader_stays_under_its_ceiling_while_a_follower_is_paused() throws Exception {
     List<Integer> ports = Ports.reserve(3);
     try (ProcessGroup nodes = ProcessGroup.guarded()) {
       ChildProcess leader = nodes.start(node(1, ports));

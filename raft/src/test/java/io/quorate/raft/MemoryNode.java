@@ -33,7 +33,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A node process with small memory limits for {@link MemoryCeilingTest}. Node 1 overloads itself with proposals and measures its retained memory.
+ * A node process with small memory limits for {@link MemoryCeilingTest}. Node 1 overloads itself
+ * with proposals and measures its retained memory.
  */
 final class MemoryNode {
   static final int HEAP_MIB_MAX = 192;
@@ -43,9 +44,7 @@ final class MemoryNode {
   private static final int COMMANDS = 8 << 10;
   private static final int SAMPLE_EVERY = 256;
 
-  /**
-   * A state machine that only counts commands, so that it does not affect the measurement.
-   */
+  /** A state machine that only counts commands, so that it does not affect the measurement. */
   private static final class Applied implements StateMachine {
     final AtomicLong count = new AtomicLong();
 
@@ -69,6 +68,7 @@ final class MemoryNode {
 
   /**
    * The leader's measurements.
+   *
    * @param ceilingBytes the bound computed from its configuration
    * @param bytesAtRest the heap and direct memory in use before the load
    * @param bytesMax the peak usage under load
@@ -158,7 +158,8 @@ final class MemoryNode {
   }
 
   /**
-   * Proposes asynchronously as fast as possible, backing off after a rejection until a command is applied.
+   * Proposes asynchronously as fast as possible, backing off after a rejection until a command is
+   * applied.
    */
   private Report load() throws InterruptedException {
     long atRest = usedBytes();
@@ -190,9 +191,7 @@ final class MemoryNode {
     return new Report(ceilingBytes, atRest, peak, machine.count.get(), refused);
   }
 
-  /**
-   * Returns the heap usage after a garbage collection, plus the direct memory in use.
-   */
+  /** Returns the heap usage after a garbage collection, plus the direct memory in use. */
   private static long usedBytes() {
     System.gc();
     long direct = Math.max(0, PlatformDependent.usedDirectMemory());

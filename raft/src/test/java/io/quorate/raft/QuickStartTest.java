@@ -41,9 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Runs the code examples of the Raft documentation.
- */
+/** Runs the code examples of the Raft documentation. */
 @Timeout(300)
 @Tag("integration")
 final class QuickStartTest {

@@ -29,9 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests servers with real threads and disks in one process.
- */
+/** Tests servers with real threads and disks in one process. */
 @Tag("repeat")
 class RaftServerTest {
   @TempDir Path directory;
@@ -291,7 +289,8 @@ class RaftServerTest {
   }
 
   /**
-   * Blocks the consensus thread until the gate opens, so that all proposals made in the meantime are handled in one turn.
+   * Blocks the consensus thread until the gate opens, so that all proposals made in the meantime
+   * are handled in one turn.
    */
   private static void blockConsensusThread(RaftNode node, CountDownLatch gate) {
     node.trace(event -> awaitGate(gate)); // The sink gets the initial state immediately.

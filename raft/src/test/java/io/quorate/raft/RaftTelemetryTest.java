@@ -31,9 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests the spans and metrics of running groups with the OpenTelemetry SDK.
- */
+/** Tests the spans and metrics of running groups with the OpenTelemetry SDK. */
 @Tag("repeat")
 class RaftTelemetryTest {
   @TempDir Path directory;
@@ -61,9 +59,7 @@ class RaftTelemetryTest {
 
   // #endregion
 
-  /**
-   * Configures frequent snapshots and no log retention, so that a new node needs a snapshot.
-   */
+  /** Configures frequent snapshots and no log retention, so that a new node needs a snapshot. */
   private static ReplicaConfig withoutTail(ReplicaConfig config) {
     CoreConfig core =
         CoreConfig.builder(config.core().self())
@@ -91,9 +87,7 @@ class RaftTelemetryTest {
     return of(node).toBuilder().put(RaftAttributes.OUTCOME, "done").build();
   }
 
-  /**
-   * Proposes a command within a new parent span, and returns that span.
-   */
+  /** Proposes a command within a new parent span, and returns that span. */
   private Span proposeInSpan(RaftNode node, byte[] command, boolean succeeds) {
     Span caller = exported.sdk.getTracer("test").spanBuilder("POST /words").startSpan();
     CompletableFuture<byte[]> result =

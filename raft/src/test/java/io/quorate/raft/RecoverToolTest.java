@@ -14,9 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests forced recovery after a permanent loss of quorum.
- */
+/** Tests forced recovery after a permanent loss of quorum. */
 class RecoverToolTest {
   @TempDir Path directory;
 
@@ -60,7 +58,8 @@ class RecoverToolTest {
   }
 
   /**
-   * The node's log had not yet reached its non-voter index ({@link Starts#since}) when the other nodes failed.
+   * The node's log had not yet reached its non-voter index ({@link Starts#since}) when the other
+   * nodes failed.
    */
   @Test
   void a_node_can_be_recovered_in_the_middle_of_its_readmission() {

@@ -18,9 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests a node that keeps running after it was removed from its group.
- */
+/** Tests a node that keeps running after it was removed from its group. */
 @Timeout(300)
 @Tag("integration")
 final class RemovalTest {

@@ -31,9 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Tests idle, dropped and blocked groups that share the log of one server.
- */
+/** Tests idle, dropped and blocked groups that share the log of one server. */
 @Timeout(300)
 final class SharedLogTest {
   private static final int RETAINED = 2 << 20;
@@ -43,7 +41,8 @@ final class SharedLogTest {
   @TempDir Path root;
 
   /** A counter whose snapshots are written by the test. */
-  private record CustomSnapshot(Counter counter, StateMachine.View snapshot) implements StateMachine {
+  private record CustomSnapshot(Counter counter, StateMachine.View snapshot)
+      implements StateMachine {
     @Override
     public byte[] apply(long index, ByteBuffer command) {
       return counter.apply(index, command);

@@ -142,9 +142,7 @@ final class ConfigHistory {
                 .map(stored -> new Version(number, stored.at(), stored.entries())));
   }
 
-  /**
-   * Concatenates the parts. A missing part truncates the document, so that decoding it fails.
-   */
+  /** Concatenates the parts. A missing part truncates the document, so that decoding it fails. */
   private CompletableFuture<ByteString> readParts(ByteString prefix, int index, int count) {
     if (index >= count) {
       return completedFuture(ByteString.EMPTY);

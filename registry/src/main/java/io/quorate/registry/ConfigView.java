@@ -174,7 +174,8 @@ public final class ConfigView<T> implements AutoCloseable {
   }
 
   /**
-   * Publishes a parse result. The fallback to the last valid value happens here, on the event loop, because the reader's thread could miss a valid value that is still queued for publication.
+   * Publishes a parse result. The fallback to the last valid value happens here, on the event loop,
+   * because the reader's thread could miss a valid value that is still queued for publication.
    */
   private void publish(ConfigSnapshot<T> found, long revision) {
     current =

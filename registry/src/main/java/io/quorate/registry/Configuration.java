@@ -253,7 +253,8 @@ public final class Configuration {
   }
 
   /**
-   * Returns a transaction that writes the differences, provided the entries are unchanged since read.
+   * Returns a transaction that writes the differences, provided the entries are unchanged since
+   * read.
    */
   private TxnRequest transaction(State state, Map<String, String> desired) {
     List<RequestOp> operations = differences(state.entries, desired);

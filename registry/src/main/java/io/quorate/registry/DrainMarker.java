@@ -4,7 +4,8 @@ import com.google.protobuf.ByteString;
 import io.quorate.core.tx.codec.Codec;
 
 /**
- * An operator's override of an instance's status, stored as JSON under the instance's key plus {@value #SUFFIX}. It has no lease, so it survives restarts of the instance.
+ * An operator's override of an instance's status, stored as JSON under the instance's key plus
+ * {@value #SUFFIX}. It has no lease, so it survives restarts of the instance.
  */
 record DrainMarker(String status) {
   static final String SUFFIX = "/order";
@@ -20,6 +21,7 @@ record DrainMarker(String status) {
 
   /**
    * Returns the status that overrides the instance's own.
+   *
    * @throws IllegalArgumentException if the stored status is unknown
    */
   Instance.Status override() {

@@ -15,7 +15,8 @@ final class HostAddress {
   private HostAddress() {}
 
   /**
-   * Returns the source address of the route to an etcd member. Falls back to the address of an active interface, preferring IPv4.
+   * Returns the source address of the route to an etcd member. Falls back to the address of an
+   * active interface, preferring IPv4.
    */
   static String detect(List<URI> members) {
     return Stream.concat(members.stream().flatMap(HostAddress::sourceAddress), ofInterfaces())

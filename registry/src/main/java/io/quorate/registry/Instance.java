@@ -104,9 +104,7 @@ public record Instance(
     return ID.matcher(text).matches();
   }
 
-  /**
-   * Parses a status name, ignoring case.
-   */
+  /** Parses a status name, ignoring case. */
   static Status parseStatus(String name) {
     try {
       return Status.valueOf(name.toUpperCase(Locale.ROOT));

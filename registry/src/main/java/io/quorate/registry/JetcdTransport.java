@@ -32,9 +32,7 @@ final class JetcdTransport implements EtcdAddress.Transport {
 
   private final @Nullable String authority;
 
-  /**
-   * The interceptors of each channel. gRPC runs them in reverse order.
-   */
+  /** The interceptors of each channel. gRPC runs them in reverse order. */
   private final List<ClientInterceptor> interceptors = new ArrayList<>();
 
   JetcdTransport(ClientBuilder builder, @Nullable String authority) {

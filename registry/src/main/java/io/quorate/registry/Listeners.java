@@ -11,7 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers state updates to listeners on an executor. Each listener is called serially, and updates are conflated: a slow listener gets only the latest state. A listener that throws stays registered.
+ * Delivers state updates to listeners on an executor. Each listener is called serially, and updates
+ * are conflated: a slow listener gets only the latest state. A listener that throws stays
+ * registered.
  */
 final class Listeners<T> {
   private static final Logger log = LoggerFactory.getLogger(Listeners.class);
@@ -55,9 +57,7 @@ final class Listeners<T> {
   private final class Delivery implements AutoCloseable {
     private final Consumer<? super T> listener;
 
-    /**
-     * The latest state whose delivery has not finished; null when idle.
-     */
+    /** The latest state whose delivery has not finished; null when idle. */
     private final AtomicReference<@Nullable T> pending = new AtomicReference<>();
 
     private volatile boolean isClosed;

@@ -24,15 +24,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The locks and election candidacies of a registry. Thread-safe, except for the methods that must be called on the event loop.
+ * The locks and election candidacies of a registry. Thread-safe, except for the methods that must
+ * be called on the event loop.
  */
 final class Locks {
   private static final Logger log = LoggerFactory.getLogger(Locks.class);
   private static final int NAME_CHARS_MAX = 200;
 
-  /**
-   * How often a timed-out attempt checks whether all etcd members have failed.
-   */
+  /** How often a timed-out attempt checks whether all etcd members have failed. */
   private static final Duration POLL = Duration.ofMillis(50);
 
   private final EventLoop loop;
@@ -43,14 +42,10 @@ final class Locks {
   private final RegistryMetrics metrics;
   private final Registry.RandomIds ids;
 
-  /**
-   * How long a timed-out attempt still waits to learn from etcd whether the lock is free.
-   */
+  /** How long a timed-out attempt still waits to learn from etcd whether the lock is free. */
   private final Duration grace;
 
-  /**
-   * All contenders whose key may exist in etcd. Confined to the event loop.
-   */
+  /** All contenders whose key may exist in etcd. Confined to the event loop. */
   private final List<WaitQueue> contenders = new ArrayList<>();
 
   private record Holder(Thread thread, HeldLock lock) {}
@@ -62,6 +57,7 @@ final class Locks {
 
   /**
    * Creates an instance without locks.
+   *
    * @param timeout the timeout of one request to etcd
    */
   Locks(
@@ -151,23 +147,17 @@ final class Locks {
     }
   }
 
-  /**
-   * Returns the keys of all contenders. Call on the event loop.
-   */
+  /** Returns the keys of all contenders. Call on the event loop. */
   Stream<ByteString> keys() {
     return contenders.stream().map(WaitQueue::key);
   }
 
-  /**
-   * Notifies all contenders that a new lease was granted. Call on the event loop.
-   */
+  /** Notifies all contenders that a new lease was granted. Call on the event loop. */
   void leaseReplaced() {
     List.copyOf(contenders).forEach(WaitQueue::leaseReplaced);
   }
 
-  /**
-   * Releases all locks and leaves all queues. Call on the event loop.
-   */
+  /** Releases all locks and leaves all queues. Call on the event loop. */
   void close() {
     isClosed = true;
     List.copyOf(contenders).forEach(each -> each.leave(closed()));
@@ -219,9 +209,7 @@ final class Locks {
       }
     }
 
-    /**
-     * Leaves the queue. May be called from any thread.
-     */
+    /** Leaves the queue. May be called from any thread. */
     private void leave() {
       loop.execute(() -> contender.leave(new CancellationException()));
     }
@@ -255,9 +243,7 @@ final class Locks {
       }
     }
 
-    /**
-     * Handles the timeout: the attempt ends as soon as it is known whether the lock is free.
-     */
+    /** Handles the timeout: the attempt ends as soon as it is known whether the lock is free. */
     private void expire(String name, long startNanos) {
       contender.leaveWhenBlocked();
       awaitOutcome(name, startNanos, loop.nanos());

@@ -9,13 +9,14 @@ import java.util.TreeMap;
 
 /**
  * Protects a view against a mass loss of registrations, like Eureka's self-preservation mode.
- * 
- * <p>An instance that shuts down gracefully becomes {@code DRAINING} first. If more than half of the instances disappear within a short window without draining, it is more likely that their leases expired than that they all crashed. They are then <em>held</em>: they stay in the view for a limited time, with a marker in their metadata.
+ *
+ * <p>An instance that shuts down gracefully becomes {@code DRAINING} first. If more than half of
+ * the instances disappear within a short window without draining, it is more likely that their
+ * leases expired than that they all crashed. They are then <em>held</em>: they stay in the view for
+ * a limited time, with a marker in their metadata.
  */
 final class LossGuard {
-  /**
-   * The window within which losses are counted together.
-   */
+  /** The window within which losses are counted together. */
   private static final Duration LOSS_WINDOW = Duration.ofSeconds(10);
 
   private record Lost(Instance instance, long nanos) {}
@@ -23,14 +24,10 @@ final class LossGuard {
   private final Duration hold;
   private SortedMap<String, Instance> present = new TreeMap<>();
 
-  /**
-   * The instances that recently disappeared without draining, oldest loss first.
-   */
+  /** The instances that recently disappeared without draining, oldest loss first. */
   private final Map<String, Lost> lost = new LinkedHashMap<>();
 
-  /**
-   * Whether the lost instances are being held, which began at {@code holdingNanos}.
-   */
+  /** Whether the lost instances are being held, which began at {@code holdingNanos}. */
   private boolean isHolding;
 
   private long holdingNanos;
@@ -39,9 +36,7 @@ final class LossGuard {
     this.hold = hold;
   }
 
-  /**
-   * Replaces the registered instances, keyed by id. Takes ownership of the map.
-   */
+  /** Replaces the registered instances, keyed by id. Takes ownership of the map. */
   void update(SortedMap<String, Instance> now, long nanos) {
     present.forEach(
         (id, before) -> {
@@ -59,9 +54,7 @@ final class LossGuard {
     }
   }
 
-  /**
-   * Expires old losses and a hold that is no longer due. Returns whether a hold has ended.
-   */
+  /** Expires old losses and a hold that is no longer due. Returns whether a hold has ended. */
   boolean expire(long nanos) {
     if (isHolding && (lost.size() <= present.size() || nanos - holdingNanos >= hold.toNanos())) {
       isHolding = false;
@@ -79,16 +72,12 @@ final class LossGuard {
     return present;
   }
 
-  /**
-   * Returns the number of held instances.
-   */
+  /** Returns the number of held instances. */
   int held() {
     return isHolding ? lost.size() : 0;
   }
 
-  /**
-   * Returns the registered and the held instances, sorted by id.
-   */
+  /** Returns the registered and the held instances, sorted by id. */
   List<Instance> visible() {
     if (!isHolding) {
       return List.copyOf(present.values());

@@ -63,9 +63,7 @@ final class MemberResolver extends NameResolver {
       return true;
     }
 
-    /**
-     * Returns the lowest priority, so that it never resolves targets without a scheme.
-     */
+    /** Returns the lowest priority, so that it never resolves targets without a scheme. */
     @Override
     protected int priority() {
       return 0;

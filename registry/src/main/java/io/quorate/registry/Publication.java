@@ -42,13 +42,12 @@ final class Publication {
   private static final Retry BACKOFF =
       new Retry(Duration.ofMillis(100), Duration.ofSeconds(5), Integer.MAX_VALUE, 1);
 
-  /**
-   * The maximum jitter before a deleted key is written again.
-   */
+  /** The maximum jitter before a deleted key is written again. */
   private static final Duration REPAIR_JITTER = Duration.ofMillis(500);
 
   /**
-   * The delay before our own key is watched, which gives priority to the writes when many instances start together. No event is missed, because the watch starts right after our write's revision.
+   * The delay before our own key is watched, which gives priority to the writes when many instances
+   * start together. No event is missed, because the watch starts right after our write's revision.
    */
   private static final Duration WATCH_DELAY = Duration.ofMillis(200);
 
@@ -62,36 +61,26 @@ final class Publication {
   private final Consumer<RegistrationEvent> events;
   private Instance instance;
 
-  /**
-   * The mod revision that the next write expects the key to have; 0 if it should not exist.
-   */
+  /** The mod revision that the next write expects the key to have; 0 if it should not exist. */
   private long written;
 
   /** The revision in which we deleted the key; 0 if we have written it since. */
   private long withdrawn;
 
-  /**
-   * The lease of the last write. Initially -1, which matches no key.
-   */
+  /** The lease of the last write. Initially -1, which matches no key. */
   private long writtenLease = -1;
 
   private long epoch = 1;
 
-  /**
-   * Whether the instance has ever been published.
-   */
+  /** Whether the instance has ever been published. */
   private boolean wasPublished;
 
   private volatile boolean isPublished;
 
-  /**
-   * Whether a later registration with the same id has taken over the key.
-   */
+  /** Whether a later registration with the same id has taken over the key. */
   private boolean isReplaced;
 
-  /**
-   * The write in flight, or a completed future if there is none.
-   */
+  /** The write in flight, or a completed future if there is none. */
   private CompletableFuture<?> writing = CompletableFuture.completedFuture(null);
 
   /** The value of the last write; empty if that was a deletion. */
@@ -104,9 +93,7 @@ final class Publication {
   private Timers.Timer next = () -> {};
   private Watches.@Nullable Watcher watcher;
 
-  /**
-   * Whether the start of the watch is scheduled.
-   */
+  /** Whether the start of the watch is scheduled. */
   private boolean isWatchScheduled;
 
   private boolean isClosed;
@@ -131,9 +118,7 @@ final class Publication {
     this.events = events;
   }
 
-  /**
-   * Writes the current state of the instance, once there is a lease and no write is in flight.
-   */
+  /** Writes the current state of the instance, once there is a lease and no write is in flight. */
   void publish() {
     if (isClosed || isReplaced) {
       return;
@@ -147,9 +132,7 @@ final class Publication {
     }
   }
 
-  /**
-   * Publishes the instance again if its registration was lost.
-   */
+  /** Publishes the instance again if its registration was lost. */
   void restore() {
     if (!isPublished) {
       publish();
@@ -169,9 +152,7 @@ final class Publication {
     return instance;
   }
 
-  /**
-   * Returns whether the instance is currently registered. Thread-safe.
-   */
+  /** Returns whether the instance is currently registered. Thread-safe. */
   boolean isPublished() {
     return isPublished;
   }
@@ -260,9 +241,11 @@ final class Publication {
   }
 
   /**
-   * Handles a failed compare-and-swap. Either the key was deleted, or an earlier write of ours succeeded but its response was lost, or another registration owns the key.
-   * 
-   * <p>A registration takes over another's key only before its first publication, and yields afterwards. Two live processes with the same id would otherwise overwrite each other forever.
+   * Handles a failed compare-and-swap. Either the key was deleted, or an earlier write of ours
+   * succeeded but its response was lost, or another registration owns the key.
+   *
+   * <p>A registration takes over another's key only before its first publication, and yields
+   * afterwards. Two live processes with the same id would otherwise overwrite each other forever.
    */
   private void onConflict(TxnResponse response) {
     List<KeyValue> found = response.getResponses(0).getResponseRange().getKvsList();
@@ -370,9 +353,7 @@ final class Publication {
       // Nothing to do: the lease keeper detects an expiry during an outage.
     }
 
-    /**
-     * Verifies the key after a reconnection. A blind rewrite would send an event to every view.
-     */
+    /** Verifies the key after a reconnection. A blind rewrite would send an event to every view. */
     @Override
     public void resumed() {
       var unused =
@@ -400,7 +381,8 @@ final class Publication {
   }
 
   /**
-   * Deletes the key, if we still own it. The instance is first marked as {@code DRAINING}, so that the {@link LossGuard} of a view does not mistake the deletion for a lost registration.
+   * Deletes the key, if we still own it. The instance is first marked as {@code DRAINING}, so that
+   * the {@link LossGuard} of a view does not mistake the deletion for a lost registration.
    */
   CompletableFuture<Void> close() {
     if (isClosed) {
@@ -440,9 +422,7 @@ final class Publication {
         .build();
   }
 
-  /**
-   * Deletes the key, and retries in the background while a lease could keep it alive.
-   */
+  /** Deletes the key, and retries in the background while a lease could keep it alive. */
   private CompletableFuture<Void> delete() {
     return applyIfOwner(deletion())
         .thenAccept(
@@ -462,6 +442,7 @@ final class Publication {
 
   /**
    * Applies an operation if we own the key. Retries once, in case the etcd member has failed.
+   *
    * @return whether etcd responded
    */
   private CompletableFuture<Boolean> applyIfOwner(RequestOp operation) {
@@ -473,9 +454,12 @@ final class Publication {
   }
 
   /**
-   * Applies an operation under a condition that proves our ownership, so that the key of a successor is never changed.
-   * 
-   * <p>A write without a response may or may not have been applied, so the key can be ours although the condition fails. In that case the stored owner decides, and the operation is retried conditionally on the revision that was just read.
+   * Applies an operation under a condition that proves our ownership, so that the key of a
+   * successor is never changed.
+   *
+   * <p>A write without a response may or may not have been applied, so the key can be ours although
+   * the condition fails. In that case the stored owner decides, and the operation is retried
+   * conditionally on the revision that was just read.
    */
   private CompletableFuture<Boolean> applyIfOwner(RequestOp operation, Compare condition) {
     TxnRequest request =
@@ -493,7 +477,8 @@ final class Publication {
                   ? List.of()
                   : response.getResponses(0).getResponseRange().getKvsList();
           return !found.isEmpty() && isOwn(found.getFirst())
-              ? applyIfOwner(operation, Conditions.writtenIn(key, found.getFirst().getModRevision()))
+              ? applyIfOwner(
+                  operation, Conditions.writtenIn(key, found.getFirst().getModRevision()))
               : CompletableFuture.completedFuture(true);
         });
   }

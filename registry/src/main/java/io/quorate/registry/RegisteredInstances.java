@@ -19,14 +19,10 @@ final class RegisteredInstances {
   private final String service;
   private final int prefixBytes;
 
-  /**
-   * The instances, keyed by the part of the etcd key after the service's prefix.
-   */
+  /** The instances, keyed by the part of the etcd key after the service's prefix. */
   private final SortedMap<String, Instance> registered = new TreeMap<>();
 
-  /**
-   * The status overrides from {@link DrainMarker}s, by instance id.
-   */
+  /** The status overrides from {@link DrainMarker}s, by instance id. */
   private final Map<String, Instance.Status> overrides = new HashMap<>();
 
   RegisteredInstances(ServiceLayout layout, String service) {

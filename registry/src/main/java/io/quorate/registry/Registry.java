@@ -74,15 +74,14 @@ public final class Registry implements AutoCloseable {
 
   /**
    * The sources of time, threads and randomness, which a simulation replaces.
+   *
    * @param executor calls listeners
    * @param ids supplies ids for leases, owners and lock keys
    */
   record Environment(
       Timers timers, Ticker ticker, InstantSource clock, Executor executor, RandomIds ids) {}
 
-  /**
-   * A source of random positive ids.
-   */
+  /** A source of random positive ids. */
   interface RandomIds {
     long next();
   }
@@ -307,7 +306,8 @@ public final class Registry implements AutoCloseable {
 
   /** Reverts {@link #drain}. */
   public CompletableFuture<Void> undrain(String service, String id) {
-    DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(drainKey(service, id)).build();
+    DeleteRangeRequest request =
+        DeleteRangeRequest.newBuilder().setKey(drainKey(service, id)).build();
     return results
         .callOnLoop(() -> client.write(request.getKey(), KVGrpc.getDeleteRangeMethod(), request))
         .thenAccept(done -> {});
@@ -523,7 +523,8 @@ public final class Registry implements AutoCloseable {
                         configurations.forEach(ConfigView::close);
                         metrics.close();
                         loop.close();
-                        var unusedToo = saved.whenComplete((all, saveFailure) -> closed.complete(null));
+                        var unusedToo =
+                            saved.whenComplete((all, saveFailure) -> closed.complete(null));
                       });
         });
     var unused =

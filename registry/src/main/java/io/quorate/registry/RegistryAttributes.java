@@ -3,9 +3,7 @@ package io.quorate.registry;
 import io.opentelemetry.api.common.AttributeKey;
 import io.quorate.core.telemetry.ScopeVersion;
 
-/**
- * The OpenTelemetry attribute keys of the registry's metrics and spans.
- */
+/** The OpenTelemetry attribute keys of the registry's metrics and spans. */
 final class RegistryAttributes {
   static final AttributeKey<String> METHOD = AttributeKey.stringKey("rpc.method");
   static final AttributeKey<String> ERROR = AttributeKey.stringKey("error.type");

@@ -28,9 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
-/**
- * The metrics and spans of a registry. Thread-safe.
- */
+/** The metrics and spans of a registry. Thread-safe. */
 final class RegistryMetrics implements Reports, AutoCloseable {
   private static final String SCOPE = "io.quorate.registry";
 
@@ -50,6 +48,7 @@ final class RegistryMetrics implements Reports, AutoCloseable {
 
   /**
    * Registers the instruments. Gauges are reported until {@link #close}.
+   *
    * @param registered a live, thread-safe collection of this process's registrations
    */
   RegistryMetrics(OpenTelemetry telemetry, Ticker ticker, Collection<Registration> registered) {
@@ -135,9 +134,7 @@ final class RegistryMetrics implements Reports, AutoCloseable {
     }
   }
 
-  /**
-   * Records a contender's wait time, and counts the loss of its lock.
-   */
+  /** Records a contender's wait time, and counts the loss of its lock. */
   void entered(WaitQueue contender) {
     long since = ticker.nanos();
     var unused = contender.owned().thenRun(() -> lockWait.record((ticker.nanos() - since) / 1e9));
@@ -159,9 +156,7 @@ final class RegistryMetrics implements Reports, AutoCloseable {
     divergences.add(1);
   }
 
-  /**
-   * Runs an operation, and traces it in a child span if the caller has an active span.
-   */
+  /** Runs an operation, and traces it in a child span if the caller has an active span. */
   <T> CompletableFuture<T> traced(
       String operation, String name, Supplier<CompletableFuture<T>> begin) {
     if (!Span.current().getSpanContext().isValid()) {

@@ -7,7 +7,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
 /**
- * Moves futures between the event loop and the application. Futures that are returned to the application complete on a separate executor, because a callback on the event loop could stall it, or deadlock by waiting for another result.
+ * Moves futures between the event loop and the application. Futures that are returned to the
+ * application complete on a separate executor, because a callback on the event loop could stall it,
+ * or deadlock by waiting for another result.
  */
 final class Results {
   private final EventLoop loop;
@@ -15,6 +17,7 @@ final class Results {
 
   /**
    * Creates an instance for an event loop.
+   *
    * @param executor runs the application's callbacks
    */
   Results(EventLoop loop, Executor executor) {
@@ -22,17 +25,13 @@ final class Results {
     this.executor = executor;
   }
 
-  /**
-   * Starts a call on the event loop, and returns its result as a future for the application.
-   */
+  /** Starts a call on the event loop, and returns its result as a future for the application. */
   <T> CompletableFuture<T> callOnLoop(Supplier<CompletableFuture<T>> call) {
     CompletableFuture<Void> begun = CompletableFuture.runAsync(() -> {}, loop);
     return of(begun.thenCompose(ignored -> call.get()));
   }
 
-  /**
-   * Returns a future for the application that mirrors an internal future.
-   */
+  /** Returns a future for the application that mirrors an internal future. */
   <T> CompletableFuture<T> of(CompletableFuture<T> source) {
     if (source.isDone()) {
       return source.copy(); // Callbacks will run on the caller's thread.
@@ -52,16 +51,12 @@ final class Results {
     return result;
   }
 
-  /**
-   * Runs application code on the executor, and passes its result back to the event loop.
-   */
+  /** Runs application code on the executor, and passes its result back to the event loop. */
   <T> CompletableFuture<T> from(Supplier<T> code) {
     return CompletableFuture.supplyAsync(code, executor).thenApplyAsync(value -> value, loop);
   }
 
-  /**
-   * Completes a future on the executor, or inline if the executor has been shut down.
-   */
+  /** Completes a future on the executor, or inline if the executor has been shut down. */
   void dispatch(Runnable completion) {
     try {
       executor.execute(completion);

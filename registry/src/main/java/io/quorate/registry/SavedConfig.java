@@ -7,6 +7,7 @@ import java.util.Map;
 
 /**
  * The contents of the file that caches the last valid entries of a configuration.
+ *
  * @param version the version of the file format
  * @param prefix the key prefix, stored so that a file from another namespace is not used
  * @param at when the entries were written to the file

@@ -24,13 +24,12 @@ public final class ServiceView implements AutoCloseable {
 
   private final AtomicBoolean isClosed = new AtomicBoolean();
 
-  /**
-   * The snapshot at the time of closing; null while the view is open.
-   */
+  /** The snapshot at the time of closing; null while the view is open. */
   private volatile @Nullable ServiceSnapshot last;
 
   /**
    * Creates a view.
+   *
    * @param release releases this view's reference to {@code shared}
    */
   ServiceView(SharedView shared, InstantSource clock, Runnable release) {

@@ -22,7 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The local copy of a service's instances. All {@link ServiceView}s of the service share it, so etcd is read and watched only once.
+ * The local copy of a service's instances. All {@link ServiceView}s of the service share it, so
+ * etcd is read and watched only once.
  */
 final class SharedView {
   private static final Logger log = LoggerFactory.getLogger(SharedView.class);
@@ -43,14 +44,10 @@ final class SharedView {
   private final CompletableFuture<ServiceSnapshot> first = new CompletableFuture<>();
   private final Listeners<ServiceSnapshot> listeners;
 
-  /**
-   * Like {@code listeners}, but also notified if only the freshness or the held count changes.
-   */
+  /** Like {@code listeners}, but also notified if only the freshness or the held count changes. */
   private final Listeners<ServiceSnapshot> conditions;
 
-  /**
-   * Tasks to run on closing, which fail the pending futures of {@link ServiceView#when}.
-   */
+  /** Tasks to run on closing, which fail the pending futures of {@link ServiceView#when}. */
   private final Set<Runnable> closeHooks = ConcurrentHashMap.newKeySet();
 
   private volatile boolean isClosed;
@@ -67,27 +64,22 @@ final class SharedView {
   private Timers.Timer holding = () -> {};
   private boolean isKnown;
 
-  /**
-   * Whether a write to the cache file is scheduled.
-   */
+  /** Whether a write to the cache file is scheduled. */
   private boolean isSaving;
 
   private volatile ServiceSnapshot current;
 
-  /**
-   * The time at which the view became stale, or {@link #LIVE} if it is not stale.
-   */
+  /** The time at which the view became stale, or {@link #LIVE} if it is not stale. */
   private volatile long staleSinceNanos;
 
-  /**
-   * The reference count. Guarded by the map in {@link SharedViews}.
-   */
+  /** The reference count. Guarded by the map in {@link SharedViews}. */
   int users;
 
   private boolean isBegun;
 
   /**
    * Creates a view that has no data until {@link #begin} is called.
+   *
    * @param executor calls the listeners
    * @param mirrors creates the mirror of the service's keys
    * @param file the disk cache for a start during an etcd outage, or null for none
@@ -118,9 +110,7 @@ final class SharedView {
     mirror = mirrors.apply(new ChangeListener());
   }
 
-  /**
-   * Starts following etcd. Idempotent. Call on the event loop.
-   */
+  /** Starts following etcd. Idempotent. Call on the event loop. */
   void begin() {
     if (!isBegun) {
       isBegun = true;
@@ -133,9 +123,7 @@ final class SharedView {
     return service;
   }
 
-  /**
-   * Returns how long the view has been stale, or 0 if it is live. Thread-safe.
-   */
+  /** Returns how long the view has been stale, or 0 if it is live. Thread-safe. */
   long staleNanos() {
     long since = staleSinceNanos;
     return since == LIVE ? 0 : loop.nanos() - since;
@@ -176,6 +164,7 @@ final class SharedView {
 
   /**
    * Registers a task to run on closing, or runs it now if the view is already closed.
+   *
    * @return an action that unregisters the task
    */
   Runnable onClose(Runnable task) {

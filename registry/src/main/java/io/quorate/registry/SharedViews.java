@@ -9,12 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/**
- * Keeps one reference-counted {@link SharedView} per service. Thread-safe.
- */
+/** Keeps one reference-counted {@link SharedView} per service. Thread-safe. */
 final class SharedViews {
   /**
-   * How long a service is still watched after its last view is closed. A gRPC channel that leaves idle mode opens a new view, possibly during an etcd outage.
+   * How long a service is still watched after its last view is closed. A gRPC channel that leaves
+   * idle mode opens a new view, possibly during an etcd outage.
    */
   private static final Duration LINGER = Duration.ofMinutes(1);
 
@@ -72,6 +71,7 @@ final class SharedViews {
 
   /**
    * Stops watching all services; their views keep their last state. Call on the event loop.
+   *
    * @return completes when the cache files are up to date
    */
   CompletableFuture<Void> close() {

@@ -26,11 +26,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One contender's entry in the FIFO queue of a lock or election, following etcd's lock recipe.
- * 
- * <p>Each contender creates a key under a common prefix, attached to its lease, and the key with the lowest create revision holds the lock. A waiter watches only its predecessor, so a release wakes one waiter and causes no thundering herd.
- * 
- * <p>The key's create revision is the fencing token. Locks are granted in order of create revision, so each holder's token is greater than those of all earlier holders. A resource can therefore reject writes from a holder that was paused beyond the expiry of its lease.
- * 
+ *
+ * <p>Each contender creates a key under a common prefix, attached to its lease, and the key with
+ * the lowest create revision holds the lock. A waiter watches only its predecessor, so a release
+ * wakes one waiter and causes no thundering herd.
+ *
+ * <p>The key's create revision is the fencing token. Locks are granted in order of create revision,
+ * so each holder's token is greater than those of all earlier holders. A resource can therefore
+ * reject writes from a holder that was paused beyond the expiry of its lease.
+ *
  * <p>Used on the {@link EventLoop}.
  */
 final class WaitQueue {
@@ -46,17 +50,13 @@ final class WaitQueue {
   private final ByteString key;
   private final ByteString value;
 
-  /**
-   * Completes with the fencing token on acquisition, or fails if the contender leaves first.
-   */
+  /** Completes with the fencing token on acquisition, or fails if the contender leaves first. */
   private final CompletableFuture<Long> owned = new CompletableFuture<>();
 
   private final CompletableFuture<String> lost = new CompletableFuture<>();
   private final CompletableFuture<Void> left = new CompletableFuture<>();
 
-  /**
-   * Whether a predecessor is known to exist. False while the watch on it is disconnected.
-   */
+  /** Whether a predecessor is known to exist. False while the watch on it is disconnected. */
   private boolean isBlocked;
 
   private boolean leavesWhenBlocked;
@@ -67,9 +67,7 @@ final class WaitQueue {
    */
   private long token;
 
-  /**
-   * The sequence number of the latest request. Responses to earlier requests are ignored.
-   */
+  /** The sequence number of the latest request. Responses to earlier requests are ignored. */
   private long latestRequest;
 
   private int failures;
@@ -79,6 +77,7 @@ final class WaitQueue {
 
   /**
    * Creates a contender that has not joined the queue yet.
+   *
    * @param prefix the prefix of all contenders' keys
    * @param end the exclusive end of that key range
    * @param name the unique key suffix of this contender
@@ -112,9 +111,7 @@ final class WaitQueue {
     return lost;
   }
 
-  /**
-   * Completes once the contender has left and the first attempt to delete its key has finished.
-   */
+  /** Completes once the contender has left and the first attempt to delete its key has finished. */
   CompletableFuture<Void> left() {
     return left;
   }
@@ -134,9 +131,7 @@ final class WaitQueue {
     return hasLeft;
   }
 
-  /**
-   * Leaves the queue as soon as another contender is known to be ahead, possibly immediately.
-   */
+  /** Leaves the queue as soon as another contender is known to be ahead, possibly immediately. */
   void leaveWhenBlocked() {
     leavesWhenBlocked = true;
     blocked(isBlocked);
@@ -153,16 +148,12 @@ final class WaitQueue {
     return key;
   }
 
-  /**
-   * Returns whether the contender has left or its lease is about to expire. Thread-safe.
-   */
+  /** Returns whether the contender has left or its lease is about to expire. Thread-safe. */
   boolean isEnding() {
     return hasLeft || lease.isEnding();
   }
 
-  /**
-   * Joins the back of the queue by creating our key, after obtaining a lease if necessary.
-   */
+  /** Joins the back of the queue by creating our key, after obtaining a lease if necessary. */
   void enter() {
     if (hasLeft || token != 0) {
       return;
@@ -200,7 +191,8 @@ final class WaitQueue {
   }
 
   /**
-   * Sends a request and retries it with backoff until it succeeds or is superseded. If the lease has expired, the contender rejoins at the back of the queue with a new lease.
+   * Sends a request and retries it with backoff until it succeeds or is superseded. If the lease
+   * has expired, the contender rejoins at the back of the queue with a new lease.
    */
   private void send(TxnRequest request, long leaseId, ResponseHandler handler) {
     send(request, leaseId, handler, ++latestRequest);
@@ -233,8 +225,11 @@ final class WaitQueue {
 
   /**
    * Looks up our predecessor and watches it, or acquires the lock if there is none.
-   * 
-   * <p>The same transaction checks that our own key still exists. Otherwise a contender whose lease has expired could find no predecessor and consider itself the holder at the same time as its successor. The lookup is repeated when the predecessor is deleted, because that may have been a waiter that left, rather than the holder.
+   *
+   * <p>The same transaction checks that our own key still exists. Otherwise a contender whose lease
+   * has expired could find no predecessor and consider itself the holder at the same time as its
+   * successor. The lookup is repeated when the predecessor is deleted, because that may have been a
+   * waiter that left, rather than the holder.
    */
   private void checkPredecessor() {
     stopWatching();
@@ -316,9 +311,7 @@ final class WaitQueue {
     }
   }
 
-  /**
-   * Reports the lock as lost shortly before the lease can expire, or schedules the next check.
-   */
+  /** Reports the lock as lost shortly before the lease can expire, or schedules the next check. */
   private void checkLease() {
     if (hasLeft) {
       return;
@@ -330,9 +323,7 @@ final class WaitQueue {
     }
   }
 
-  /**
-   * Handles the grant of a new lease. A key attached to the previous lease no longer exists.
-   */
+  /** Handles the grant of a new lease. A key attached to the previous lease no longer exists. */
   void leaseReplaced() {
     if (token != 0) {
       onKeyDeleted("the lease has ended");
@@ -360,6 +351,7 @@ final class WaitQueue {
 
   /**
    * Leaves the queue for good, and releases the lock if it is held.
+   *
    * @param why fails {@link #owned} if that has not completed
    */
   void leave(RuntimeException why) {
@@ -373,9 +365,7 @@ final class WaitQueue {
     delete(lease.id());
   }
 
-  /**
-   * Deletes our key. It blocks all successors, so failures are retried while the lease exists.
-   */
+  /** Deletes our key. It blocks all successors, so failures are retried while the lease exists. */
   private void delete(long leaseId) {
     CompletableFuture<?> deleted =
         client.call(

@@ -20,9 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests against an installed etcd that requires a password or a client certificate.
- */
+/** Tests against an installed etcd that requires a password or a client certificate. */
 @Timeout(300)
 @Tag("integration")
 class AuthenticationTest {
@@ -57,9 +55,7 @@ class AuthenticationTest {
     }
   }
 
-  /**
-   * The shared watch stream still has the token with which it was opened.
-   */
+  /** The shared watch stream still has the token with which it was opened. */
   @Test
   void a_new_view_receives_changes_after_the_token_is_invalidated(@TempDir Path directory)
       throws Exception {

@@ -72,9 +72,7 @@ abstract class ChannelScenarios {
   private final List<ManagedChannel> channels = new ArrayList<>();
   private volatile boolean isStopped;
 
-  /**
-   * The total number of connections that the servers have accepted.
-   */
+  /** The total number of connections that the servers have accepted. */
   private final AtomicInteger connections = new AtomicInteger();
 
   ChannelScenarios(boolean isInstalled, Path directory) throws Exception {
@@ -105,9 +103,7 @@ abstract class ChannelScenarios {
     etcd.close();
   }
 
-  /**
-   * Starts and registers a server that responds with its number.
-   */
+  /** Starts and registers a server that responds with its number. */
   private Registration serve(int number, String version) throws IOException {
     return serve(number, version, new ServerDrain());
   }
@@ -383,9 +379,7 @@ abstract class ChannelScenarios {
                       "childPolicy",
                       List.of(Map.of("registry_least_loaded", Map.of()))))));
 
-  /**
-   * gRPC's outlier detection cannot accept a new subchannel for an address that it has ejected.
-   */
+  /** gRPC's outlier detection cannot accept a new subchannel for an address that it has ejected. */
   @Tag("integration")
   @Test
   void an_ejected_server_gets_calls_again_after_it_drains_and_returns() throws Exception {
@@ -408,13 +402,12 @@ abstract class ChannelScenarios {
     server.update(now -> now.status(Instance.Status.DRAINING));
     await().until(() -> callError(client).contains("no instance is serving"));
     server.update(now -> now.status(Instance.Status.SERVING));
-    String callError = await().until(() -> callError(client), reason -> !reason.startsWith("UNAVAILABLE"));
+    String callError =
+        await().until(() -> callError(client), reason -> !reason.startsWith("UNAVAILABLE"));
     assertThat(callError).isEmpty();
   }
 
-  /**
-   * Makes a call, and returns its error message or an empty string on success.
-   */
+  /** Makes a call, and returns its error message or an empty string on success. */
   private static String callError(KVGrpc.KVBlockingStub client) {
     try {
       var unused = client.range(RangeRequest.getDefaultInstance());

@@ -22,9 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DeploymentContractTest {
   private static final List<String> SERVICES = List.of("orders", "refund", "search");
 
-  /**
-   * For tests that are not about lease expiry, so that a busy machine cannot cause one.
-   */
+  /** For tests that are not about lease expiry, so that a busy machine cannot cause one. */
   private static final RegistryConfig LONG_TIMEOUTS =
       RegistryConfig.defaults().timeout(Duration.ofMinutes(1)).ttl(Duration.ofSeconds(30));
 
@@ -105,7 +103,8 @@ class DeploymentContractTest {
   }
 
   /**
-   * Locks are only guaranteed to survive if the client has the list of members. etcd's grpc-proxy does not fail over from a suspended member.
+   * Locks are only guaranteed to survive if the client has the list of members. etcd's grpc-proxy
+   * does not fail over from a suspended member.
    */
   @Tag("long")
   @ParameterizedTest

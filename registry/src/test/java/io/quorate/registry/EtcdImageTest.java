@@ -10,9 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.testcontainers.containers.GenericContainer;
 
-/**
- * Tests against etcd in a container. The property {@code quorate.image.etcd} selects the image.
- */
+/** Tests against etcd in a container. The property {@code quorate.image.etcd} selects the image. */
 @Tag("containers")
 @Timeout(300)
 class EtcdImageTest {

@@ -10,14 +10,13 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
-/**
- * The application sees changes in order, even if its executor reorders tasks.
- */
+/** The application sees changes in order, even if its executor reorders tasks. */
 class EventOrderTest {
   private static final String LIMIT = "quorate/v1/config/orders/limit";
 
   /**
-   * Queues tasks while {@code isBusy} is set. The next submission after that runs them all on the calling thread, in reverse order.
+   * Queues tasks while {@code isBusy} is set. The next submission after that runs them all on the
+   * calling thread, in reverse order.
    */
   private static final class ReorderingExecutor implements Executor {
     final Deque<Runnable> tasks = new ArrayDeque<>();

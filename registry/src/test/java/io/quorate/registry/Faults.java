@@ -19,18 +19,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Injects network faults between a client and an etcd member. Thread-safe.
- */
+/** Injects network faults between a client and an etcd member. Thread-safe. */
 final class Faults implements ClientInterceptor {
-  /**
-   * The method name of each call so far.
-   */
+  /** The method name of each call so far. */
   private final Queue<String> calls = new ConcurrentLinkedQueue<>();
 
-  /**
-   * Serializes access to the mutable state below.
-   */
+  /** Serializes access to the mutable state below. */
   private final SynchronizationContext context =
       new SynchronizationContext(
           (thread, failure) -> {
@@ -41,55 +35,37 @@ final class Faults implements ClientInterceptor {
   private boolean isDown;
   private boolean isSilent;
 
-  /**
-   * The number of streams still to fail right after their first response.
-   */
+  /** The number of streams still to fail right after their first response. */
   volatile int shortStreams;
 
-  /**
-   * Whether response messages are silently dropped, which real gRPC never does.
-   */
+  /** Whether response messages are silently dropped, which real gRPC never does. */
   volatile boolean isDropping;
 
-  /**
-   * Whether each response is delivered twice.
-   */
+  /** Whether each response is delivered twice. */
   volatile boolean isRepeating;
 
-  /**
-   * Supplies each call with an executor that carries its messages, and may delay them.
-   */
+  /** Supplies each call with an executor that carries its messages, and may delay them. */
   volatile Supplier<Executor> network = () -> Runnable::run;
 
-  /**
-   * The method whose responses wait for {@link #deliver}.
-   */
+  /** The method whose responses wait for {@link #deliver}. */
   private @Nullable String held;
 
-  /**
-   * One held part of a response: its headers, a message or its status.
-   */
+  /** One held part of a response: its headers, a message or its status. */
   private record Part(Call<?, ?> call, Runnable arrival) {}
 
   private final Queue<Part> onHold = new ConcurrentLinkedQueue<>();
 
-  /**
-   * The method whose next call fails instead of delivering its response.
-   */
+  /** The method whose next call fails instead of delivering its response. */
   private @Nullable String lost;
 
-  /**
-   * The method whose next response is dropped while its call stays open.
-   */
+  /** The method whose next response is dropped while its call stays open. */
   private @Nullable String dropped;
 
   void dropOnce(MethodDescriptor<?, ?> method) {
     context.execute(() -> dropped = method.getFullMethodName());
   }
 
-  /**
-   * Breaks the connection: open and new calls fail with {@code UNAVAILABLE}.
-   */
+  /** Breaks the connection: open and new calls fail with {@code UNAVAILABLE}. */
   void kill() {
     context.execute(
         () -> {
@@ -98,16 +74,12 @@ final class Faults implements ClientInterceptor {
         });
   }
 
-  /**
-   * Silently drops all traffic, as if the member hung.
-   */
+  /** Silently drops all traffic, as if the member hung. */
   void suspend() {
     context.execute(() -> isSilent = true);
   }
 
-  /**
-   * Reverts {@link #kill} and {@link #suspend}, and fails the calls that are still open.
-   */
+  /** Reverts {@link #kill} and {@link #suspend}, and fails the calls that are still open. */
   void heal() {
     context.execute(
         () -> {
@@ -117,9 +89,7 @@ final class Faults implements ClientInterceptor {
         });
   }
 
-  /**
-   * Closes all open calls with a status, as if the member had sent it.
-   */
+  /** Closes all open calls with a status, as if the member had sent it. */
   void end(Status status) {
     context.execute(() -> endAll(status));
   }
@@ -128,23 +98,17 @@ final class Faults implements ClientInterceptor {
     List.copyOf(open).forEach(call -> call.end(status));
   }
 
-  /**
-   * Lets the next call of a method take effect in etcd, but fails it with {@code UNAVAILABLE}.
-   */
+  /** Lets the next call of a method take effect in etcd, but fails it with {@code UNAVAILABLE}. */
   void loseResponse(MethodDescriptor<?, ?> method) {
     context.execute(() -> lost = method.getFullMethodName());
   }
 
-  /**
-   * Holds back the responses of a method until the test delivers them.
-   */
+  /** Holds back the responses of a method until the test delivers them. */
   void hold(MethodDescriptor<?, ?> method) {
     context.execute(() -> held = method.getFullMethodName());
   }
 
-  /**
-   * Delivers the oldest held response.
-   */
+  /** Delivers the oldest held response. */
   void deliver() {
     context.execute(
         () -> {
@@ -155,9 +119,7 @@ final class Faults implements ClientInterceptor {
         });
   }
 
-  /**
-   * Delivers all held responses and stops holding new ones.
-   */
+  /** Delivers all held responses and stops holding new ones. */
   void deliverAll() {
     context.execute(
         () -> {
@@ -184,9 +146,7 @@ final class Faults implements ClientInterceptor {
     private boolean losesResponse;
     private @Nullable Listener<R> listener;
 
-    /**
-     * Whether the call has reached the member.
-     */
+    /** Whether the call has reached the member. */
     private boolean isStarted;
 
     private boolean isClosed;

@@ -14,9 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 
-/**
- * Runs the etcd that is installed on this machine as a child process.
- */
+/** Runs the etcd that is installed on this machine as a child process. */
 final class InstalledEtcd implements AutoCloseable {
   private final Path directory;
   private final int port = Ports.reserve();
@@ -32,6 +30,7 @@ final class InstalledEtcd implements AutoCloseable {
 
   /**
    * Starts etcd. {@link #channel} uses plaintext, so it does not work with {@code https}.
+   *
    * @param flags the flags in addition to the data directory and the URLs
    */
   InstalledEtcd(Path directory, String scheme, List<String> flags) throws IOException {
@@ -55,9 +54,7 @@ final class InstalledEtcd implements AutoCloseable {
         .start();
   }
 
-  /**
-   * Returns the client URL.
-   */
+  /** Returns the client URL. */
   String url() {
     return scheme + "://127.0.0.1:" + port;
   }
@@ -82,9 +79,7 @@ final class InstalledEtcd implements AutoCloseable {
     process.close();
   }
 
-  /**
-   * Sends a signal such as {@code STOP} to the process.
-   */
+  /** Sends a signal such as {@code STOP} to the process. */
   void signal(String name) {
     try {
       process.signal(name);
@@ -93,9 +88,7 @@ final class InstalledEtcd implements AutoCloseable {
     }
   }
 
-  /**
-   * Deletes the data directory. etcd must be stopped.
-   */
+  /** Deletes the data directory. etcd must be stopped. */
   void deleteData() {
     try {
       WorkDirectory.delete(directory.resolve("data"));
@@ -104,9 +97,7 @@ final class InstalledEtcd implements AutoCloseable {
     }
   }
 
-  /**
-   * Restarts etcd with its data.
-   */
+  /** Restarts etcd with its data. */
   void restart() throws IOException {
     process = serve();
   }

@@ -18,7 +18,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Runs scenarios against the installed etcd in real time, with a fault-injecting proxy per registry.
+ * Runs scenarios against the installed etcd in real time, with a fault-injecting proxy per
+ * registry.
  */
 final class InstalledWorld extends World {
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
@@ -40,9 +41,7 @@ final class InstalledWorld extends World {
     }
   }
 
-  /**
-   * The timeouts tolerate a machine that stalls for several seconds.
-   */
+  /** The timeouts tolerate a machine that stalls for several seconds. */
   @Override
   RegistryConfig config() {
     return RegistryConfig.defaults()
@@ -78,9 +77,7 @@ final class InstalledWorld extends World {
     return System.nanoTime();
   }
 
-  /**
-   * Waits in real time, because the clock of a real etcd cannot be advanced.
-   */
+  /** Waits in real time, because the clock of a real etcd cannot be advanced. */
   @Override
   void advance(Duration by) {
     long end = nanos() + by.toNanos();

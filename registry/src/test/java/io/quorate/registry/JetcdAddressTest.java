@@ -48,7 +48,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(300)
 class JetcdAddressTest {
-  static final RegistryConfig LONG_TIMEOUTS = RegistryConfig.defaults().timeout(Duration.ofMinutes(1));
+  static final RegistryConfig LONG_TIMEOUTS =
+      RegistryConfig.defaults().timeout(Duration.ofMinutes(1));
 
   static ByteSequence bytes(String text) {
     return ByteSequence.from(text, UTF_8);

@@ -15,18 +15,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Checks mutual exclusion and fencing in random histories with network faults and etcd outages.
- */
+/** Checks mutual exclusion and fencing in random histories with network faults and etcd outages. */
 @Tag("long")
 class LockHistoryTest {
   private static final int SEEDS = 300;
   private static final int STEPS = 600;
   private static final Duration STEP = Duration.ofMillis(100);
 
-  /**
-   * A process that repeatedly requests the lock, writes under it and releases it.
-   */
+  /** A process that repeatedly requests the lock, writes under it and releases it. */
   private static final class Contender {
     final Faults faults = new Faults();
     final Registry registry;

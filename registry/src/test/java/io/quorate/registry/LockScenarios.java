@@ -25,9 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/**
- * Tests locks and elections, including failures of holders, waiters and etcd.
- */
+/** Tests locks and elections, including failures of holders, waiters and etcd. */
 @Timeout(300)
 @Execution(ExecutionMode.CONCURRENT)
 abstract class LockScenarios {
@@ -59,9 +57,7 @@ abstract class LockScenarios {
     return future.join();
   }
 
-  /**
-   * Requests the lock, and returns once the waiter's key exists in etcd.
-   */
+  /** Requests the lock, and returns once the waiter's key exists in etcd. */
   private CompletableFuture<HeldLock> queue(Registry registry) {
     int before = world.all(KEYS).size();
     CompletableFuture<HeldLock> waiting = registry.lock("jobs");
@@ -69,9 +65,7 @@ abstract class LockScenarios {
     return waiting;
   }
 
-  /**
-   * Returns a registry that tolerates delayed responses and replaces a lost lease immediately.
-   */
+  /** Returns a registry that tolerates delayed responses and replaces a lost lease immediately. */
   private Registry patient(Faults faults) {
     return world.registry(
         faults, world.config().timeout(Duration.ofMinutes(1)).spread(Duration.ZERO));
@@ -214,9 +208,7 @@ abstract class LockScenarios {
     assertThatThrownBy(() -> one.election("")).hasMessageStartingWith("election: ''");
   }
 
-  /**
-   * The lease's TTL counts from the grant that succeeded, not from the first attempt.
-   */
+  /** The lease's TTL counts from the grant that succeeded, not from the first attempt. */
   @Test
   void a_lock_requested_during_an_outage_is_acquired_and_kept_afterwards() {
     world.kill();
@@ -274,9 +266,7 @@ abstract class LockScenarios {
     assertThat(await(waiting).token()).isGreaterThan(next.token());
   }
 
-  /**
-   * A response about a deleted key must not apply to its replacement, which has another token.
-   */
+  /** A response about a deleted key must not apply to its replacement, which has another token. */
   @Test
   void a_stale_response_about_a_deleted_key_does_not_grant_the_lock() {
     assumeTrue(kind == World.Kind.VIRTUAL);

@@ -6,9 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Tests failover between the members of a partitioned three-member etcd cluster.
- */
+/** Tests failover between the members of a partitioned three-member etcd cluster. */
 @Timeout(300)
 @Tag("repeat")
 class MembersTest {

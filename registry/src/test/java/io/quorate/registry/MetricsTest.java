@@ -44,9 +44,7 @@ class MetricsTest {
     telemetry.close();
   }
 
-  /**
-   * Returns all metric values, keyed by unprefixed name and state attribute.
-   */
+  /** Returns all metric values, keyed by unprefixed name and state attribute. */
   private Map<String, Double> values() {
     Map<String, Double> values = new TreeMap<>();
     for (MetricData metric : reader.collectAllMetrics()) {

@@ -19,9 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Checks that registrations and views converge after random sequences of faults.
- */
+/** Checks that registrations and views converge after random sequences of faults. */
 @Tag("long")
 class OutageHistoryTest {
   private static final int SEEDS = 300;
@@ -29,9 +27,7 @@ class OutageHistoryTest {
   private static final Duration STEP = Duration.ofMillis(200);
   private static final String KEYS = "quorate/v1/services/orders/";
 
-  /**
-   * Returns a network link for one call, which delays its messages by a random, fixed time.
-   */
+  /** Returns a network link for one call, which delays its messages by a random, fixed time. */
   static Executor slow(VirtualWorld world, SeededRandom random) {
     Duration delay = Duration.ofMillis(random.below(4_000));
     return message -> world.time.after(delay, message);

@@ -21,9 +21,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A gRPC proxy that forwards all calls to an etcd member and injects {@link Faults}.
- */
+/** A gRPC proxy that forwards all calls to an etcd member and injects {@link Faults}. */
 final class Proxy implements AutoCloseable {
   private final Channel member;
   private final Server server;
@@ -47,9 +45,7 @@ final class Proxy implements AutoCloseable {
             .build();
   }
 
-  /**
-   * Returns the client's channel to this proxy.
-   */
+  /** Returns the client's channel to this proxy. */
   Channel channel() {
     return channel;
   }

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests recovery when etcd has lost or resurrected data during an outage, even if its revision has not decreased. Runs in virtual time.
+ * Tests recovery when etcd has lost or resurrected data during an outage, even if its revision has
+ * not decreased. Runs in virtual time.
  */
 final class ReconciliationTest {
   private static final String POOL = "quorate/v1/config/limits/pool";

@@ -26,9 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/**
- * Tests registrations and their lease under outages, lost responses and conflicting ids.
- */
+/** Tests registrations and their lease under outages, lost responses and conflicting ids. */
 @Timeout(300)
 @Execution(ExecutionMode.CONCURRENT)
 abstract class RegistrationScenarios {
@@ -128,9 +126,7 @@ abstract class RegistrationScenarios {
     others.close();
   }
 
-  /**
-   * The replaced instance watches for the key's deletion, and a compaction cancels that watch.
-   */
+  /** The replaced instance watches for the key's deletion, and a compaction cancels that watch. */
   @Test
   void a_replaced_instance_registers_again_even_after_a_compaction() {
     register(1);
@@ -208,9 +204,7 @@ abstract class RegistrationScenarios {
     assertThat(leases()).hasSize(1);
   }
 
-  /**
-   * An unresponsive member gets no second renewal until the first has timed out.
-   */
+  /** An unresponsive member gets no second renewal until the first has timed out. */
   @Test
   void at_most_one_renewal_is_in_flight() {
     long begun = world.nanos();
@@ -279,9 +273,7 @@ abstract class RegistrationScenarios {
     assertThat(leases()).hasSize(1);
   }
 
-  /**
-   * A write fails with "lease not found" only after the next lease has already been granted.
-   */
+  /** A write fails with "lease not found" only after the next lease has already been granted. */
   @Test
   void an_instance_registers_again_after_a_delayed_lease_not_found_error() {
     assumeTrue(kind == World.Kind.VIRTUAL);

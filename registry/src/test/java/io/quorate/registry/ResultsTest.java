@@ -11,9 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Application callbacks may block without deadlocking the event loop.
- */
+/** Application callbacks may block without deadlocking the event loop. */
 @Timeout(300)
 @Tag("repeat")
 class ResultsTest {

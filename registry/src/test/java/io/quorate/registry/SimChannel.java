@@ -36,7 +36,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated gRPC channel. It runs the real name resolver and load-balancing policies over fake connections in virtual time.
+ * A simulated gRPC channel. It runs the real name resolver and load-balancing policies over fake
+ * connections in virtual time.
  */
 final class SimChannel extends LoadBalancer.Helper implements AutoCloseable {
   private static final Duration CONNECT = Duration.ofMillis(1);
@@ -60,9 +61,7 @@ final class SimChannel extends LoadBalancer.Helper implements AutoCloseable {
   /** The server port of each open connection. */
   final List<Integer> connections = new ArrayList<>();
 
-  /**
-   * The number of resolver results, subchannel state changes and picker updates.
-   */
+  /** The number of resolver results, subchannel state changes and picker updates. */
   int events;
 
   /** How many results came on another thread, where they would race with virtual time. */
@@ -204,9 +203,7 @@ final class SimChannel extends LoadBalancer.Helper implements AutoCloseable {
       return SimChannel.this.getChannelLogger();
     }
 
-    /**
-     * Gives access to this connection through the subchannel wrappers of a policy.
-     */
+    /** Gives access to this connection through the subchannel wrappers of a policy. */
     @Override
     public Object getInternalSubchannel() {
       return this;

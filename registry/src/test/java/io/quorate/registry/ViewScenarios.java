@@ -27,9 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/**
- * Tests service views under etcd outages, compactions and faulty watch streams.
- */
+/** Tests service views under etcd outages, compactions and faulty watch streams. */
 @Timeout(300)
 @Execution(ExecutionMode.CONCURRENT)
 abstract class ViewScenarios {
@@ -38,9 +36,7 @@ abstract class ViewScenarios {
   private final boolean isInstalled;
   private final World world;
 
-  /**
-   * The faults on the connection of {@code clients}, which owns the view.
-   */
+  /** The faults on the connection of {@code clients}, which owns the view. */
   private final Faults faults = new Faults();
 
   private final Registry servers;
@@ -270,7 +266,10 @@ abstract class ViewScenarios {
       world.put(KEYS + "x", "{\"host\":\"h\",\"weight\":%d}".formatted(weight));
     }
     world.await(
-        () -> assertThat(received.get().instances()).singleElement().returns(1_000, Instance::weight));
+        () ->
+            assertThat(received.get().instances())
+                .singleElement()
+                .returns(1_000, Instance::weight));
     isSlow.countDown();
     world.await(() -> assertThat(seen.getLast()).isEqualTo(view.current()));
     assertThat(seen).hasSize(2);
@@ -400,9 +399,7 @@ abstract class ViewScenarios {
     }
   }
 
-  /**
-   * No later event reveals the gap, so only the periodic check can detect it.
-   */
+  /** No later event reveals the gap, so only the periodic check can detect it. */
   @Test
   void a_view_that_missed_the_last_event_is_reloaded() {
     register(1);

@@ -14,9 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/**
- * Runs scenarios deterministically on the test's thread, with a fake etcd and virtual time.
- */
+/** Runs scenarios deterministically on the test's thread, with a fake etcd and virtual time. */
 final class VirtualWorld extends World {
   private static final Duration STEP = Duration.ofMillis(10);
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
@@ -27,9 +25,7 @@ final class VirtualWorld extends World {
   private final List<ManagedChannel> channels = new ArrayList<>();
   private ManagedChannel present = connect();
 
-  /**
-   * A channel that delegates to the current etcd, which {@link #wipe} replaces.
-   */
+  /** A channel that delegates to the current etcd, which {@link #wipe} replaces. */
   private final Channel member =
       new Channel() {
         @Override
@@ -43,14 +39,10 @@ final class VirtualWorld extends World {
         }
       };
 
-  /**
-   * Runs the application's callbacks.
-   */
+  /** Runs the application's callbacks. */
   Executor callbacks = Runnable::run;
 
-  /**
-   * Whether etcd's clock advances with virtual time.
-   */
+  /** Whether etcd's clock advances with virtual time. */
   private boolean isEtcdAwake = true;
 
   private boolean isDown;

@@ -15,7 +15,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The environment of a scenario: an etcd, a clock, and registries with fault injection. Each scenario runs both in a deterministic simulation and against the installed etcd in real time.
+ * The environment of a scenario: an etcd, a clock, and registries with fault injection. Each
+ * scenario runs both in a deterministic simulation and against the installed etcd in real time.
  */
 abstract class World implements AutoCloseable {
   enum Kind {
@@ -24,6 +25,7 @@ abstract class World implements AutoCloseable {
 
     /**
      * Creates an environment of this kind.
+     *
      * @param directory the directory for etcd's data
      */
     World open(Path directory) throws IOException {
@@ -31,19 +33,13 @@ abstract class World implements AutoCloseable {
     }
   }
 
-  /**
-   * The skew that is added to the wall clock.
-   */
+  /** The skew that is added to the wall clock. */
   volatile Duration clockSkew = Duration.ZERO;
 
-  /**
-   * Returns a configuration whose timeouts suit this environment.
-   */
+  /** Returns a configuration whose timeouts suit this environment. */
   abstract RegistryConfig config();
 
-  /**
-   * Creates a registry that represents a separate process, connected through {@code faults}.
-   */
+  /** Creates a registry that represents a separate process, connected through {@code faults}. */
   abstract Registry registry(Faults faults, RegistryConfig config);
 
   final Registry registry(Faults faults) {
@@ -52,44 +48,28 @@ abstract class World implements AutoCloseable {
 
   abstract long nanos();
 
-  /**
-   * Advances virtual time, or waits in real time.
-   */
+  /** Advances virtual time, or waits in real time. */
   abstract void advance(Duration by);
 
-  /**
-   * Advances time until an assertion passes, for at most a minute.
-   */
+  /** Advances time until an assertion passes, for at most a minute. */
   abstract void await(Runnable assertion);
 
-  /**
-   * Kills etcd. Its leases do not expire while it is down.
-   */
+  /** Kills etcd. Its leases do not expire while it is down. */
   abstract void kill();
 
-  /**
-   * Restarts etcd with its data.
-   */
+  /** Restarts etcd with its data. */
   abstract void restart();
 
-  /**
-   * Suspends etcd, so that connections stay open but get no responses.
-   */
+  /** Suspends etcd, so that connections stay open but get no responses. */
   abstract void suspend();
 
-  /**
-   * Resumes etcd after {@link #suspend}.
-   */
+  /** Resumes etcd after {@link #suspend}. */
   abstract void resume();
 
-  /**
-   * Replaces etcd with an empty one.
-   */
+  /** Replaces etcd with an empty one. */
   abstract void wipe();
 
-  /**
-   * Returns a channel to etcd without fault injection.
-   */
+  /** Returns a channel to etcd without fault injection. */
   abstract Channel channel();
 
   final Duration ttl() {
@@ -118,9 +98,7 @@ abstract class World implements AutoCloseable {
         .deleteRange(DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
   }
 
-  /**
-   * Returns all keys with a prefix.
-   */
+  /** Returns all keys with a prefix. */
   final List<KeyValue> all(String prefix) {
     return keys()
         .range(

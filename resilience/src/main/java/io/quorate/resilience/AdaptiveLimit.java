@@ -41,7 +41,8 @@ final class AdaptiveLimit implements ConcurrencyLimit {
   private static final double PROBE_RATIO = 0.4;
 
   /**
-   * The consecutive windows with normal latency after which shedding may stop. The limit doubles in each of them, so by then it is no longer what keeps latency low.
+   * The consecutive windows with normal latency after which shedding may stop. The limit doubles in
+   * each of them, so by then it is no longer what keeps latency low.
    */
   private static final int NORMAL_WINDOWS = 3;
 
@@ -49,9 +50,7 @@ final class AdaptiveLimit implements ConcurrencyLimit {
   private static final int SAMPLES_MAX = 200;
   private static final long WINDOW = Duration.ofMillis(50).toNanos();
 
-  /**
-   * The window while shedding. It is longer, because measurement noise then moves the limit.
-   */
+  /** The window while shedding. It is longer, because measurement noise then moves the limit. */
   private static final long SHEDDING_WINDOW = Duration.ofMillis(200).toNanos();
 
   private static final long CALM = Duration.ofSeconds(2).toNanos();

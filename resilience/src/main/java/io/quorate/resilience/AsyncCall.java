@@ -239,7 +239,8 @@ final class AsyncCall<T extends @Nullable Object> {
   }
 
   /**
-   * Handles a rejected attempt. A rejection promises that nothing was sent, so after an earlier attempt the caller gets that attempt's outcome instead.
+   * Handles a rejected attempt. A rejection promises that nothing was sent, so after an earlier
+   * attempt the caller gets that attempt's outcome instead.
    */
   private void refused(CallRefusedException rejection) {
     Outcome<T> outcome;

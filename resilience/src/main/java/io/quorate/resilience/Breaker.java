@@ -31,21 +31,18 @@ final class Breaker {
   private static final Duration LEASE_MIN = Duration.ofSeconds(1);
 
   private sealed interface State {
-    /**
-     * Returns the generation of this state, by which results from earlier states are ignored.
-     */
+    /** Returns the generation of this state, by which results from earlier states are ignored. */
     long number();
 
     /**
-     * Admits all calls. While {@code isNew}, the resilience4j window has not been reset yet, so its open state must not reopen this breaker.
+     * Admits all calls. While {@code isNew}, the resilience4j window has not been reset yet, so its
+     * open state must not reopen this breaker.
      */
     record Closed(long number, boolean isNew) implements State {}
 
     record Open(long number, int times, long sinceNanos, long untilNanos) implements State {}
 
-    /**
-     * Admits {@code free} more probes, and closes after {@code missing} more successes.
-     */
+    /** Admits {@code free} more probes, and closes after {@code missing} more successes. */
     record HalfOpen(long number, int times, long sinceNanos, int free, int missing)
         implements State {
 
@@ -223,9 +220,7 @@ final class Breaker {
     }
   }
 
-  /**
-   * Applies a probe's result. Returns false if another thread has changed the state meanwhile.
-   */
+  /** Applies a probe's result. Returns false if another thread has changed the state meanwhile. */
   private boolean probed(
       State.HalfOpen half, long now, long latencyNanos, @Nullable Throwable failure) {
     if (failure != null && results.isIgnored(failure)) {
@@ -247,9 +242,7 @@ final class Breaker {
     return true;
   }
 
-  /**
-   * Records that an admitted call was inconclusive. If it was a probe, another one is admitted.
-   */
+  /** Records that an admitted call was inconclusive. If it was a probe, another one is admitted. */
   void cancel(long entered) {
     while (state.get() instanceof State.HalfOpen half
         && half.number == entered
@@ -275,9 +268,7 @@ final class Breaker {
             Math.max(0, metrics.getSlowCallRate()));
   }
 
-  /**
-   * Returns a human-readable description of the state.
-   */
+  /** Returns a human-readable description of the state. */
   String describe(long now) {
     return switch (state.get()) {
       case State.Closed closed -> "closed";

@@ -13,29 +13,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Enforces the timeouts of calls in flight. Calls register in a lock-free table that a single timer scans every {@link #PERIOD}, which is much cheaper than scheduling a timer for each call.
+ * Enforces the timeouts of calls in flight. Calls register in a lock-free table that a single timer
+ * scans every {@link #PERIOD}, which is much cheaper than scheduling a timer for each call.
  */
 final class CallWatch {
   private static final Logger LOG = LoggerFactory.getLogger(CallWatch.class);
 
-  /**
-   * The scan interval, which is the resolution of all timeouts.
-   */
+  /** The scan interval, which is the resolution of all timeouts. */
   static final Duration PERIOD = Duration.ofMillis(5);
 
-  /**
-   * A registered call with a deadline.
-   */
+  /** A registered call with a deadline. */
   abstract static class Watched {
-    /**
-     * The time from which scans invoke {@link #due}.
-     */
+    /** The time from which scans invoke {@link #due}. */
     volatile long dueNanos;
 
     private int slot;
 
     /**
-     * Handles the expiry of {@link #dueNanos}, and may set a later one. Runs on the timer thread, and must be quick.
+     * Handles the expiry of {@link #dueNanos}, and may set a later one. Runs on the timer thread,
+     * and must be quick.
+     *
      * @param nowNanos the current time, not before {@link #dueNanos}
      */
     abstract void due(long nowNanos);
@@ -45,9 +42,7 @@ final class CallWatch {
   private static final int TRIES = 8;
   private static final int NO_SLOT = -1;
 
-  /**
-   * The number of consecutive empty scans after which the timer stops until the next call.
-   */
+  /** The number of consecutive empty scans after which the timer stops until the next call. */
   private static final int EMPTY_SCANS_MAX = 100;
 
   private final Ticker ticker;
@@ -55,16 +50,12 @@ final class CallWatch {
   private final int tries;
   private final AtomicReferenceArray<Watched> table = new AtomicReferenceArray<>(SLOTS);
 
-  /**
-   * The calls that found no free slot in the table.
-   */
+  /** The calls that found no free slot in the table. */
   private final Set<Watched> overflow;
 
   private final AtomicBoolean isScanning = new AtomicBoolean();
 
-  /**
-   * Confined to the timer thread.
-   */
+  /** Confined to the timer thread. */
   private int emptyScans;
 
   CallWatch(Ticker ticker, Timers timers) {
@@ -99,7 +90,8 @@ final class CallWatch {
   }
 
   /**
-   * Claims a slot, first the one that the thread hashes to and then random ones. A blocking thread usually has one call in flight, while an event loop has many.
+   * Claims a slot, first the one that the thread hashes to and then random ones. A blocking thread
+   * usually has one call in flight, while an event loop has many.
    */
   private boolean tryClaimSlot(Watched call, int first) {
     for (int i = 0; i < tries; i++) {
@@ -112,9 +104,7 @@ final class CallWatch {
     return false;
   }
 
-  /**
-   * Unregisters a call. Must be called only once, because its slot may be reused.
-   */
+  /** Unregisters a call. Must be called only once, because its slot may be reused. */
   void end(Watched call) {
     if (call.slot == NO_SLOT) {
       overflow.remove(call);

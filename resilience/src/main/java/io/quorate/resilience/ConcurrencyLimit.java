@@ -34,7 +34,8 @@ interface ConcurrencyLimit {
   }
 
   /**
-   * Returns whether load is being shed and {@code inFlight} is high relative to the lowered limit. A timeout at that concurrency suggests overload rather than an outage.
+   * Returns whether load is being shed and {@code inFlight} is high relative to the lowered limit.
+   * A timeout at that concurrency suggests overload rather than an outage.
    */
   default boolean isExcess(int inFlight) {
     return false;

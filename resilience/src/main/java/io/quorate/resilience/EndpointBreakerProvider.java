@@ -30,14 +30,10 @@ public final class EndpointBreakerProvider extends LoadBalancerProvider {
   private static final List<Map<String, ?>> ROUND_ROBIN = List.of(Map.of("round_robin", Map.of()));
   private static final int PRIORITY = 5;
 
-  /**
-   * The parsed settings: those of the circuit breakers, and those of the child policy.
-   */
+  /** The parsed settings: those of the circuit breakers, and those of the child policy. */
   record Config(PolicyConfig policy, Object child) {}
 
-  /**
-   * Returns the settings that apply when the policy is selected by name only.
-   */
+  /** Returns the settings that apply when the policy is selected by name only. */
   static Config defaults() {
     return (Config)
         Objects.requireNonNull(
@@ -68,9 +64,7 @@ public final class EndpointBreakerProvider extends LoadBalancerProvider {
     return new EndpointBreakers(helper, Ticker.system());
   }
 
-  /**
-   * Parses the settings. The defaults are round robin and {@link PolicyConfig#defaults}.
-   */
+  /** Parses the settings. The defaults are round robin and {@link PolicyConfig#defaults}. */
   @Override
   @SuppressWarnings("unchecked") // Each element is checked.
   public ConfigOrError parseLoadBalancingPolicyConfig(Map<String, ?> config) {

@@ -30,7 +30,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A load balancer that wraps a child policy, and picks again if the chosen endpoint's circuit breaker is open. It works with any child that varies its picks, and leaves connections open.
+ * A load balancer that wraps a child policy, and picks again if the chosen endpoint's circuit
+ * breaker is open. It works with any child that varies its picks, and leaves connections open.
  */
 final class EndpointBreakers extends LoadBalancer {
   /**
@@ -43,23 +44,17 @@ final class EndpointBreakers extends LoadBalancer {
   private final Helper helper;
   private final Ticker ticker;
 
-  /**
-   * Shared by all endpoints, so that one that has never responded is compared with the others.
-   */
+  /** Shared by all endpoints, so that one that has never responded is compared with the others. */
   private final ResponseTimes responses;
 
   private final GracefulSwitchLoadBalancer child;
 
-  /**
-   * The endpoints by each of their addresses. Confined to gRPC's synchronization context.
-   */
+  /** The endpoints by each of their addresses. Confined to gRPC's synchronization context. */
   private Map<SocketAddress, Endpoint> byAddress = Map.of();
 
   private volatile List<Endpoint> endpoints = List.of();
 
-  /**
-   * The subchannels in the READY state; confined like {@link #byAddress}.
-   */
+  /** The subchannels in the READY state; confined like {@link #byAddress}. */
   private final Set<Connection> ready = new LinkedHashSet<>();
 
   EndpointBreakers(Helper helper, Ticker ticker) {
@@ -69,15 +64,14 @@ final class EndpointBreakers extends LoadBalancer {
     child = new GracefulSwitchLoadBalancer(new ChildHelper());
   }
 
-  /**
-   * One server and its circuit breaker.
-   */
+  /** One server and its circuit breaker. */
   private static final class Endpoint {
     private final SocketAddress address;
     private final String name;
 
     /**
-     * The ejection priority if too many breakers are open. Random, so that clients choose differently.
+     * The ejection priority if too many breakers are open. Random, so that clients choose
+     * differently.
      */
     private final long rank = ThreadLocalRandom.current().nextLong();
 
@@ -85,9 +79,7 @@ final class EndpointBreakers extends LoadBalancer {
     private volatile long timeoutNanos;
     private volatile Breaker breaker;
 
-    /**
-     * The number of this endpoint's subchannels that are reported as READY.
-     */
+    /** The number of this endpoint's subchannels that are reported as READY. */
     private final AtomicInteger connections = new AtomicInteger();
 
     Endpoint(SocketAddress address, PolicyConfig config) {
@@ -107,9 +99,7 @@ final class EndpointBreakers extends LoadBalancer {
           new PolicyEvents(name, Runnable::run));
     }
 
-    /**
-     * Replaces the breaker with a closed one if the settings have changed.
-     */
+    /** Replaces the breaker with a closed one if the settings have changed. */
     void configure(PolicyConfig next) {
       if (!next.equals(config)) {
         config = next;
@@ -117,9 +107,7 @@ final class EndpointBreakers extends LoadBalancer {
       }
     }
 
-    /**
-     * Returns whether this endpoint counts towards the ejection limit ahead of {@code other}.
-     */
+    /** Returns whether this endpoint counts towards the ejection limit ahead of {@code other}. */
     boolean isEjectedBefore(Endpoint other) {
       return connections.get() == 0 || (rank < other.rank && !breaker.isClosed());
     }
@@ -163,7 +151,8 @@ final class EndpointBreakers extends LoadBalancer {
   }
 
   /**
-   * Returns whether an endpoint may be ejected. At most half of the endpoints may be, including disconnected ones, so that a widespread failure does not overload the remaining few.
+   * Returns whether an endpoint may be ejected. At most half of the endpoints may be, including
+   * disconnected ones, so that a widespread failure does not overload the remaining few.
    */
   private boolean mayEject(Endpoint picked) {
     List<Endpoint> all = endpoints;
@@ -197,9 +186,7 @@ final class EndpointBreakers extends LoadBalancer {
     }
   }
 
-  /**
-   * Wraps the subchannels and pickers that the child policy creates.
-   */
+  /** Wraps the subchannels and pickers that the child policy creates. */
   private final class ChildHelper extends ForwardingLoadBalancerHelper {
     @Override
     protected Helper delegate() {
@@ -269,9 +256,7 @@ final class EndpointBreakers extends LoadBalancer {
     }
   }
 
-  /**
-   * A subchannel that carries its endpoint as an attribute and tracks its readiness.
-   */
+  /** A subchannel that carries its endpoint as an attribute and tracks its readiness. */
   private final class Connection extends ForwardingSubchannel {
     private final Subchannel connection;
     private final Endpoint endpoint;

@@ -71,9 +71,7 @@ final class Failures {
     }
   }
 
-  /**
-   * Returns whether the caller cancelled or interrupted the attempt.
-   */
+  /** Returns whether the caller cancelled or interrupted the attempt. */
   static boolean isCancellation(Throwable failure) {
     return chain(failure).stream()
         .anyMatch(

@@ -5,9 +5,7 @@ import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.ServerCall;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Interrupts a server's handler thread when its call is cancelled or its deadline expires.
- */
+/** Interrupts a server's handler thread when its call is cancelled or its deadline expires. */
 final class InterruptibleListener<Q> extends SimpleForwardingServerCallListener<Q> {
 
   private volatile @Nullable Interruption running;
@@ -18,7 +16,9 @@ final class InterruptibleListener<Q> extends SimpleForwardingServerCallListener<
   }
 
   /**
-   * Interrupts the running handler, and any later one. Context cancellation alone is not enough: gRPC delivers it on the server's executor, which is too late if all its threads are busy. Thread-safe.
+   * Interrupts the running handler, and any later one. Context cancellation alone is not enough:
+   * gRPC delivers it on the server's executor, which is too late if all its threads are busy.
+   * Thread-safe.
    */
   void stop() {
     isStopped = true;
@@ -28,17 +28,13 @@ final class InterruptibleListener<Q> extends SimpleForwardingServerCallListener<
     }
   }
 
-  /**
-   * Covers client-streaming calls, whose handler runs for each message.
-   */
+  /** Covers client-streaming calls, whose handler runs for each message. */
   @Override
   public void onMessage(Q message) {
     handle(() -> super.onMessage(message));
   }
 
-  /**
-   * Covers calls with a single request, whose handler runs on half-close.
-   */
+  /** Covers calls with a single request, whose handler runs on half-close. */
   @Override
   public void onHalfClose() {
     handle(super::onHalfClose);

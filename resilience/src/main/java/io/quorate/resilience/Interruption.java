@@ -5,8 +5,11 @@ import java.lang.invoke.VarHandle;
 
 /**
  * Lets other threads interrupt the thread that created this object, but only during one task.
- * 
- * <p>No interrupt may be delivered after {@link #end} returns, because it would hit unrelated work on the same thread. An interrupter therefore holds the state {@code INTERRUPTING} while it calls {@link Thread#interrupt}, and {@code end} waits for it to finish before clearing the interrupt flag.
+ *
+ * <p>No interrupt may be delivered after {@link #end} returns, because it would hit unrelated work
+ * on the same thread. An interrupter therefore holds the state {@code INTERRUPTING} while it calls
+ * {@link Thread#interrupt}, and {@code end} waits for it to finish before clearing the interrupt
+ * flag.
  */
 final class Interruption {
   private static final int RUNNING = 0;
@@ -28,15 +31,14 @@ final class Interruption {
   private volatile int state;
 
   /**
-   * Interrupts the task, even if it was interrupted before, and returns whether it did. Thread-safe.
+   * Interrupts the task, even if it was interrupted before, and returns whether it did.
+   * Thread-safe.
    */
   boolean interrupt() {
     return interruptIf(RUNNING) || interruptIf(INTERRUPTED);
   }
 
-  /**
-   * Interrupts the task unless it has ended or was already interrupted. Thread-safe.
-   */
+  /** Interrupts the task unless it has ended or was already interrupted. Thread-safe. */
   void interruptOnce() {
     interruptIf(RUNNING);
   }
@@ -51,7 +53,8 @@ final class Interruption {
   }
 
   /**
-   * Ends the task, and returns whether this object interrupted it, in which case the interrupt flag is cleared. Must be called once, on the task's thread.
+   * Ends the task, and returns whether this object interrupted it, in which case the interrupt flag
+   * is cleared. Must be called once, on the task's thread.
    */
   boolean end() {
     if (STATE.compareAndSet(this, RUNNING, ENDED)) {

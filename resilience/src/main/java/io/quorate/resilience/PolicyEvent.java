@@ -2,6 +2,7 @@ package io.quorate.resilience;
 
 /**
  * A state change of a {@link Policy} or a {@link ServerLimit}. Each is also written to the log.
+ *
  * @param policy the name of the policy or server limit
  * @param type the change
  * @param detail the human-readable reason; its wording may change

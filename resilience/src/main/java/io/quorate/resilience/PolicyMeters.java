@@ -56,9 +56,7 @@ public final class PolicyMeters {
     private final Tags tags;
     private final List<Meter> gauges;
 
-    /**
-     * Timers cached by error type, because a registry lookup costs more than recording a value.
-     */
+    /** Timers cached by error type, because a registry lookup costs more than recording a value. */
     private final Map<String, Timer> attempts = new ConcurrentHashMap<>();
 
     private final AtomicBoolean hasFailed = new AtomicBoolean();

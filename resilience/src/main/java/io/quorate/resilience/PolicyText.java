@@ -61,9 +61,7 @@ final class PolicyText {
     return given;
   }
 
-  /**
-   * Returns the default of an omitted setting, which may be the value of an earlier setting.
-   */
+  /** Returns the default of an omitted setting, which may be the value of an earlier setting. */
   private static Object defaultValue(
       RecordComponent component, Map<String, Object> before, PolicyConfig defaults) {
     return switch (component.getName()) {

@@ -18,9 +18,7 @@ final class QuotaDetector {
   /** Below the ratio that starts shedding, which short windows also reach by chance. */
   private static final double PERSISTENT_RATIO = 0.05;
 
-  /**
-   * If lifting the limit increased the rejections, it is not tried again for this many periods.
-   */
+  /** If lifting the limit increased the rejections, it is not tried again for this many periods. */
   private static final int BACKOFF_PERIODS = 30;
 
   private LoadSample period = new LoadSample();
@@ -33,9 +31,7 @@ final class QuotaDetector {
   private int quiet;
   private double baseline;
 
-  /**
-   * Returns whether rejections are currently attributed to a quota rather than to overload.
-   */
+  /** Returns whether rejections are currently attributed to a quota rather than to overload. */
   boolean isTolerating() {
     return baseline > 0;
   }

@@ -31,7 +31,8 @@ final class ResultWindow {
   private final long slowNanos;
 
   /**
-   * The low 32 bits count consecutive successes. The high 32 bits count resets, so that a success that races with a failure cannot be added to the new streak.
+   * The low 32 bits count consecutive successes. The high 32 bits count resets, so that a success
+   * that races with a failure cannot be added to the new streak.
    */
   private final AtomicLong streak = new AtomicLong();
 
@@ -60,7 +61,9 @@ final class ResultWindow {
   }
 
   /**
-   * Returns the exception to record for an attempt, or null to record a success. A shared breaker receives the exception and applies its own predicates. If it is configured to record every exception, known caller errors and overload are recorded as successes instead.
+   * Returns the exception to record for an attempt, or null to record a success. A shared breaker
+   * receives the exception and applies its own predicates. If it is configured to record every
+   * exception, known caller errors and overload are recorded as successes instead.
    */
   @Nullable Throwable toRecord(
       Classification classification, @Nullable Object result, @Nullable Throwable failure) {
@@ -82,7 +85,8 @@ final class ResultWindow {
   }
 
   /**
-   * Returns whether unrecognized exceptions are left out of the window. Warns once if many occur without a success in between, because they may indicate an outage.
+   * Returns whether unrecognized exceptions are left out of the window. Warns once if many occur
+   * without a success in between, because they may indicate an outage.
    */
   boolean skipsUnknown(Throwable failure) {
     if (size != SHARED

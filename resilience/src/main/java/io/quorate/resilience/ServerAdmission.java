@@ -3,13 +3,9 @@ package io.quorate.resilience;
 import io.quorate.resilience.ConcurrencyLimit.Signal;
 import java.time.Duration;
 
-/**
- * The admission control of a {@link ServerLimit}, independent of gRPC. Thread-safe.
- */
+/** The admission control of a {@link ServerLimit}, independent of gRPC. Thread-safe. */
 final class ServerAdmission {
-  /**
-   * The timeout assumed for a call without a deadline, and the cap for all other calls.
-   */
+  /** The timeout assumed for a call without a deadline, and the cap for all other calls. */
   static final long TIMEOUT_MAX = Duration.ofSeconds(10).toNanos();
 
   private final ConcurrencyGate gate;

@@ -105,9 +105,7 @@ public final class ServerLimit {
     }
   }
 
-  /**
-   * Tracks one call and its permit, from its arrival until its stream closes.
-   */
+  /** Tracks one call and its permit, from its arrival until its stream closes. */
   private final class Arrival extends ServerStreamTracer {
     private final Importance importance;
     private final long timeoutNanos;
@@ -193,7 +191,8 @@ public final class ServerLimit {
         return new InterruptibleListener<>(next.startCall(call, headers));
       }
       InterruptibleListener<Q> work =
-          new InterruptibleListener<>(next.startCall(new CloseTrackingCall<>(call, arrival), headers));
+          new InterruptibleListener<>(
+              next.startCall(new CloseTrackingCall<>(call, arrival), headers));
       arrival.work = work;
       return work;
     }

@@ -60,9 +60,7 @@ public final class SharedRateLimiter {
     long previousDemand;
     long windowNanos;
 
-    /**
-     * The number of recent rejections; reset after four leases without one.
-     */
+    /** The number of recent rejections; reset after four leases without one. */
     long rejections;
 
     long rejectedNanos;

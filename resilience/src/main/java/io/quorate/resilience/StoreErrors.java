@@ -9,12 +9,14 @@ final class StoreErrors {
   private static final boolean HAS_SQL = ModuleLayer.boot().findModule("java.sql").isPresent();
 
   /**
-   * The SQLSTATE prefixes of database failures, in order: connection, resources, operator intervention, system error, internal error, read-only transaction and lock timeout.
+   * The SQLSTATE prefixes of database failures, in order: connection, resources, operator
+   * intervention, system error, internal error, read-only transaction and lock timeout.
    */
   private static final Pattern SQL_FAILURE = Pattern.compile("08|53|57|58|XX|25006|55P03");
 
   /**
-   * The SQLSTATE classes of caller errors, in order: unsupported feature, cardinality, data, constraint, authorization, syntax or access rule, and errors raised by PL/pgSQL.
+   * The SQLSTATE classes of caller errors, in order: unsupported feature, cardinality, data,
+   * constraint, authorization, syntax or access rule, and errors raised by PL/pgSQL.
    */
   private static final Pattern SQL_CALLER_ERROR = Pattern.compile("0A|21|22|23|28|42|P0");
 
@@ -27,9 +29,7 @@ final class StoreErrors {
           "Currently not connected|Connection (is )?(closed|disconnected)|Request queue size"
               + " exceeded|Could not get a resource");
 
-  /**
-   * The error codes for a lock timeout and a read-only server, which have no specific SQLSTATE.
-   */
+  /** The error codes for a lock timeout and a read-only server, which have no specific SQLSTATE. */
   private static final Set<Integer> MARIADB_FAILURES = Set.of(1205, 1290);
 
   private StoreErrors() {}

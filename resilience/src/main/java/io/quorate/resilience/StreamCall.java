@@ -43,14 +43,10 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
   /** Requested messages that have not arrived yet. */
   private final AtomicLong requested = new AtomicLong();
 
-  /**
-   * The attempt to which the call is committed; null while it can still be retried.
-   */
+  /** The attempt to which the call is committed; null while it can still be retried. */
   private volatile @Nullable StreamAttempt committed;
 
-  /**
-   * Guards the remaining fields.
-   */
+  /** Guards the remaining fields. */
   private final ReentrantLock lock = new ReentrantLock();
 
   private final List<Q> replayBuffer = new ArrayList<>();
@@ -58,9 +54,7 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
   private boolean isHalfClosed;
   private boolean isCompressed = true;
 
-  /**
-   * Null before the first attempt and during a backoff.
-   */
+  /** Null before the first attempt and during a backoff. */
   private @Nullable StreamAttempt current;
 
   private final CallRetries retries;
@@ -194,9 +188,7 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
     }
   }
 
-  /**
-   * Commits the call to an attempt, which rules out retries and frees the replay buffer.
-   */
+  /** Commits the call to an attempt, which rules out retries and frees the replay buffer. */
   private void commit(StreamAttempt target) {
     lock.lock();
     try {
@@ -295,18 +287,14 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
     }
   }
 
-  /**
-   * One attempt. It is aborted by cancelling its context, which is safe from any thread.
-   */
+  /** One attempt. It is aborted by cancelling its context, which is safe from any thread. */
   private final class StreamAttempt extends CallWatch.Watched {
     private final CancellableContext context = caller.grpc().withCancellation();
     private final ClientCall<Q, A> call;
     private final long entered;
     private final long begunNanos;
 
-    /**
-     * Whether the outcome has been reported to the breaker. Confined to listener callbacks.
-     */
+    /** Whether the outcome has been reported to the breaker. Confined to listener callbacks. */
     private boolean isCounted;
 
     StreamAttempt(long entered, long now) {
@@ -417,9 +405,7 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
     }
   }
 
-  /**
-   * Forwards an attempt's events to the caller's listener, and commits on the response headers.
-   */
+  /** Forwards an attempt's events to the caller's listener, and commits on the response headers. */
   private final class AttemptListener extends Listener<A> {
     private final StreamAttempt attempt;
 

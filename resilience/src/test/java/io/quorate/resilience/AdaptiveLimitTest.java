@@ -31,9 +31,7 @@ class AdaptiveLimitTest {
     return new SimulatedService(world, gate, WORKERS, WORK, timeout);
   }
 
-  /**
-   * Returns the rate of successful calls as a fraction of the service's capacity.
-   */
+  /** Returns the rate of successful calls as a fraction of the service's capacity. */
   private static double goodput(SimWorld world, SimulatedService service, Duration during) {
     service.reset();
     world.advance(during);
@@ -61,9 +59,7 @@ class AdaptiveLimitTest {
     assertThat(goodput(world, service, Duration.ofSeconds(10))).isGreaterThan(0.8 * 0.95);
   }
 
-  /**
-   * Timeouts must be sampled, or the limit could grow while the service is overloaded.
-   */
+  /** Timeouts must be sampled, or the limit could grow while the service is overloaded. */
   @Test
   void the_limit_shrinks_while_calls_time_out() {
     SimWorld world = new SimWorld(1);
@@ -80,9 +76,7 @@ class AdaptiveLimitTest {
     assertThat(limit.current()).isEqualTo(4);
   }
 
-  /**
-   * With only one call in flight, changes in latency cannot be caused by queueing.
-   */
+  /** With only one call in flight, changes in latency cannot be caused by queueing. */
   @Test
   void without_evidence_of_overload_the_limit_stays_at_its_maximum() {
     SimWorld world = new SimWorld(1);
@@ -106,9 +100,7 @@ class AdaptiveLimitTest {
     assertThat(goodput(world, service, Duration.ofSeconds(60))).isGreaterThan(0.9);
   }
 
-  /**
-   * Most calls time out at first, so the new latency cannot be measured until load is shed.
-   */
+  /** Most calls time out at first, so the new latency cannot be measured until load is shed. */
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5})
   void goodput_recovers_after_a_slowdown_that_causes_timeouts(long seed) {
@@ -124,9 +116,7 @@ class AdaptiveLimitTest {
     assertThat(goodput(world, service, Duration.ofSeconds(10))).isGreaterThan(0.8 * 0.9);
   }
 
-  /**
-   * One call in seven exceeds its timeout regardless of the concurrency.
-   */
+  /** One call in seven exceeds its timeout regardless of the concurrency. */
   @Test
   void tail_latency_timeouts_do_not_collapse_the_limit() {
     SimWorld world = new SimWorld(3);

@@ -12,9 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/**
- * Retries, timeouts, hedging and cancellation of asynchronous calls, in virtual time.
- */
+/** Retries, timeouts, hedging and cancellation of asynchronous calls, in virtual time. */
 class AsyncCallTest {
   private final SimWorld world = new SimWorld(1);
   private final CallWatch watch = CallWatch.ordered(world.ticker(), world.timers());
@@ -34,9 +32,7 @@ class AsyncCallTest {
     return policy.callAsync(task, CallTraits.DEFAULT.asIdempotent(), Importance.NORMAL, null);
   }
 
-  /**
-   * Starts an attempt that the test completes explicitly.
-   */
+  /** Starts an attempt that the test completes explicitly. */
   private CompletableFuture<String> attempt() {
     CompletableFuture<String> next = new CompletableFuture<>();
     attempts.add(next);
@@ -131,9 +127,7 @@ class AsyncCallTest {
     assertThat(policy.status()).contains("; 0 calls in flight").endsWith("9.0 retries saved");
   }
 
-  /**
-   * Otherwise three layers with three attempts each would turn one call into 27.
-   */
+  /** Otherwise three layers with three attempts each would turn one call into 27. */
   @Test
   void only_the_innermost_of_nested_policies_retries() {
     PolicyRuntime inner = policy("inner", "windowMin=100, failureRate=1, retriesPerSecond=0");

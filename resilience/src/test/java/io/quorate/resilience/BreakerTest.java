@@ -20,18 +20,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * The state transitions of the circuit breaker, in virtual time.
- */
+/** The state transitions of the circuit breaker, in virtual time. */
 class BreakerTest {
   private static final Duration OPEN = Duration.ofSeconds(1);
   private static final Duration LEASE = Duration.ofSeconds(2);
   private static final long FAST = Duration.ofMillis(1).toNanos();
   private static final Exception FAILURE = new IllegalStateException("down");
 
-  /**
-   * An adjustable wall clock for resilience4j.
-   */
+  /** An adjustable wall clock for resilience4j. */
   private static final class WallClock extends Clock {
     private Instant now = Instant.EPOCH;
 

@@ -31,14 +31,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /**
- * A real gRPC server with a small thread pool, and a load generator, in virtual time. The clock advances only when every call is blocked, so results do not depend on the machine's speed. Each completed call starts a fixed number of new ones, which sets the load relative to the capacity.
+ * A real gRPC server with a small thread pool, and a load generator, in virtual time. The clock
+ * advances only when every call is blocked, so results do not depend on the machine's speed. Each
+ * completed call starts a fixed number of new ones, which sets the load relative to the capacity.
  */
 final class BusyServer implements AutoCloseable {
   private static final MethodDescriptor<String, String> FIND = TextMethod.unary("Stock/Find", true);
 
-  /**
-   * Every n-th call is critical.
-   */
+  /** Every n-th call is critical. */
   private static final int CRITICAL = 10;
 
   private static final int CALLERS = 50;
@@ -46,18 +46,15 @@ final class BusyServer implements AutoCloseable {
   private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(1);
 
   /**
-   * The number of calls that reached a handler, that succeeded, and that were critical and succeeded.
+   * The number of calls that reached a handler, that succeeded, and that were critical and
+   * succeeded.
    */
   record Result(int handled, int succeeded, int criticalSucceeded) {}
 
-  /**
-   * A call that occupies a server thread.
-   */
+  /** A call that occupies a server thread. */
   private record Work(String call, long begunNanos, CountDownLatch end) {}
 
-  /**
-   * An admitted call whose client awaits the response.
-   */
+  /** An admitted call whose client awaits the response. */
   private record Waiting(long begunNanos, boolean isCritical, ListenableFuture<String> response) {}
 
   private final int threads;
@@ -113,6 +110,7 @@ final class BusyServer implements AutoCloseable {
 
   /**
    * Makes calls and waits for all of them.
+   *
    * @param load the number of new calls for each completed one
    * @param work the service time of one call
    */
@@ -153,9 +151,7 @@ final class BusyServer implements AutoCloseable {
     return new Result(handled.get(), succeeded, criticalSucceeded);
   }
 
-  /**
-   * Starts calls sequentially, waiting until each has been admitted or rejected.
-   */
+  /** Starts calls sequentially, waiting until each has been admitted or rejected. */
   private void begin(int calls) throws InterruptedException {
     for (int i = 0; i < calls && left > 0; i++) {
       String call = Integer.toString(left--);
@@ -174,9 +170,7 @@ final class BusyServer implements AutoCloseable {
     }
   }
 
-  /**
-   * Counts arrivals. It runs after the limit's tracer, so admission has been decided by then.
-   */
+  /** Counts arrivals. It runs after the limit's tracer, so admission has been decided by then. */
   private final class Arrivals extends ServerStreamTracer.Factory {
     @Override
     public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
@@ -202,9 +196,7 @@ final class BusyServer implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns whether as many handlers run as possible, and none belongs to a finished call.
-   */
+  /** Returns whether as many handlers run as possible, and none belongs to a finished call. */
   private boolean isQuiescent() {
     return working.size() == Math.min(threads, limit.inFlight())
         && working.stream().allMatch(each -> waiting.containsKey(each.call));

@@ -8,9 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Timeout detection by the shared timer, in virtual time.
- */
+/** Timeout detection by the shared timer, in virtual time. */
 class CallWatchTest {
   private final SimWorld world = new SimWorld(1);
   private final CallWatch watch = new CallWatch(world.ticker(), world.timers());

@@ -32,9 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Deadlines and cancellation propagate through real gRPC servers and interrupt their handlers.
- */
+/** Deadlines and cancellation propagate through real gRPC servers and interrupt their handlers. */
 @Timeout(300)
 @Tag("repeat")
 class CancellationPropagationTest {
@@ -44,13 +42,9 @@ class CancellationPropagationTest {
   private final Policy policy =
       Policy.of("stock", PolicyConfig.parse("timeout=1h, attempts=1, limitMin=1000"));
 
-  /**
-   * A chain of three servers. Each calls the next one, and the last never responds.
-   */
+  /** A chain of three servers. Each calls the next one, and the last never responds. */
   private final class Chain implements AutoCloseable {
-    /**
-     * For each request, the nanoseconds until its deadline as seen by each server.
-     */
+    /** For each request, the nanoseconds until its deadline as seen by each server. */
     final Map<String, long[]> remaining = new ConcurrentHashMap<>();
 
     final Semaphore arrived = new Semaphore(0);
@@ -100,9 +94,7 @@ class CancellationPropagationTest {
     }
   }
 
-  /**
-   * The remaining time must also decrease from each server to the next.
-   */
+  /** The remaining time must also decrease from each server to the next. */
   @Test
   void handlers_are_interrupted_when_the_deadline_expires() throws Exception {
     ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
@@ -129,9 +121,7 @@ class CancellationPropagationTest {
     }
   }
 
-  /**
-   * The client sets no deadline, so only the closed connection triggers the cancellation.
-   */
+  /** The client sets no deadline, so only the closed connection triggers the cancellation. */
   @Test
   void handlers_are_interrupted_when_the_client_disconnects() throws Exception {
     try (Chain chain = new Chain()) {
@@ -144,9 +134,7 @@ class CancellationPropagationTest {
     }
   }
 
-  /**
-   * The handlers occupy both executor threads, which gRPC also needs to deliver a cancellation.
-   */
+  /** The handlers occupy both executor threads, which gRPC also needs to deliver a cancellation. */
   @Test
   void handlers_are_interrupted_even_if_all_server_threads_are_busy() throws Exception {
     Semaphore arrived = new Semaphore(0);
@@ -198,9 +186,7 @@ class CancellationPropagationTest {
     }
   }
 
-  /**
-   * The {@code grpc-timeout} header allows at most eight digits.
-   */
+  /** The {@code grpc-timeout} header allows at most eight digits. */
   @Test
   void an_eight_digit_timeout_is_preserved() throws Exception {
     assertThat(Long.parseLong(call("99999999S"))).isEqualTo(99_999_999 / 3_600);

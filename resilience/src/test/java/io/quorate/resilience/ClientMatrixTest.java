@@ -202,7 +202,8 @@ class ClientMatrixTest {
                 .formatted(HOST, port(fault, Postgres.shared().port()), millis / 1_000);
         try (var connection = DriverManager.getConnection(url);
             var statement = connection.createStatement()) {
-          return statement.execute(isClientError ? "select 1 / 0" : "begin read only; create table t ()");
+          return statement.execute(
+              isClientError ? "select 1 / 0" : "begin read only; create table t ()");
         }
       }
       case GRPC -> {
@@ -225,7 +226,8 @@ class ClientMatrixTest {
             client,
             URI.create(
                 "http://%s:%d/%d"
-                    .formatted(HOST, port(fault, http.getAddress().getPort()), isClientError ? 400 : 500)),
+                    .formatted(
+                        HOST, port(fault, http.getAddress().getPort()), isClientError ? 400 : 500)),
             Duration.ofMillis(millis));
       }
     }

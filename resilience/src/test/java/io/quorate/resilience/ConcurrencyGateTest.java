@@ -9,9 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Admission by priority when permits are scarce.
- */
+/** Admission by priority when permits are scarce. */
 class ConcurrencyGateTest {
   private static final long NOW = 0;
 

@@ -30,9 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Per-endpoint circuit breakers in the gRPC load balancer, with real connections.
- */
+/** Per-endpoint circuit breakers in the gRPC load balancer, with real connections. */
 @Timeout(300)
 class EndpointBreakersTest {
   private static final MethodDescriptor<String, String> FIND = TextMethod.unary("Stock/Find", true);
@@ -43,16 +41,12 @@ class EndpointBreakersTest {
   private final List<AtomicInteger> calls = new ArrayList<>();
   private final List<TestServer> servers = new ArrayList<>();
 
-  /**
-   * Servers with an index below this number fail.
-   */
+  /** Servers with an index below this number fail. */
   private volatile int failing;
 
   private final NameResolverProvider names = new Names();
 
-  /**
-   * Created by {@link #start} in each test.
-   */
+  /** Created by {@link #start} in each test. */
   @SuppressWarnings("NullAway.Init")
   private ManagedChannel channel;
 

@@ -10,7 +10,8 @@ import java.util.List;
 import redis.clients.jedis.RedisClient;
 
 /**
- * A child process that acquires permits from a shared rate limiter as fast as it can. It prints the time of each grant, from the machine's monotonic clock.
+ * A child process that acquires permits from a shared rate limiter as fast as it can. It prints the
+ * time of each grant, from the machine's monotonic clock.
  */
 final class LimitedProcess {
   private LimitedProcess() {}

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks with Lincheck that the lock-free components are linearizable: concurrent operations must give the same results as some sequential order of them.
+ * Checks with Lincheck that the lock-free components are linearizable: concurrent operations must
+ * give the same results as some sequential order of them.
  */
 @Order(0) // Lincheck instruments all loaded classes, so run before other tests load more.
 @Tag("long")
@@ -40,15 +41,11 @@ class LockFreePartsTest {
     check(new ModelCheckingOptions(), 200, part);
   }
 
-  /**
-   * The concurrency gate must neither leak a permit nor grant one twice.
-   */
+  /** The concurrency gate must neither leak a permit nor grant one twice. */
   public static class GateOperations {
     private final ConcurrencyGate gate = new ConcurrencyGate(22, 22, StateListener.NONE, NOW);
 
-    /**
-     * Takes all but two of the permits.
-     */
+    /** Takes all but two of the permits. */
     public GateOperations() {
       for (int i = 0; i < 20; i++) {
         gate.tryEnter(Importance.NORMAL, NOW);
@@ -76,9 +73,7 @@ class LockFreePartsTest {
     check(GateOperations.class);
   }
 
-  /**
-   * Concurrent deposits to and withdrawals from the retry budget.
-   */
+  /** Concurrent deposits to and withdrawals from the retry budget. */
   public static class Retries {
     private final RetryBudget budget = new RetryBudget(0.5, 0, NOW);
 
@@ -127,9 +122,7 @@ class LockFreePartsTest {
     check(Permits.class);
   }
 
-  /**
-   * A half-open breaker that admits two probes, both of which must succeed.
-   */
+  /** A half-open breaker that admits two probes, both of which must succeed. */
   public static class Probes {
     private static final Exception FAILURE = new IllegalStateException("down");
 
@@ -144,9 +137,7 @@ class LockFreePartsTest {
 
     private final long half;
 
-    /**
-     * Opens the breaker, and makes it half-open after its backoff.
-     */
+    /** Opens the breaker, and makes it half-open after its backoff. */
     public Probes() {
       for (int i = 0; i < 100; i++) {
         breaker.ended(breaker.tryEnter(NOW), NOW, 1, FAILURE);
@@ -183,9 +174,7 @@ class LockFreePartsTest {
     check(new StressOptions(), 50, Probes.class);
   }
 
-  /**
-   * A sliding window of two results, the latest of which is slow.
-   */
+  /** A sliding window of two results, the latest of which is slow. */
   public static class Results {
     private static final long SLOW = Duration.ofHours(1).toNanos();
     private static final Exception FAILURE = new IllegalStateException("down");
@@ -199,9 +188,7 @@ class LockFreePartsTest {
                     .failureRateThreshold(100)
                     .build()));
 
-    /**
-     * Fills the window. The operations can never reach the thresholds that open the breaker.
-     */
+    /** Fills the window. The operations can never reach the thresholds that open the breaker. */
     public Results() {
       results.succeeded(1);
       results.succeeded(SLOW);
@@ -217,9 +204,7 @@ class LockFreePartsTest {
       results.failed(1, FAILURE);
     }
 
-    /**
-     * Checks that two more successes displace all failed and slow calls from the window.
-     */
+    /** Checks that two more successes displace all failed and slow calls from the window. */
     @Validate
     public void holdsTheLatest() {
       results.succeeded(1);

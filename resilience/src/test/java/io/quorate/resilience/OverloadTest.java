@@ -14,9 +14,7 @@ class OverloadTest {
   private static final Duration FAST = Duration.ofMillis(10);
   private static final Duration SLOW = FAST.multipliedBy(10);
 
-  /**
-   * The service time temporarily increases tenfold, which overloads the server.
-   */
+  /** The service time temporarily increases tenfold, which overloads the server. */
   @Test
   void a_server_that_becomes_slow_completes_most_handled_calls_in_time() throws Exception {
     try (BusyServer server = new BusyServer(10)) {

@@ -8,9 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Parsing, formatting and validation of policy settings.
- */
+/** Parsing, formatting and validation of policy settings. */
 class PolicyConfigTest {
 
   @Test

@@ -34,9 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Unary gRPC calls under a policy, with blocking stubs.
- */
+/** Unary gRPC calls under a policy, with blocking stubs. */
 @Timeout(300)
 @Tag("repeat")
 class PolicyInterceptorTest {
@@ -111,9 +109,7 @@ class PolicyInterceptorTest {
     assertThat(requests).hasValue(2);
   }
 
-  /**
-   * Otherwise gRPC's retries would multiply those of the policy.
-   */
+  /** Otherwise gRPC's retries would multiply those of the policy. */
   @Test
   void retries_of_the_service_config_have_no_effect() {
     Map<String, ?> retries =

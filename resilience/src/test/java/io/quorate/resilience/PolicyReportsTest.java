@@ -22,9 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Integration with OpenTelemetry, Micrometer and resilience4j's retry configuration.
- */
+/** Integration with OpenTelemetry, Micrometer and resilience4j's retry configuration. */
 @Tag("repeat")
 class PolicyReportsTest {
   private final AtomicInteger attempts = new AtomicInteger();
@@ -44,9 +42,7 @@ class PolicyReportsTest {
     };
   }
 
-  /**
-   * Causes one successful retry, then failures until the breaker opens, then a rejection.
-   */
+  /** Causes one successful retry, then failures until the breaker opens, then a rejection. */
   private void call() throws Exception {
     policy.idempotent().call(failing(1, Status.UNAVAILABLE.asException()));
     for (int i = 0; i < 8; i++) {
@@ -80,9 +76,7 @@ class PolicyReportsTest {
     }
   }
 
-  /**
-   * Returns the metric values, keyed by name and by any attribute other than the policy.
-   */
+  /** Returns the metric values, keyed by name and by any attribute other than the policy. */
   private static Map<String, Double> metrics(InMemoryMetricReader reader) {
     Map<String, Double> metrics = new TreeMap<>();
     for (MetricData metric : reader.collectAllMetrics()) {

@@ -18,9 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Blocking calls under a policy, which run on the caller's thread.
- */
+/** Blocking calls under a policy, which run on the caller's thread. */
 @Timeout(300)
 @Tag("repeat")
 class PolicyTest {
@@ -37,9 +35,7 @@ class PolicyTest {
         "stock", PolicyConfig.parse(QUICK_RETRIES + "timeout=" + timeout + ", " + config));
   }
 
-  /**
-   * Returns a task that fails the given number of times and then succeeds.
-   */
+  /** Returns a task that fails the given number of times and then succeeds. */
   private Callable<String> failing(int times, Exception failure) {
     return () -> {
       if (attempts.incrementAndGet() <= times) {
@@ -98,9 +94,7 @@ class PolicyTest {
     assertThat(Thread.currentThread().isInterrupted()).isFalse();
   }
 
-  /**
-   * Both timeouts expire together, so the inner policy may consume the outer one's interrupt.
-   */
+  /** Both timeouts expire together, so the inner policy may consume the outer one's interrupt. */
   @Test
   void a_nested_policy_does_not_extend_the_outer_timeout() {
     Policy outer = policy("50ms", "attempts=1");
@@ -182,9 +176,7 @@ class PolicyTest {
     assertThat(policy.idempotent().call(failing(1, new IOException("reset")))).isEqualTo("done");
   }
 
-  /**
-   * A hung call must count while it is in flight, because it may never complete.
-   */
+  /** A hung call must count while it is in flight, because it may never complete. */
   @Test
   void calls_in_flight_that_are_slow_open_the_breaker() throws Exception {
     Policy policy = policy("window=10, windowMin=10, slowAfter=20ms, openFirst=1h, openMax=1h");

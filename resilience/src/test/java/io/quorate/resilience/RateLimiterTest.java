@@ -29,9 +29,7 @@ class RateLimiterTest {
     return RateLimiter.of(permits, SECOND, burst, keysMax, world.ticker());
   }
 
-  /**
-   * Any interval T allows at most rate * T + burst permits, for any arrival pattern.
-   */
+  /** Any interval T allows at most rate * T + burst permits, for any arrival pattern. */
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5})
   void no_sliding_window_exceeds_the_rate_plus_the_burst(long seed) {

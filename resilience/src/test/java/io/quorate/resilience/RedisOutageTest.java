@@ -17,9 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Bounds on the requests that wait for a hung Redis. The test controls when each call returns.
- */
+/** Bounds on the requests that wait for a hung Redis. The test controls when each call returns. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("repeat")
 class RedisOutageTest {

@@ -90,7 +90,8 @@ class RedisTopologiesTest {
         .until(
             () ->
                 ports.stream()
-                    .allMatch(port -> query(port, Jedis::clusterInfo).contains("cluster_state:ok")));
+                    .allMatch(
+                        port -> query(port, Jedis::clusterInfo).contains("cluster_state:ok")));
 
     try (var client = RedisClusterClient.create(new HostAndPort(HOST, ports.getFirst()))) {
       for (int i = 0; i < 20; i++) {
@@ -120,7 +121,8 @@ class RedisTopologiesTest {
             .build()) {
       SharedRateLimiter limiter = limiter(client::eval);
       assertThat(granted(limiter, "ann")).isEqualTo(5);
-      await().until(() -> query(replica, node -> node.get("api:ann")), client.get("api:ann")::equals);
+      await()
+          .until(() -> query(replica, node -> node.get("api:ann")), client.get("api:ann")::equals);
 
       requireNonNull(servers.get(primary)).close();
 

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/**
- * The retry budget's ratio, cap and minimum rate.
- */
+/** The retry budget's ratio, cap and minimum rate. */
 class RetryBudgetTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
 

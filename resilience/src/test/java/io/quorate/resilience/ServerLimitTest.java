@@ -26,9 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Server-side load shedding, with real connections.
- */
+/** Server-side load shedding, with real connections. */
 @Timeout(300)
 class ServerLimitTest {
   private static final MethodDescriptor<String, String> FIND = TextMethod.unary("Stock/Find", true);
@@ -41,9 +39,7 @@ class ServerLimitTest {
     return builder -> limit.set(ServerLimit.protect(builder, "stock", calls, calls));
   }
 
-  /**
-   * Installs an adaptive concurrency limit.
-   */
+  /** Installs an adaptive concurrency limit. */
   private static ServerLimit protect(ServerBuilder<?> builder) {
     // #region server-limit
     ServerLimit limit = ServerLimit.protect(builder, "stock", 4, 1_000);
@@ -157,9 +153,7 @@ class ServerLimitTest {
     }
   }
 
-  /**
-   * Without a budget, three layers with three attempts each would turn one call into 27.
-   */
+  /** Without a budget, three layers with three attempts each would turn one call into 27. */
   @Test
   void layers_of_retries_do_not_multiply() throws Exception {
     AtomicInteger load = new AtomicInteger();

@@ -63,9 +63,7 @@ class SharedRateLimiterTest {
         RateLimiter.of(fallbackPermits, Duration.ofHours(1), 1));
   }
 
-  /**
-   * The bound also holds across a Redis crash and a restart without data.
-   */
+  /** The bound also holds across a Redis crash and a restart without data. */
   @Test
   void four_processes_share_one_rate_limit_fairly(@TempDir Path logs) throws Exception {
     List<ChildProcess> processes = new ArrayList<>();

@@ -57,7 +57,8 @@ interface SimulatedGuard {
   }
 
   /**
-   * Returns a server limit with the documented bounds. Calls without a deadline time out after 10 s.
+   * Returns a server limit with the documented bounds. Calls without a deadline time out after 10
+   * s.
    */
   static SimulatedGuard serverLimit(SimWorld world) {
     ServerAdmission admission = new ServerAdmission(4, 1_000, StateListener.NONE, world.nanos());

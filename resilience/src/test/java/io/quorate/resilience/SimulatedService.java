@@ -11,12 +11,11 @@ import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A queueing model of a service in virtual time: a concurrency gate, a queue and a pool of workers. The load is open-loop, with Poisson arrivals and exponential service times.
+ * A queueing model of a service in virtual time: a concurrency gate, a queue and a pool of workers.
+ * The load is open-loop, with Poisson arrivals and exponential service times.
  */
 final class SimulatedService {
-  /**
-   * The call counts for one priority.
-   */
+  /** The call counts for one priority. */
   static final class Count {
     int called;
     int succeeded;
@@ -38,6 +37,7 @@ final class SimulatedService {
 
   /**
    * Creates an idle service.
+   *
    * @param work the mean service time of a call
    * @param timeout the clients' timeout
    */
@@ -52,9 +52,7 @@ final class SimulatedService {
     reset();
   }
 
-  /**
-   * Returns the maximum throughput, in calls per second.
-   */
+  /** Returns the maximum throughput, in calls per second. */
   double capacity() {
     return workers / (work.toNanos() / 1e9);
   }
@@ -69,6 +67,7 @@ final class SimulatedService {
 
   /**
    * Starts the load, or changes its rate.
+   *
    * @param criticalRatio the fraction of critical calls, from 0 to 1
    */
   void call(double rate, double criticalRatio) {
@@ -102,9 +101,7 @@ final class SimulatedService {
     }
   }
 
-  /**
-   * Ends a call with its response or its timeout, whichever comes first.
-   */
+  /** Ends a call with its response or its timeout, whichever comes first. */
   private void end(Call call, boolean isLate) {
     if (!call.isOver.getAndSet(true)) {
       long now = world.nanos();
@@ -138,9 +135,7 @@ final class SimulatedService {
     return counts.computeIfAbsent(importance, key -> new Count());
   }
 
-  /**
-   * Returns the number of successful calls of all priorities since the last {@link #reset}.
-   */
+  /** Returns the number of successful calls of all priorities since the last {@link #reset}. */
   int succeeded() {
     return counts.values().stream().mapToInt(each -> each.succeeded).sum();
   }

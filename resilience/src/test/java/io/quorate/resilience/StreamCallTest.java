@@ -31,9 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Streaming gRPC calls under a policy, with real connections.
- */
+/** Streaming gRPC calls under a policy, with real connections. */
 @Timeout(300)
 @Tag("repeat")
 class StreamCallTest {
@@ -49,9 +47,7 @@ class StreamCallTest {
   private final AtomicInteger attempts = new AtomicInteger();
   private final CountDownLatch cancelled = new CountDownLatch(1);
 
-  /**
-   * Started by each test.
-   */
+  /** Started by each test. */
   @SuppressWarnings("NullAway.Init")
   private TestServer server;
 
@@ -72,7 +68,8 @@ class StreamCallTest {
   }
 
   /**
-   * Returns a handler whose first attempt fails after some messages, and whose retries send all three.
+   * Returns a handler whose first attempt fails after some messages, and whose retries send all
+   * three.
    */
   private ServerCalls.ServerStreamingMethod<String, String> failingAfter(int messages) {
     return (request, response) -> {
@@ -126,9 +123,7 @@ class StreamCallTest {
     assertThat(attempts).hasValue(1);
   }
 
-  /**
-   * Responds with the concatenated requests, except that the first attempt fails on "b".
-   */
+  /** Responds with the concatenated requests, except that the first attempt fails on "b". */
   private StreamObserver<String> collect(StreamObserver<String> response) {
     boolean isFirst = attempts.incrementAndGet() == 1;
     StringBuilder all = new StringBuilder();

@@ -21,13 +21,9 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
-/**
- * A gRPC server on a loopback port. Closing it also closes the channels that it has created.
- */
+/** A gRPC server on a loopback port. Closing it also closes the channels that it has created. */
 final class TestServer implements AutoCloseable {
-  /**
-   * Computes the response to a unary request.
-   */
+  /** Computes the response to a unary request. */
   interface Handler {
     String handle(String request) throws Exception;
   }
@@ -41,6 +37,7 @@ final class TestServer implements AutoCloseable {
 
   /**
    * Starts a server with one method.
+   *
    * @param settings customizes the server, for example with a limit
    */
   static TestServer of(
@@ -60,9 +57,7 @@ final class TestServer implements AutoCloseable {
     return new TestServer(builder.build().start());
   }
 
-  /**
-   * Starts a server with one unary method, whose handler may block.
-   */
+  /** Starts a server with one unary method, whose handler may block. */
   static TestServer unary(
       MethodDescriptor<String, String> method,
       Handler handler,
@@ -82,9 +77,7 @@ final class TestServer implements AutoCloseable {
         settings);
   }
 
-  /**
-   * Returns a handler that forwards requests to another server.
-   */
+  /** Returns a handler that forwards requests to another server. */
   static Handler forwardTo(Channel next, MethodDescriptor<String, String> method) {
     return request -> ClientCalls.blockingUnaryCall(next, method, CallOptions.DEFAULT, request);
   }

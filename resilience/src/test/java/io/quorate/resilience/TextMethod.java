@@ -7,9 +7,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/**
- * Creates gRPC method descriptors whose messages are UTF-8 strings.
- */
+/** Creates gRPC method descriptors whose messages are UTF-8 strings. */
 final class TextMethod implements MethodDescriptor.Marshaller<String> {
   private TextMethod() {}
 

@@ -4,13 +4,12 @@ import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Verdict;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Performs the calls to one participant, with encoded inputs and responses.
- */
+/** Performs the calls to one participant, with encoded inputs and responses. */
 interface Backend {
 
   /**
    * Performs one try, confirm or cancel.
+   *
    * @param held the response of the branch's try, or {@code null} if the caller does not have it
    */
   Verdict perform(BranchRef ref, byte[] input, byte @Nullable [] held) throws Exception;

@@ -21,9 +21,7 @@ record HeldPayload(String participant, byte[] input, byte @Nullable [] response)
   private static final int MAGIC = 0x54434331;
   private static final int NO_RESPONSE = -1;
 
-  /**
-   * Returns the try's response, or empty if the row was written before an external try ran.
-   */
+  /** Returns the try's response, or empty if the row was written before an external try ran. */
   Optional<byte[]> storedResponse() {
     return Optional.ofNullable(response);
   }
@@ -40,9 +38,7 @@ record HeldPayload(String participant, byte[] input, byte @Nullable [] response)
     return out.array();
   }
 
-  /**
-   * Decodes a row's content. Returns empty if it was not written by a TCC participant.
-   */
+  /** Decodes a row's content. Returns empty if it was not written by a TCC participant. */
   static Optional<HeldPayload> decode(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
     if (bytes.length < 16 || in.getInt() != MAGIC) {

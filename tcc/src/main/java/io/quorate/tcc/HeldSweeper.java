@@ -88,9 +88,7 @@ public final class HeldSweeper implements AutoCloseable {
     return started(new HeldSweeper(inquiry, lease, jdbcBackends));
   }
 
-  /**
-   * Starts a sweeper for those of a coordinator's participants that use a database barrier.
-   */
+  /** Starts a sweeper for those of a coordinator's participants that use a database barrier. */
   static HeldSweeper ofOwn(
       Inquiry inquiry, Duration lease, Collection<Participant<?, ?>> participants) {
     return started(new HeldSweeper(inquiry, lease, jdbcBackends(participants)));
@@ -126,7 +124,9 @@ public final class HeldSweeper implements AutoCloseable {
         } catch (Throwable failure) {
           // The participant's database may be unavailable. The next sweep retries.
           LOGGER.warn(
-              "sweep failed participant={} cause={}", participant.participant(), failure.toString());
+              "sweep failed participant={} cause={}",
+              participant.participant(),
+              failure.toString());
           if (failure instanceof InterruptedException) {
             Thread.currentThread().interrupt();
             return released;

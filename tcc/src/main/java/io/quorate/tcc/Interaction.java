@@ -14,18 +14,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * The state that all scopes of one interactive transaction share.
- */
+/** The state that all scopes of one interactive transaction share. */
 final class Interaction {
   private final TransactionRuntime runtime;
   private final ParticipantTable registry;
   private final PendingReservations awaited;
   private final TxId tx;
 
-  /**
-   * The branch and scope names that are in use.
-   */
+  /** The branch and scope names that are in use. */
   private final Set<String> names = ConcurrentHashMap.newKeySet();
 
   Interaction(
@@ -52,9 +48,7 @@ final class Interaction {
     }
   }
 
-  /**
-   * Adds the reservations in a single request, and returns their future responses in order.
-   */
+  /** Adds the reservations in a single request, and returns their future responses in order. */
   List<CompletableFuture<byte[]>> reserve(String scope, Reservation<?>... reservations) {
     List<BranchPlan> plans = registry.plans(scope, reservations);
     plans.forEach(plan -> claimName(plan.name()));

@@ -20,9 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Runs a participant's code behind a {@link Barrier} in the participant's own database.
- */
+/** Runs a participant's code behind a {@link Barrier} in the participant's own database. */
 final class JdbcBackend implements Backend {
   private static final Logger LOGGER = LoggerFactory.getLogger(Participant.class);
 
@@ -60,7 +58,8 @@ final class JdbcBackend implements Backend {
   }
 
   /**
-   * Cancels an orphaned reservation under the epoch that was read from its row. The barrier rejects the cancel if a newer epoch has called since, which protects a new run of the same transaction.
+   * Cancels an orphaned reservation under the epoch that was read from its row. The barrier rejects
+   * the cancel if a newer epoch has called since, which protects a new run of the same transaction.
    */
   boolean cancelHeld(HeldBranch row, HeldPayload held) throws Exception {
     Verdict verdict = perform(ref(row, Phase.CANCEL), held.input(), held.response());
@@ -68,7 +67,8 @@ final class JdbcBackend implements Backend {
   }
 
   /**
-   * Marks a row as confirmed without running the participant's code, so that no later sweep cancels it. An operator has to check the reservation. Returns whether this call changed the row.
+   * Marks a row as confirmed without running the participant's code, so that no later sweep cancels
+   * it. An operator has to check the reservation. Returns whether this call changed the row.
    */
   boolean closeHeld(HeldBranch row) {
     AtomicBoolean open = new AtomicBoolean();
@@ -130,9 +130,7 @@ final class JdbcBackend implements Backend {
     }
   }
 
-  /**
-   * Runs a confirm or cancel. Reads the try's response from the row if {@code held} is null.
-   */
+  /** Runs a confirm or cancel. Reads the try's response from the row if {@code held} is null. */
   private byte[] finish(Connection connection, BranchRef ref, byte[] input, byte @Nullable [] held)
       throws SQLException {
     byte[] response = held;
@@ -148,8 +146,10 @@ final class JdbcBackend implements Backend {
 
   /**
    * Runs a try whose effect is outside the database and cannot commit together with the row.
-   * 
-   * <p>No reservation may outlive a cancelled branch. The row is therefore committed first, so that a cancel runs the participant's code even after a crash during the try. It is checked again afterwards, because a concurrent cancel may have run before the reservation existed.
+   *
+   * <p>No reservation may outlive a cancelled branch. The row is therefore committed first, so that
+   * a cancel runs the participant's code even after a crash during the try. It is checked again
+   * afterwards, because a concurrent cancel may have run before the reservation existed.
    */
   private Verdict reserveExternally(BranchRef ref, byte[] input) throws Exception {
     byte[] attempt = encodeRow(input, null);
@@ -192,7 +192,9 @@ final class JdbcBackend implements Backend {
   }
 
   /**
-   * Handles the refusal of an external try. The coordinator does not cancel a refused branch, so the refusal is reported only if no earlier attempt can still take effect, and only after the row has been closed. Otherwise the verdict is unknown, so that an abort cancels the branch.
+   * Handles the refusal of an external try. The coordinator does not cancel a refused branch, so
+   * the refusal is reported only if no earlier attempt can still take effect, and only after the
+   * row has been closed. Otherwise the verdict is unknown, so that an abort cancels the branch.
    */
   private Verdict onExternalRefusal(BranchRef ref, Refusal refusal, boolean first) {
     if (!first) {
@@ -206,7 +208,8 @@ final class JdbcBackend implements Backend {
   }
 
   /**
-   * Returns whether this call created the row. The barrier returns the work's own array in that case, and a copy from the database for a duplicate.
+   * Returns whether this call created the row. The barrier returns the work's own array in that
+   * case, and a copy from the database for a duplicate.
    */
   @SuppressWarnings("ReferenceEquality") // An earlier attempt stored an equal array.
   private static boolean isFirstAttempt(byte[] row, byte[] attempt) {
@@ -231,9 +234,7 @@ final class JdbcBackend implements Backend {
         : new Verdict.Unknown("the branch's row was written by another kind of participant");
   }
 
-  /**
-   * Runs the participant's code, wrapping checked exceptions that {@link SqlWork} cannot throw.
-   */
+  /** Runs the participant's code, wrapping checked exceptions that {@link SqlWork} cannot throw. */
   private byte[] run(
       BranchRef ref, byte[] input, byte @Nullable [] held, @Nullable Connection connection)
       throws SQLException {

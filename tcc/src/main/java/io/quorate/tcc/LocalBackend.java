@@ -5,9 +5,7 @@ import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.Verdict;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Calls an in-process {@link Resource} directly, without a barrier.
- */
+/** Calls an in-process {@link Resource} directly, without a barrier. */
 record LocalBackend(Payloads<?, ?> code) implements Backend {
 
   @Override

@@ -44,7 +44,12 @@ public final class Participant<I, R> {
   private final Duration patience;
 
   Participant(
-      String name, Codec<I> input, Codec<R> answer, Terms terms, Backend backend, boolean queriesOutcomes) {
+      String name,
+      Codec<I> input,
+      Codec<R> answer,
+      Terms terms,
+      Backend backend,
+      boolean queriesOutcomes) {
     this(name, input, answer, terms, backend, queriesOutcomes, Optional.empty(), Deferral.PATIENCE);
   }
 
@@ -103,9 +108,7 @@ public final class Participant<I, R> {
     return name;
   }
 
-  /**
-   * Validates a branch name by the rules of {@link BranchRef}, before a transaction logs it.
-   */
+  /** Validates a branch name by the rules of {@link BranchRef}, before a transaction logs it. */
   static void requireBranch(String name) {
     new BranchRef(new TxId("any"), name, Phase.TRY, 1, Epoch.NONE, Instant.EPOCH);
   }
@@ -117,7 +120,14 @@ public final class Participant<I, R> {
    */
   public Participant<I, R> on(Terms others) {
     return new Participant<>(
-        name, input, answer, requireNonNull(others, "others"), backend, queriesOutcomes, slots, patience);
+        name,
+        input,
+        answer,
+        requireNonNull(others, "others"),
+        backend,
+        queriesOutcomes,
+        slots,
+        patience);
   }
 
   /**
@@ -137,7 +147,14 @@ public final class Participant<I, R> {
    */
   public Participant<I, R> atMost(int calls) {
     return new Participant<>(
-        name, input, answer, terms, backend, queriesOutcomes, Optional.of(new CallLimit(calls)), patience);
+        name,
+        input,
+        answer,
+        terms,
+        backend,
+        queriesOutcomes,
+        Optional.of(new CallLimit(calls)),
+        patience);
   }
 
   /**

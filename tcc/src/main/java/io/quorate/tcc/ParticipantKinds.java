@@ -115,7 +115,8 @@ public final class ParticipantKinds<I, R> {
   }
 
   /**
-   * Throws if a try's response is too large or cannot be decoded, such as a proxy's error page. The outcome of the try then counts as unknown.
+   * Throws if a try's response is too large or cannot be decoded, such as a proxy's error page. The
+   * outcome of the try then counts as unknown.
    */
   private Verdict checked(Phase phase, Verdict verdict) {
     if (phase == Phase.TRY && verdict instanceof Verdict.Ok(byte[] bytes)) {

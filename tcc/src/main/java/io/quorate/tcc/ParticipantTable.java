@@ -20,18 +20,15 @@ import org.jspecify.annotations.Nullable;
 final class ParticipantTable implements Participants {
 
   /**
-   * The maximum number of branches. Even with responses and a return value of the maximum size, the decision then fits into one record of every log implementation.
+   * The maximum number of branches. Even with responses and a return value of the maximum size, the
+   * decision then fits into one record of every log implementation.
    */
   static final int BRANCHES_MAX = 128;
 
-  /**
-   * The maximum total size of inputs that are reserved together, and thus share a log record.
-   */
+  /** The maximum total size of inputs that are reserved together, and thus share a log record. */
   static final int INPUT_BYTES_MAX = 3 << 20;
 
-  /**
-   * The maximum size of an interactive transaction's return value, which the decision includes.
-   */
+  /** The maximum size of an interactive transaction's return value, which the decision includes. */
   static final int VALUE_BYTES_MAX = 1 << 20;
 
   private final Map<String, Participant<?, ?>> byName = new TreeMap<>();
@@ -48,9 +45,7 @@ final class ParticipantTable implements Participants {
     }
   }
 
-  /**
-   * Returns a table of the participants that these reservations use.
-   */
+  /** Returns a table of the participants that these reservations use. */
   static ParticipantTable of(Reservation<?>... reservations) {
     Map<String, Participant<?, ?>> each = new TreeMap<>();
     for (Reservation<?> reservation : reservations) {
@@ -106,7 +101,9 @@ final class ParticipantTable implements Participants {
 
   /**
    * Validates a batch of reservations and converts them to branches in the given scope.
-   * @throws IllegalArgumentException if a participant is not registered, a branch name is too long, or the batch is empty or exceeds a limit
+   *
+   * @throws IllegalArgumentException if a participant is not registered, a branch name is too long,
+   *     or the batch is empty or exceeds a limit
    */
   List<BranchPlan> plans(String scope, Reservation<?>... reservations) {
     if (reservations.length == 0 || reservations.length > BRANCHES_MAX) {

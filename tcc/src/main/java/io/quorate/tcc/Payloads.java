@@ -11,15 +11,11 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Adapts a typed {@link Resource} to the encoded inputs and responses that the protocol uses.
- */
+/** Adapts a typed {@link Resource} to the encoded inputs and responses that the protocol uses. */
 record Payloads<I, R>(Codec<I> input, Codec<R> answer, Resource<I, R> resource) {
   private static final byte[] NOTHING = new byte[0];
 
-  /**
-   * Calls the resource for the given phase. Returns the encoded response of a try, or no bytes.
-   */
+  /** Calls the resource for the given phase. Returns the encoded response of a try, or no bytes. */
   byte[] run(BranchRef ref, byte[] bytes, byte @Nullable [] held, @Nullable Connection connection)
       throws Exception {
     I typed = input.decode(bytes);
@@ -44,6 +40,7 @@ record Payloads<I, R>(Codec<I> input, Codec<R> answer, Resource<I, R> resource) 
 
   /**
    * Returns the statements for a call, or empty if the resource is not an {@link SqlResource}.
+   *
    * @param encodeRow converts a try's response to the content of the barrier row
    */
   Optional<SqlChanges> changes(
@@ -75,9 +72,7 @@ record Payloads<I, R>(Codec<I> input, Codec<R> answer, Resource<I, R> resource) 
     }
   }
 
-  /**
-   * Enforces the response size limit, which exists because all responses share one log record.
-   */
+  /** Enforces the response size limit, which exists because all responses share one log record. */
   static byte[] bounded(byte[] answer) {
     if (answer.length > Participant.ANSWER_BYTES_MAX) {
       throw new UnstorableResultException(

@@ -16,7 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks the reservations that interactive transactions are waiting for. The futures are completed from protocol events, so that application code never sees a response that the protocol has discarded, such as one that arrived after its timeout.
+ * Tracks the reservations that interactive transactions are waiting for. The futures are completed
+ * from protocol events, so that application code never sees a response that the protocol has
+ * discarded, such as one that arrived after its timeout.
  */
 final class PendingReservations implements TxObserver {
   private final Map<TxId, Map<String, Reserving>> open = new ConcurrentHashMap<>();
@@ -35,7 +37,8 @@ final class PendingReservations implements TxObserver {
   }
 
   /**
-   * Registers a branch before it is called, and returns its future response. The future fails with a {@link Refusal} if the try fails or its scope is cancelled.
+   * Registers a branch before it is called, and returns its future response. The future fails with
+   * a {@link Refusal} if the try fails or its scope is cancelled.
    */
   CompletableFuture<byte[]> expect(TxId tx, String branch, Terms terms) {
     CompletableFuture<byte[]> response = new CompletableFuture<>();
@@ -88,16 +91,15 @@ final class PendingReservations implements TxObserver {
     }
   }
 
-  /**
-   * Handles the response to a try. As in the protocol, a failed try fails its whole scope.
-   */
+  /** Handles the response to a try. As in the protocol, a failed try fails its whole scope. */
   private static void onTryResponse(
       Map<String, Reserving> branches, Reserving reserving, BranchRef ref, Verdict verdict) {
     String branch = ref.branch();
     String scope = branch.substring(0, Math.max(0, branch.lastIndexOf(BranchPlan.SCOPE_SEPARATOR)));
     switch (verdict) {
       case Verdict.Ok(byte[] response) -> reserving.response.complete(response);
-      case Verdict.No(String reason) -> cancelScope(branches, scope, branch + " refused: " + reason);
+      case Verdict.No(String reason) ->
+          cancelScope(branches, scope, branch + " refused: " + reason);
       case Verdict.Conflict(String fact) ->
           cancelScope(branches, scope, branch + " is in conflict: " + fact);
       case Verdict.Unknown unknown -> {

@@ -43,9 +43,7 @@ public final class Reservation<R> {
     return input.length;
   }
 
-  /**
-   * Returns the plan of this branch. {@code scope} is empty or ends with the scope separator.
-   */
+  /** Returns the plan of this branch. {@code scope} is empty or ends with the scope separator. */
   BranchPlan within(String scope) {
     return new BranchPlan(scope + name, participant.name(), input);
   }

@@ -79,9 +79,7 @@ public record TccConfig(RuntimeConfig runtime, Duration patience, @Nullable Dura
     return new TccConfig(runtime, patience, requireNonNull(value, "value"));
   }
 
-  /**
-   * Checks that a transaction timeout is in range, and shorter than the lease if there is one.
-   */
+  /** Checks that a transaction timeout is in range, and shorter than the lease if there is one. */
   Duration requireTimeout(Duration timeout) {
     Duration most = lease == null ? RuntimeConfig.DURATION_MAX : lease.minusNanos(1);
     if (timeout.isNegative() || timeout.isZero() || timeout.compareTo(most) > 0) {

@@ -288,7 +288,9 @@ public final class TccCoordinator implements AutoCloseable {
   }
 
   /**
-   * Returns whether this call began the transaction, and so must run its code. After a timeout or interrupt it returns false, and arranges to cancel the transaction if this call still begins it.
+   * Returns whether this call began the transaction, and so must run its code. After a timeout or
+   * interrupt it returns false, and arranges to cancel the transaction if this call still begins
+   * it.
    */
   private boolean isBegunHere(TxId id, CompletableFuture<Boolean> begunHere, Duration timeout) {
     try {
@@ -338,7 +340,8 @@ public final class TccCoordinator implements AutoCloseable {
       requestCancel(id, failed.toString());
       return;
     }
-    fireAndForget(() -> runtime.get().request(id, new Ask.Close(TccResults.returned(value)).encode()));
+    fireAndForget(
+        () -> runtime.get().request(id, new Ask.Close(TccResults.returned(value)).encode()));
   }
 
   private void requestCancel(TxId id, String why) {
@@ -370,7 +373,8 @@ public final class TccCoordinator implements AutoCloseable {
   }
 
   /**
-   * Returns the current outcome after the wait has timed out, from memory if the log is unavailable.
+   * Returns the current outcome after the wait has timed out, from memory if the log is
+   * unavailable.
    */
   private Outcome<byte[]> currentOutcome(TxId id) {
     Outcome<byte[]> unknown = pendingFromMemory(id);
@@ -381,9 +385,7 @@ public final class TccCoordinator implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the in-memory progress. A rollback is not reported, as it may not be durable yet.
-   */
+  /** Returns the in-memory progress. A rollback is not reported, as it may not be durable yet. */
   private Outcome<byte[]> pendingFromMemory(TxId id) {
     Outcome<byte[]> currentOutcome = runtime.pending(id);
     return currentOutcome instanceof Outcome.Pending<byte[]> pending

@@ -11,9 +11,7 @@ import java.util.Optional;
  * The responses to a transaction's reservations, and the value that its code returned. Immutable.
  */
 public final class TccResults implements OutcomeValue {
-  /**
-   * The tag that distinguishes an interactive transaction's return value from {@link Answers}.
-   */
+  /** The tag that distinguishes an interactive transaction's return value from {@link Answers}. */
   private static final byte VALUE = 'V';
 
   private final Map<String, byte[]> answers;
@@ -28,9 +26,7 @@ public final class TccResults implements OutcomeValue {
     return new TccResults(Map.copyOf(answers), new byte[0]);
   }
 
-  /**
-   * Prefixes an encoded return value with its tag, for storage in the log.
-   */
+  /** Prefixes an encoded return value with its tag, for storage in the log. */
   static byte[] returned(byte[] value) {
     byte[] marked = new byte[value.length + 1];
     marked[0] = VALUE;
@@ -38,9 +34,7 @@ public final class TccResults implements OutcomeValue {
     return marked;
   }
 
-  /**
-   * Decodes the result of a committed transaction.
-   */
+  /** Decodes the result of a committed transaction. */
   static TccResults decode(byte[] done) {
     return done.length > 0 && done[0] == VALUE
         ? new TccResults(Map.of(), done)

@@ -4,9 +4,7 @@ import io.quorate.core.tx.Refusal;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 
-/**
- * The README's example participant: accounts with a free and a reserved ("held") balance.
- */
+/** The README's example participant: accounts with a free and a reserved ("held") balance. */
 // #region tcc-accounts
 final class Accounts implements Resource<Move, String> {
   @Override

@@ -2,9 +2,7 @@ package io.quorate.tcc;
 
 import io.quorate.core.tx.barrier.SqlChanges;
 
-/**
- * The equivalent of {@link Accounts} as an {@link SqlResource}.
- */
+/** The equivalent of {@link Accounts} as an {@link SqlResource}. */
 final class AccountsInSql implements SqlResource<Move, String> {
   @Override
   public String answer(TccCall<String> call, Move m) {

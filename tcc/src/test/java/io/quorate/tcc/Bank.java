@@ -8,9 +8,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import javax.sql.DataSource;
 
-/**
- * A participant's database with accounts and a barrier, which tests inspect with plain SQL.
- */
+/** A participant's database with accounts and a barrier, which tests inspect with plain SQL. */
 record Bank(String name, DataSource dataSource, Barrier barrier, boolean inSql) {
   static final String BARRIER = "tcc_barrier";
 
@@ -18,16 +16,12 @@ record Bank(String name, DataSource dataSource, Barrier barrier, boolean inSql) 
     this(name, dataSource, barrier, false);
   }
 
-  /**
-   * Returns a copy whose participant uses {@link AccountsInSql}.
-   */
+  /** Returns a copy whose participant uses {@link AccountsInSql}. */
   Bank allInSql() {
     return new Bank(name, dataSource, barrier, true);
   }
 
-  /**
-   * Creates the tables if necessary, and empties them.
-   */
+  /** Creates the tables if necessary, and empties them. */
   Bank create() throws SQLException {
     try (Connection connection = dataSource.getConnection();
         Statement statement = connection.createStatement()) {
@@ -63,23 +57,17 @@ record Bank(String name, DataSource dataSource, Barrier barrier, boolean inSql) 
     return Participant.named(name, Move.class, String.class).jdbc(dataSource, barrier, resource);
   }
 
-  /**
-   * Returns the total available balance.
-   */
+  /** Returns the total available balance. */
   long free() throws SQLException {
     return number("select coalesce(sum(free), 0) from account");
   }
 
-  /**
-   * Returns the total reserved balance.
-   */
+  /** Returns the total reserved balance. */
   long held() throws SQLException {
     return number("select coalesce(sum(held), 0) from account");
   }
 
-  /**
-   * Counts the branches that are tried, but neither confirmed nor cancelled.
-   */
+  /** Counts the branches that are tried, but neither confirmed nor cancelled. */
   long undecided() throws SQLException {
     return number("select count(*) from " + BARRIER + " where state = 1");
   }

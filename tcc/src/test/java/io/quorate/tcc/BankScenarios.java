@@ -36,7 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests a database participant with duplicate, reordered and concurrent calls. Subclasses provide the database. Each account starts with 1000 cents.
+ * Tests a database participant with duplicate, reordered and concurrent calls. Subclasses provide
+ * the database. Each account starts with 1000 cents.
  */
 @Timeout(300)
 abstract class BankScenarios {
@@ -48,9 +49,7 @@ abstract class BankScenarios {
   private Bank b;
   private BranchHandler handler;
 
-  /**
-   * Creates an empty bank that uses the given isolation level.
-   */
+  /** Creates an empty bank that uses the given isolation level. */
   abstract Bank open(String name, String isolation) throws SQLException;
 
   @BeforeEach
@@ -90,8 +89,7 @@ abstract class BankScenarios {
   @ValueSource(strings = {"read committed", "repeatable read", "serializable"})
   @Tag("trap-15")
   @Tag("trap-16")
-  void concurrent_duplicate_calls_take_effect_at_most_once(String isolation)
-      throws Exception {
+  void concurrent_duplicate_calls_take_effect_at_most_once(String isolation) throws Exception {
     Bank bank = open("bank-a", isolation).with("alice", 1_000_000);
     BranchHandler contested = bank.participant().handler();
     long seed = 20261217;
@@ -142,8 +140,7 @@ abstract class BankScenarios {
   @Test
   @Tag("trap-17")
   @Tag("trap-30")
-  void reversing_a_finished_branch_is_a_conflict_and_stale_epochs_are_fenced()
-      throws Exception {
+  void reversing_a_finished_branch_is_a_conflict_and_stale_epochs_are_fenced() throws Exception {
     call("spent", Phase.TRY, OLD);
     call("spent", Phase.CONFIRM, NEW);
     assertThat(call("spent", Phase.CANCEL, OLD))
@@ -226,8 +223,7 @@ abstract class BankScenarios {
 
   @Test
   @Tag("trap-20")
-  void the_reported_outcome_matches_the_data_when_deadline_and_decision_race()
-      throws Exception {
+  void the_reported_outcome_matches_the_data_when_deadline_and_decision_race() throws Exception {
     Participant<Move, String> bankA = a.participant();
     Participant<Move, String> bankB = b.participant();
     try (var log = SimTransactionLog.on(InstantSource.system());

@@ -25,9 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests a participant's concurrency limit, and repeated runs with the same transaction ID.
- */
+/** Tests a participant's concurrency limit, and repeated runs with the same transaction ID. */
 @Timeout(300)
 @Tag("repeat")
 class CallLimitTest {

@@ -17,17 +17,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Races a transaction's deadline against the response to its last try.
- */
+/** Races a transaction's deadline against the response to its last try. */
 @Tag("long")
 class DeadlineRaceTest {
   private static final int RACES = 100_000;
   private static final int CONCURRENCY = 64;
 
-  /**
-   * A resource with one reservable place per race, which counts illegal state transitions.
-   */
+  /** A resource with one reservable place per race, which counts illegal state transitions. */
   private static final class Places implements Resource<Long, Long> {
     private static final int FREE = 0;
     private static final int HELD = 1;
@@ -65,8 +61,8 @@ class DeadlineRaceTest {
   @Test
   @Tag("trap-20")
   @Timeout(300)
-  void caller_and_participants_agree_on_the_outcome_of_every_race(
-      @TempDir Path directory) throws Exception {
+  void caller_and_participants_agree_on_the_outcome_of_every_race(@TempDir Path directory)
+      throws Exception {
     Places out = new Places();
     Places back = new Places();
     var flights = Participant.named("flights", Long.class, Long.class).local(out);

@@ -11,13 +11,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Runs the examples from the module's README.
- */
+/** Runs the examples from the module's README. */
 @Timeout(300)
 class ExampleTest {
   @Test
-  void a_transfer_commits_only_if_the_balance_is_sufficient(@TempDir Path paid, @TempDir Path refused) throws Exception {
+  void a_transfer_commits_only_if_the_balance_is_sufficient(
+      @TempDir Path paid, @TempDir Path refused) throws Exception {
     Bank a = H2Banks.open("a").with("alice", 700);
     Bank b = H2Banks.open("b").with("bob", 0);
     assertThat(TransferExample.transfer(paid, a.dataSource(), b.dataSource(), a.barrier(), 500))
@@ -60,7 +59,8 @@ class ExampleTest {
   }
 
   private static Outcome<String> book(
-      TccCoordinator tcc, String id, FakeResource flights, FakeResource hotels, FakeResource cars) throws Exception {
+      TccCoordinator tcc, String id, FakeResource flights, FakeResource hotels, FakeResource cars)
+      throws Exception {
     return TransferExample.book(
         tcc, new TxId(id), flights.participant(), hotels.participant(), cars.participant());
   }

@@ -22,9 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Tests {@link TryMode#EXTERNAL}, with an in-memory resource as the external system.
- */
+/** Tests {@link TryMode#EXTERNAL}, with an in-memory resource as the external system. */
 @Timeout(300)
 class ExternalTest {
   private static final TxId TX = new TxId("t");
@@ -94,9 +92,7 @@ class ExternalTest {
     assertThat(resource.cancelled()).containsExactly("t#desk");
   }
 
-  /**
-   * Calls the try, and maps an exception to an unknown verdict as the protocol does.
-   */
+  /** Calls the try, and maps an exception to an unknown verdict as the protocol does. */
   private Verdict attempt(int number) {
     try {
       return call(Phase.TRY, number);

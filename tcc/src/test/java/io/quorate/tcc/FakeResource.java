@@ -15,7 +15,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An idempotent in-memory participant that responds with a fixed price. Tests can make its calls refuse, fail or block.
+ * An idempotent in-memory participant that responds with a fixed price. Tests can make its calls
+ * refuse, fail or block.
  */
 final class FakeResource implements Resource<String, Long> {
   private static final Retry SOON = Retry.exponential(Duration.ofMillis(1), Duration.ofMillis(5));
@@ -48,15 +49,14 @@ final class FakeResource implements Resource<String, Long> {
     return participant.with(what);
   }
 
-  /**
-   * Makes every subsequent try throw the given exception.
-   */
+  /** Makes every subsequent try throw the given exception. */
   void refuses(Exception refusal) {
     failure = call -> call.branch().phase() == Phase.TRY ? refusal : null;
   }
 
   /**
-   * Sets a hook that runs before each call. It may block, or return an exception for the call to throw.
+   * Sets a hook that runs before each call. It may block, or return an exception for the call to
+   * throw.
    */
   void beforeEachCall(Function<TccCall<Long>, @Nullable Exception> what) {
     failure = what;
@@ -100,16 +100,12 @@ final class FakeResource implements Resource<String, Long> {
     cancelled.add(key(call));
   }
 
-  /**
-   * Clears the record of cancels, to simulate a service that accepts a try after its cancel.
-   */
+  /** Clears the record of cancels, to simulate a service that accepts a try after its cancel. */
   void forget() {
     cancelled.clear();
   }
 
-  /**
-   * Returns the reservations that are neither confirmed nor cancelled.
-   */
+  /** Returns the reservations that are neither confirmed nor cancelled. */
   Set<String> held() {
     return Set.copyOf(held);
   }
@@ -122,9 +118,7 @@ final class FakeResource implements Resource<String, Long> {
     return new TreeSet<>(cancelled);
   }
 
-  /**
-   * Returns the phases of all calls received, including duplicates.
-   */
+  /** Returns the phases of all calls received, including duplicates. */
   List<Phase> calls() {
     return List.copyOf(calls);
   }

@@ -6,9 +6,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Runs the recovery scenarios on the file log.
- */
+/** Runs the recovery scenarios on the file log. */
 @Tag("repeat")
 final class FileLogTest extends LogScenarios {
   @TempDir private Path directory;

@@ -73,9 +73,7 @@ final class GrpcBytes implements AutoCloseable {
     server.shutdownNow();
   }
 
-  /**
-   * The equivalent of a generated blocking stub.
-   */
+  /** The equivalent of a generated blocking stub. */
   static final class Stub extends AbstractBlockingStub<Stub> {
     private Stub(Channel channel, CallOptions options) {
       super(channel, options);

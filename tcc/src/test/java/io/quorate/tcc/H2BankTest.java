@@ -6,9 +6,7 @@ import java.util.UUID;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.Tag;
 
-/**
- * Runs the participant scenarios on H2, with the isolation level set in the JDBC URL.
- */
+/** Runs the participant scenarios on H2, with the isolation level set in the JDBC URL. */
 @Tag("repeat")
 final class H2BankTest extends BankScenarios {
   @Override

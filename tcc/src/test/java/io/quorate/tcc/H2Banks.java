@@ -5,9 +5,7 @@ import java.sql.SQLException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.h2.jdbcx.JdbcConnectionPool;
 
-/**
- * Creates banks in separate in-memory H2 databases.
- */
+/** Creates banks in separate in-memory H2 databases. */
 final class H2Banks {
   private static final AtomicInteger NUMBER = new AtomicInteger();
 

@@ -67,8 +67,7 @@ class InteractiveTest {
   }
 
   @Test
-  void returning_confirms_sequential_and_concurrent_reservations()
-      throws Exception {
+  void returning_confirms_sequential_and_concurrent_reservations() throws Exception {
     Outcome<Long> outcome =
         run(
             tx -> {

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Kills coordinator processes with SIGKILL during transfers between two databases. {@code -Dquorate.tcc.kills=N} sets the number of kills.
+ * Kills coordinator processes with SIGKILL during transfers between two databases. {@code
+ * -Dquorate.tcc.kills=N} sets the number of kills.
  */
 @Tag("long")
 class KillTest {
@@ -73,7 +74,8 @@ class KillTest {
             .isEqualTo(isDone || tcc.outcome(id).isEmpty());
       }
       System.out.printf(
-          "%d coordinators killed, %d transfers told, %d of them done%n", KILLS, reported.size(), done);
+          "%d coordinators killed, %d transfers told, %d of them done%n",
+          KILLS, reported.size(), done);
     }
   }
 
@@ -101,6 +103,8 @@ class KillTest {
         }
       }
     }
-    assertThat(outcomes).as("life %d: %s", round, unexpectedOutput).isGreaterThanOrEqualTo(transfers);
+    assertThat(outcomes)
+        .as("life %d: %s", round, unexpectedOutput)
+        .isGreaterThanOrEqualTo(transfers);
   }
 }

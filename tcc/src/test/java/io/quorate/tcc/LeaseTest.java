@@ -28,9 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Tests leases: a participant queries the outcome of overdue reservations and cancels orphans.
- */
+/** Tests leases: a participant queries the outcome of overdue reservations and cancels orphans. */
 @Timeout(300)
 class LeaseTest {
   private static final Duration LEASE = Duration.ofMinutes(30);
@@ -88,7 +86,8 @@ class LeaseTest {
   }
 
   /**
-   * Disables polling for due transactions, which would persist the records that the crash must lose.
+   * Disables polling for due transactions, which would persist the records that the crash must
+   * lose.
    */
   private static TransactionLog withNothingDue(SimTransactionLog process) {
     return (TransactionLog)
@@ -120,9 +119,7 @@ class LeaseTest {
     return HeldSweeper.start(inquiry, LEASE, bankA, bankB);
   }
 
-  /**
-   * Crashes a coordinator after its tries have started and before its first record is durable.
-   */
+  /** Crashes a coordinator after its tries have started and before its first record is durable. */
   private void orphanReservations() throws Exception {
     resumeB = new CountDownLatch(1);
     TccCoordinator first = coordinator(withNothingDue(log));
@@ -249,8 +246,7 @@ class LeaseTest {
   }
 
   @Test
-  void a_reservation_of_a_committed_transaction_is_left_to_an_operator()
-      throws Exception {
+  void a_reservation_of_a_committed_transaction_is_left_to_an_operator() throws Exception {
     BranchRef held = new BranchRef(TX, "bank-a", Phase.TRY, 1, new Epoch("one", 1), Instant.EPOCH);
     var unused = bankA.handler().handle(held, payload());
     try (var sweeper = sweeper(tx -> new Inquiry.Finding(Inquiry.Fate.DONE, 1))) {

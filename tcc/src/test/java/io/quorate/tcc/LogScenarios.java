@@ -15,23 +15,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Tests recovery after a coordinator restart. Subclasses provide the log.
- */
+/** Tests recovery after a coordinator restart. Subclasses provide the log. */
 @Timeout(300)
 abstract class LogScenarios {
   private static final Duration LONG = Duration.ofMinutes(5);
   private static final TxId DECIDED = new TxId("decided");
   private static final TxId OPEN = new TxId("open");
 
-  /**
-   * Opens the same underlying log on every call.
-   */
+  /** Opens the same underlying log on every call. */
   abstract TransactionLog openLog() throws Exception;
 
   @Test
-  void recovery_confirms_committed_transactions_and_cancels_undecided_ones()
-      throws Exception {
+  void recovery_confirms_committed_transactions_and_cancels_undecided_ones() throws Exception {
     FakeResource flights = FakeResource.named("flights", 200);
     FakeResource hotels = FakeResource.named("hotels", 90);
     TccConfig config =
@@ -89,8 +84,7 @@ abstract class LogScenarios {
 
   @Test
   @Tag("trap-45")
-  void a_transaction_is_quarantined_while_its_participant_is_not_registered()
-      throws Exception {
+  void a_transaction_is_quarantined_while_its_participant_is_not_registered() throws Exception {
     FakeResource flights = FakeResource.named("flights", 200);
     FakeResource hotels = FakeResource.named("hotels", 90);
     CountDownLatch decided = new CountDownLatch(1);

@@ -2,6 +2,7 @@ package io.quorate.tcc;
 
 /**
  * A debit from or a credit to an account.
+ *
  * @param out the cents to debit
  * @param in the cents to credit
  */

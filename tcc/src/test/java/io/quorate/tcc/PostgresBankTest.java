@@ -2,9 +2,7 @@ package io.quorate.tcc;
 
 import java.sql.SQLException;
 
-/**
- * Runs the participant scenarios on PostgreSQL.
- */
+/** Runs the participant scenarios on PostgreSQL. */
 final class PostgresBankTest extends BankScenarios {
   @Override
   Bank open(String name, String isolation) throws SQLException {

@@ -7,9 +7,7 @@ import io.quorate.harness.Postgres;
 import java.sql.SQLException;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/**
- * Creates banks in separate databases on a shared PostgreSQL server.
- */
+/** Creates banks in separate databases on a shared PostgreSQL server. */
 final class PostgresBanks {
   private PostgresBanks() {}
 
@@ -22,9 +20,7 @@ final class PostgresBanks {
     return at(name, newDatabase(), "read committed").create();
   }
 
-  /**
-   * Connects to the bank at a URL, without creating its tables.
-   */
+  /** Connects to the bank at a URL, without creating its tables. */
   static Bank at(String name, String url, String isolation) {
     PGSimpleDataSource source = new PGSimpleDataSource();
     source.setURL(url);

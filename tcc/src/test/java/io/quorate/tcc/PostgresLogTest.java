@@ -39,8 +39,7 @@ final class PostgresLogTest extends LogScenarios {
   @Test
   @Tag("trap-30")
   @Tag("trap-31")
-  void a_paused_coordinator_has_no_effect_after_a_takeover()
-      throws Exception {
+  void a_paused_coordinator_has_no_effect_after_a_takeover() throws Exception {
     Bank a = PostgresBanks.open("bank-a").with("alice", 1000);
     Bank b = PostgresBanks.open("bank-b").with("bob", 0);
     CountDownLatch tryStarted = new CountDownLatch(1);

@@ -19,9 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Tests the recovery of a large backlog of unfinished transactions after an outage.
- */
+/** Tests the recovery of a large backlog of unfinished transactions after an outage. */
 @Timeout(300)
 @Tag("repeat")
 class RecoveryBacklogTest {

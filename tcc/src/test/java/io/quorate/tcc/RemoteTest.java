@@ -38,9 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Tests HTTP and gRPC participants over loopback connections, including transport faults.
- */
+/** Tests HTTP and gRPC participants over loopback connections, including transport faults. */
 @Timeout(300)
 class RemoteTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -103,9 +101,7 @@ class RemoteTest {
     }
   }
 
-  /**
-   * A fault that is injected before or after the participant handles a call.
-   */
+  /** A fault that is injected before or after the participant handles a call. */
   private enum Fault {
     LOST_BEFORE,
     ERROR_AFTER,
@@ -173,7 +169,10 @@ class RemoteTest {
         });
     try (var http = HttpParticipant.builder(base.resolve("/bank-a")).build()) {
       Terms manyRetries =
-          new Terms(TIMEOUT, FakeResource.QUICK.tries().attempts(20), FakeResource.QUICK.tries().attempts(20));
+          new Terms(
+              TIMEOUT,
+              FakeResource.QUICK.tries().attempts(20),
+              FakeResource.QUICK.tries().attempts(20));
       var bankA = Participant.named("bank-a", Move.class, String.class).http(http).on(manyRetries);
       try (var tcc = TccCoordinator.open(log, bankA)) {
         assertThat(tcc.run(TX, TIMEOUT, bankA.with(Move.from("alice", 300))))

@@ -141,8 +141,7 @@ class TccCoordinatorTest {
   @Test
   @Tag("trap-23")
   @Tag("trap-24")
-  void a_failing_confirm_is_parked_without_blocking_other_branches()
-      throws Exception {
+  void a_failing_confirm_is_parked_without_blocking_other_branches() throws Exception {
     flights.beforeEachCall(
         call -> call.branch().phase() == Phase.CONFIRM ? new IOException("no route") : null);
     Outcome<TccResults> outcome = book();
@@ -263,8 +262,7 @@ class TccCoordinatorTest {
   }
 
   @Test
-  void a_cancel_request_takes_effect_only_before_the_decision()
-      throws Exception {
+  void a_cancel_request_takes_effect_only_before_the_decision() throws Exception {
     CountDownLatch tryStarted = new CountDownLatch(1);
     CountDownLatch answer = new CountDownLatch(1);
     flights.beforeEachCall(

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Simulates a coordinator crash at every log append and every message, along with lost, delayed and duplicated messages. The participants run their real code and barriers on H2.
+ * Simulates a coordinator crash at every log append and every message, along with lost, delayed and
+ * duplicated messages. The participants run their real code and barriers on H2.
  */
 @Timeout(300)
 @Verifies({"INV-tx-A", "INV-tx-B", "INV-tx-C", "INV-tx-D", "INV-tx-E", "INV-tx-F", "INV-tx-G"})

@@ -17,9 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests which failed tries are retried, in both planned and interactive transactions.
- */
+/** Tests which failed tries are retried, in both planned and interactive transactions. */
 @Timeout(300)
 class TccPatienceTest {
   private static final Duration LONG = Duration.ofMinutes(5);
@@ -66,7 +64,8 @@ class TccPatienceTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void a_participant_can_configure_the_retry_window_for_unsent_calls(boolean isInteractive) throws Exception {
+  void a_participant_can_configure_the_retry_window_for_unsent_calls(boolean isInteractive)
+      throws Exception {
     assertThat(run(rejectedTwice().patience(Duration.ZERO), isInteractive))
         .asString()
         .contains("Undone", "rejected before it was sent");

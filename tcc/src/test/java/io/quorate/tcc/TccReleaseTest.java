@@ -14,9 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Tests application upgrades that remove a participant or change its payload types.
- */
+/** Tests application upgrades that remove a participant or change its payload types. */
 @Timeout(300)
 class TccReleaseTest {
   private static final Duration LONG = Duration.ofMinutes(5);
@@ -48,7 +46,8 @@ class TccReleaseTest {
   }
 
   @Test
-  void a_transaction_with_unreadable_payloads_is_skipped_until_the_upgrade_is_reverted() throws Exception {
+  void a_transaction_with_unreadable_payloads_is_skipped_until_the_upgrade_is_reverted()
+      throws Exception {
     CountDownLatch confirming = new CountDownLatch(1);
     flights.beforeEachCall(
         call -> {

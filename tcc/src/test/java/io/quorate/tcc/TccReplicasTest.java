@@ -98,8 +98,8 @@ final class TccReplicasTest {
 
   @ParameterizedTest
   @CsvSource({"TRY, false", "CONFIRM, true"})
-  void a_surviving_replica_confirms_committed_transactions_and_cancels_undecided_ones(Phase stuck, boolean isConfirmed)
-      throws Exception {
+  void a_surviving_replica_confirms_committed_transactions_and_cancels_undecided_ones(
+      Phase stuck, boolean isConfirmed) throws Exception {
     stopFirstAt(stuck);
 
     assertThat(second.run(ID, LONG, hotel.with("room")))

@@ -17,9 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Checks the spans of a transaction with the OpenTelemetry SDK.
- */
+/** Checks the spans of a transaction with the OpenTelemetry SDK. */
 @Timeout(300)
 class TelemetryTest {
   @Test

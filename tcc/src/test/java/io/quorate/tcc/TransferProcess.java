@@ -9,7 +9,8 @@ import java.time.Duration;
 import java.util.Random;
 
 /**
- * A process that runs transfers between two databases until it is killed. It prints each outcome as {@code DONE id.} or {@code UNDONE id.}; the final period shows that the line is complete.
+ * A process that runs transfers between two databases until it is killed. It prints each outcome as
+ * {@code DONE id.} or {@code UNDONE id.}; the final period shows that the line is complete.
  */
 final class TransferProcess {
   static final int ACCOUNTS = 10;
@@ -22,9 +23,7 @@ final class TransferProcess {
     return "account-" + number;
   }
 
-  /**
-   * Returns the configuration. With a lease, the coordinator does not fsync before the tries.
-   */
+  /** Returns the configuration. With a lease, the coordinator does not fsync before the tries. */
   static TccConfig config(boolean leased) {
     TccConfig config =
         TccConfig.defaults().withRuntime(RuntimeConfig.defaults().withOwner("transfers"));
@@ -63,7 +62,8 @@ final class TransferProcess {
       Move in = Move.to(account(random.nextInt(ACCOUNTS)), cents);
       try {
         Outcome<TccResults> outcome =
-            tcc.run(id, Duration.ofSeconds(2), (isFromA ? a : b).with(out), (isFromA ? b : a).with(in));
+            tcc.run(
+                id, Duration.ofSeconds(2), (isFromA ? a : b).with(out), (isFromA ? b : a).with(in));
         String outcomeName = outcome.getClass().getSimpleName().toUpperCase(java.util.Locale.ROOT);
         System.out.println(outcomeName + " " + id + ".");
       } catch (Exception failed) {

@@ -1,6 +1,4 @@
-/**
- * Tests of TCC transactions, with in-memory, database and remote participants.
- */
+/** Tests of TCC transactions, with in-memory, database and remote participants. */
 @NullMarked
 package io.quorate.tcc;
 

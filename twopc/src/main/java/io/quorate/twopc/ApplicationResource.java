@@ -5,9 +5,11 @@ import java.sql.SQLException;
 import javax.transaction.xa.XAResource;
 
 /**
- * The owner of an XA resource that the application enlisted itself. The application closes the connection, so the methods that release it do nothing.
+ * The owner of an XA resource that the application enlisted itself. The application closes the
+ * connection, so the methods that release it do nothing.
  */
-record ApplicationResource(XAResource resource, Branches branches) implements XaBranch.ConnectionOwner {
+record ApplicationResource(XAResource resource, Branches branches)
+    implements XaBranch.ConnectionOwner {
   @Override
   public void free() {}
 

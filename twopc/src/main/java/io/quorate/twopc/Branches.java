@@ -19,19 +19,22 @@ import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes the protocol's calls to the databases. A call uses the branch's original connection if this process still holds it, and otherwise, as after a crash, any connection to the participant.
+ * Routes the protocol's calls to the databases. A call uses the branch's original connection if
+ * this process still holds it, and otherwise, as after a crash, any connection to the participant.
  */
 final class Branches implements Participants, PooledCalls {
   /** The participant name of resources that the application enlisted itself. */
   static final String ENLISTED = "enlisted";
 
   /**
-   * A suffix for the participant name in the log. It marks a branch that was sent a one-phase commit, whose outcome the protocol must look up instead of preparing it.
+   * A suffix for the participant name in the log. It marks a branch that was sent a one-phase
+   * commit, whose outcome the protocol must look up instead of preparing it.
    */
   private static final String OUTCOME = "/outcome";
 
   /**
-   * The number of in-flight transactions up to which calls run on pooled platform threads. Under more load, switching between virtual threads is cheaper than waking platform threads.
+   * The number of in-flight transactions up to which calls run on pooled platform threads. Under
+   * more load, switching between virtual threads is cheaper than waking platform threads.
    */
   private static final int POOLED_TRANSACTIONS_MAX = 4;
 
@@ -70,17 +73,13 @@ final class Branches implements Participants, PooledCalls {
     return participants.get(participant.name()) == participant;
   }
 
-  /**
-   * Returns whether the branch is in the log's database, and thus acts as the last resource.
-   */
+  /** Returns whether the branch is in the log's database, and thus acts as the last resource. */
   boolean isLast(Branch branch) {
     Participant registered = participants.get(branch.participant());
     return registered != null && registered.isLast();
   }
 
-  /**
-   * Returns the transactions in flight in this process. The recovery scan skips their branches.
-   */
+  /** Returns the transactions in flight in this process. The recovery scan skips their branches. */
   ConcurrentMap<TxId, TwoPhaseTransaction> live() {
     return live;
   }
@@ -90,7 +89,8 @@ final class Branches implements Participants, PooledCalls {
   }
 
   /**
-   * Returns the plan for a branch of a staged commit. It includes the data that a recovering coordinator needs to verify whether the branch was prepared.
+   * Returns the plan for a branch of a staged commit. It includes the data that a recovering
+   * coordinator needs to verify whether the branch was prepared.
    */
   static BranchPlan toStage(Branch branch) {
     return new BranchPlan(branch.id().branch(), branch.participant(), branch.evidence());
@@ -156,20 +156,21 @@ final class Branches implements Participants, PooledCalls {
       return recoverVote(new BranchId(ref.tx(), plan.name()), name, plan.input());
     }
     if (name.endsWith(OUTCOME)) {
-      Participant registered = participants.get(name.substring(0, name.length() - OUTCOME.length()));
+      Participant registered =
+          participants.get(name.substring(0, name.length() - OUTCOME.length()));
       Verdict commitResult =
           registered == null
               ? new Verdict.Unknown("no such participant")
               : registered.store().readBack(plan.input());
-      return ref.phase() == Phase.CONFIRM ? EnlistedBranch.asConfirmResult(commitResult) : EnlistedBranch.asCancelResult(commitResult);
+      return ref.phase() == Phase.CONFIRM
+          ? EnlistedBranch.asConfirmResult(commitResult)
+          : EnlistedBranch.asCancelResult(commitResult);
     }
     byte[] evidence = held == null ? plan.input() : held;
     return finish(new BranchId(ref.tx(), plan.name()), name, ref, evidence);
   }
 
-  /**
-   * Recovers the vote of a branch whose connection is gone, by checking whether it is prepared.
-   */
+  /** Recovers the vote of a branch whose connection is gone, by checking whether it is prepared. */
   private Verdict recoverVote(BranchId id, String participant, byte[] evidence) {
     Participant registered = participants.get(participant);
     return registered == null || evidence.length == 0
@@ -186,7 +187,8 @@ final class Branches implements Participants, PooledCalls {
   }
 
   /**
-   * Commits or rolls back an application-enlisted branch whose connection is gone. The log does not record its database, so the decision is sent to every XA participant.
+   * Commits or rolls back an application-enlisted branch whose connection is gone. The log does not
+   * record its database, so the decision is sent to every XA participant.
    */
   Verdict finishAnywhere(BranchId id, boolean commit, int attempt) {
     int asked = 0;

@@ -24,9 +24,7 @@ final class CommitExecutor {
   private final TwoPhaseConfig config;
   private final CommitStrategies strategies;
 
-  /**
-   * Runs commits for callers on platform threads. Idle threads exit, so it needs no shutdown.
-   */
+  /** Runs commits for callers on platform threads. Idle threads exit, so it needs no shutdown. */
   private final Executor threads =
       new ThreadPoolExecutor(
           0,

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Chooses and runs the cheapest commit protocol that keeps a transaction atomic.
  *
  * <p>A transaction without writers needs no protocol, and a single writer commits in one phase.
- * Several writers use {@link LastResourceCommit} if one of them can commit the decision in the log's
- * database. Otherwise they use two-phase commit, with sequential or concurrent prepares.
+ * Several writers use {@link LastResourceCommit} if one of them can commit the decision in the
+ * log's database. Otherwise they use two-phase commit, with sequential or concurrent prepares.
  */
 final class CommitStrategies {
   private final TransactionRuntime runtime;
@@ -33,7 +33,14 @@ final class CommitStrategies {
   private final PreCommitChecks checks;
   private final OutcomeHandler outcomes;
 
-  CommitStrategies(TransactionRuntime runtime, TransactionLog log, Branches branches, TwoPhaseConfig config, @Nullable LastResourceCommit lastResource, PreCommitChecks checks, OutcomeHandler outcomes) {
+  CommitStrategies(
+      TransactionRuntime runtime,
+      TransactionLog log,
+      Branches branches,
+      TwoPhaseConfig config,
+      @Nullable LastResourceCommit lastResource,
+      PreCommitChecks checks,
+      OutcomeHandler outcomes) {
     this.runtime = runtime;
     this.log = log;
     this.branches = branches;
@@ -75,7 +82,8 @@ final class CommitStrategies {
       return commitOnePhase(tx, writers[0]);
     }
     for (EnlistedBranch part : writers) {
-      if (lastResource != null && (branches.isLast(part.branch()) || lastResource.canBeLastResource(part, writers[0]))) {
+      if (lastResource != null
+          && (branches.isLast(part.branch()) || lastResource.canBeLastResource(part, writers[0]))) {
         tx.applyNetworkTimeout(config.callTimeout());
         return lastResource.commit(this, tx, writers, part, config.answerWithin());
       }
@@ -99,14 +107,17 @@ final class CommitStrategies {
     return completedFuture(
         switch (verdict) {
           case Verdict.Ok ok -> outcomes.ended(tx, new Outcome.Done<>(tx.id(), tx.id()));
-          case Verdict.No(String reason) -> outcomes.ended(tx, new Outcome.Undone<>(tx.id(), reason));
-          case Verdict.Conflict(String fact) -> outcomes.hazard(tx, List.of(part.name() + ": " + fact));
+          case Verdict.No(String reason) ->
+              outcomes.ended(tx, new Outcome.Undone<>(tx.id(), reason));
+          case Verdict.Conflict(String fact) ->
+              outcomes.hazard(tx, List.of(part.name() + ": " + fact));
           default -> throw new IllegalStateException("a commit was answered by " + verdict);
         });
   }
 
   /**
-   * Logs a one-phase commit whose response was lost or came too late for the caller. The protocol then queries the database until the outcome is known.
+   * Logs a one-phase commit whose response was lost or came too late for the caller. The protocol
+   * then queries the database until the outcome is known.
    */
   private CompletableFuture<Outcome<TxId>> readBack(TwoPhaseTransaction tx, EnlistedBranch part) {
     part.markInDoubt();
@@ -115,7 +126,9 @@ final class CommitStrategies {
     return outcomes.trackOutcome(
         tx,
         () -> runtime.start(PROTOCOL, tx.id(), opening),
-        why -> outcomes.hazard(tx, List.of(part.name() + ": unknown whether it has committed: " + why)));
+        why ->
+            outcomes.hazard(
+                tx, List.of(part.name() + ": unknown whether it has committed: " + why)));
   }
 
   private CompletableFuture<Outcome<TxId>> commitTwoPhase(
@@ -149,7 +162,8 @@ final class CommitStrategies {
   }
 
   /**
-   * Prepares the branches one at a time, and then logs the decision. The last branch commits in one phase if all others voted read-only.
+   * Prepares the branches one at a time, and then logs the decision. The last branch commits in one
+   * phase if all others voted read-only.
    */
   private CompletableFuture<Outcome<TxId>> commitSequentially(
       TwoPhaseTransaction tx, EnlistedBranch[] writers) {
@@ -167,9 +181,7 @@ final class CommitStrategies {
     return startProtocol(tx, held.opening(), true);
   }
 
-  /**
-   * Starts the commitment protocol, either on the current thread or on the runtime's threads.
-   */
+  /** Starts the commitment protocol, either on the current thread or on the runtime's threads. */
   private CompletableFuture<Outcome<TxId>> startProtocol(
       TwoPhaseTransaction tx, Opening opening, boolean here) {
     CompletableFuture<Outcome<TxId>> future =
@@ -185,11 +197,16 @@ final class CommitStrategies {
   }
 
   /**
-   * Runs the second phase for a commit decision that was logged at time {@code at}. A failure here yields {@code Pending} and must never cause a rollback: the decision is durable, so a recovering coordinator would commit the remaining branches.
+   * Runs the second phase for a commit decision that was logged at time {@code at}. A failure here
+   * yields {@code Pending} and must never cause a rollback: the decision is durable, so a
+   * recovering coordinator would commit the remaining branches.
    */
-  CompletableFuture<Outcome<TxId>> deliverCommit(TwoPhaseTransaction tx, Opening decided, Instant at) {
+  CompletableFuture<Outcome<TxId>> deliverCommit(
+      TwoPhaseTransaction tx, Opening decided, Instant at) {
     tx.decided(true);
     return outcomes.trackOutcome(
-        tx, () -> runtime.goOnHere(PROTOCOL, tx.id(), decided.encode(), at), why -> outcomes.pending(tx));
+        tx,
+        () -> runtime.goOnHere(PROTOCOL, tx.id(), decided.encode(), at),
+        why -> outcomes.pending(tx));
   }
 }

@@ -9,7 +9,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes the protocol's calls to a {@link Branch}. A call that has timed out may still be using the connection, in which case the next call returns {@code Ongoing} and is repeated later.
+ * Serializes the protocol's calls to a {@link Branch}. A call that has timed out may still be using
+ * the connection, in which case the next call returns {@code Ongoing} and is repeated later.
  */
 final class EnlistedBranch {
   private static final Verdict BUSY = new Verdict.Ongoing(Duration.ofMillis(50));
@@ -19,19 +20,13 @@ final class EnlistedBranch {
   private final Branch branch;
   private final AtomicBoolean busy = new AtomicBoolean();
 
-  /**
-   * Whether a one-phase commit was sent, so that calls only look up its outcome.
-   */
+  /** Whether a one-phase commit was sent, so that calls only look up its outcome. */
   private volatile boolean inDoubt;
 
-  /**
-   * The outcome of the one-phase commit, if it is known without a lookup.
-   */
+  /** The outcome of the one-phase commit, if it is known without a lookup. */
   private volatile @Nullable Verdict commitResult;
 
-  /**
-   * Released when the second phase has a definite result, or the branch votes read-only.
-   */
+  /** Released when the second phase has a definite result, or the branch votes read-only. */
   private final CountDownLatch finished = new CountDownLatch(1);
 
   EnlistedBranch(Branch branch) {
@@ -46,16 +41,12 @@ final class EnlistedBranch {
     return branch.id().branch();
   }
 
-  /**
-   * Makes later calls look up the outcome of the one-phase commit.
-   */
+  /** Makes later calls look up the outcome of the one-phase commit. */
   void markInDoubt() {
     inDoubt = true;
   }
 
-  /**
-   * Prepares (try), commits (confirm) or rolls back (cancel) the branch.
-   */
+  /** Prepares (try), commits (confirm) or rolls back (cancel) the branch. */
   Verdict perform(Phase phase, int attempt) {
     if (!busy.compareAndSet(false, true)) {
       return BUSY;
@@ -79,9 +70,7 @@ final class EnlistedBranch {
     }
   }
 
-  /**
-   * Supplies the outcome of the one-phase commit, so that the protocol only has to log it.
-   */
+  /** Supplies the outcome of the one-phase commit, so that the protocol only has to log it. */
   void setCommitResult(Verdict result) {
     commitResult = result;
   }
@@ -92,17 +81,19 @@ final class EnlistedBranch {
   }
 
   /**
-   * Converts the outcome of a one-phase commit to a vote. An undeterminable outcome votes yes, so that the second phase reports a hazard. In the first phase, the protocol would treat a conflict as a refusal and abort.
+   * Converts the outcome of a one-phase commit to a vote. An undeterminable outcome votes yes, so
+   * that the second phase reports a hazard. In the first phase, the protocol would treat a conflict
+   * as a refusal and abort.
    */
   private static Verdict vote(Verdict commitResult) {
     return commitResult instanceof Verdict.Conflict ? new Verdict.Ok(new byte[] {1}) : commitResult;
   }
 
-  /**
-   * Converts the outcome of a one-phase commit to the response to a confirm.
-   */
+  /** Converts the outcome of a one-phase commit to the response to a confirm. */
   static Verdict asConfirmResult(Verdict commitResult) {
-    return commitResult instanceof Verdict.No(String reason) ? new Verdict.Conflict(reason) : commitResult;
+    return commitResult instanceof Verdict.No(String reason)
+        ? new Verdict.Conflict(reason)
+        : commitResult;
   }
 
   /** See {@link EnlistedConnection#commitOrder}. */
@@ -127,9 +118,7 @@ final class EnlistedBranch {
     }
   }
 
-  /**
-   * Calls {@link Branch#detach}, unless another call is using the connection.
-   */
+  /** Calls {@link Branch#detach}, unless another call is using the connection. */
   void detach() {
     if (busy.compareAndSet(false, true)) {
       try {
@@ -148,9 +137,7 @@ final class EnlistedBranch {
     }
   }
 
-  /**
-   * Converts the outcome of a one-phase commit to the response to a cancel.
-   */
+  /** Converts the outcome of a one-phase commit to the response to a cancel. */
   static Verdict asCancelResult(Verdict commitResult) {
     return switch (commitResult) {
       case Verdict.Ok ok -> new Verdict.Conflict("it has committed");

@@ -26,7 +26,9 @@ import javax.transaction.xa.Xid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that belongs to a transaction until the transaction ends. The application uses a proxy ({@link #view}) that cannot end the transaction: {@code close} does nothing, and {@code commit} and {@code rollback} are rejected.
+ * A connection that belongs to a transaction until the transaction ends. The application uses a
+ * proxy ({@link #view}) that cannot end the transaction: {@code close} does nothing, and {@code
+ * commit} and {@code rollback} are rejected.
  */
 final class EnlistedConnection implements InvocationHandler {
   private static final int CANCELS_MAX = 10;
@@ -58,7 +60,8 @@ final class EnlistedConnection implements InvocationHandler {
   private @Nullable MySqlBranch mysql;
 
   /**
-   * Returns the connection to its pool when the application closes it. Set only for a connection outside a transaction, for which the proxy merely tracks session changes.
+   * Returns the connection to its pool when the application closes it. Set only for a connection
+   * outside a transaction, for which the proxy merely tracks session changes.
    */
   private final @Nullable Consumer<EnlistedConnection> onClose;
 
@@ -83,9 +86,7 @@ final class EnlistedConnection implements InvocationHandler {
                 EnlistedConnection.class.getClassLoader(), new Class<?>[] {Connection.class}, this);
   }
 
-  /**
-   * Borrows a PostgreSQL connection and begins a transaction on it.
-   */
+  /** Borrows a PostgreSQL connection and begins a transaction on it. */
   static EnlistedConnection from(DataSource source) throws SQLException {
     Connection connection = source.getConnection();
     try {
@@ -110,9 +111,7 @@ final class EnlistedConnection implements InvocationHandler {
     return enlisted;
   }
 
-  /**
-   * Returns a proxy for use outside a distributed transaction, which allows all operations.
-   */
+  /** Returns a proxy for use outside a distributed transaction, which allows all operations. */
   static Connection outside(Connection connection, Consumer<EnlistedConnection> onClose)
       throws SQLException {
     return new EnlistedConnection(connection, true, SqlDialect.of(connection), onClose).view;
@@ -127,15 +126,15 @@ final class EnlistedConnection implements InvocationHandler {
   }
 
   /**
-   * Returns the branch's rank in the commit order: 0 if it has written, 2 if it has only taken locks, and 1 if that is unknown. Lock holders commit last, because their locks may protect writes in other databases.
+   * Returns the branch's rank in the commit order: 0 if it has written, 2 if it has only taken
+   * locks, and 1 if that is unknown. Lock holders commit last, because their locks may protect
+   * writes in other databases.
    */
   int commitOrder() {
     return written || session.has(Trait.WRITES) ? 0 : session.has(Trait.LOCKS) ? 2 : 1;
   }
 
-  /**
-   * Lowers the network timeout, after which the driver closes an unresponsive connection.
-   */
+  /** Lowers the network timeout, after which the driver closes an unresponsive connection. */
   void applyNetworkTimeout(Duration timeout) {
     try {
       int now = connection.getNetworkTimeout();
@@ -148,37 +147,27 @@ final class EnlistedConnection implements InvocationHandler {
     }
   }
 
-  /**
-   * Returns the underlying connection, for the coordinator's own statements.
-   */
+  /** Returns the underlying connection, for the coordinator's own statements. */
   Connection connection() {
     return connection;
   }
 
-  /**
-   * Returns the proxy for the application.
-   */
+  /** Returns the proxy for the application. */
   Connection view() {
     return view;
   }
 
-  /**
-   * Rejects further statements from the application.
-   */
+  /** Rejects further statements from the application. */
   void revoke() {
     isRevoked = true;
   }
 
-  /**
-   * Records that one of the application's statements has changed rows.
-   */
+  /** Records that one of the application's statements has changed rows. */
   void markWritten() {
     written = true;
   }
 
-  /**
-   * Returns true if a write has been observed. False does not imply that nothing was written.
-   */
+  /** Returns true if a write has been observed. False does not imply that nothing was written. */
   boolean isKnownToHaveWritten() {
     return written;
   }
@@ -214,9 +203,7 @@ final class EnlistedConnection implements InvocationHandler {
     }
   }
 
-  /**
-   * Restores the session and returns the connection to its pool, or discards it if that fails.
-   */
+  /** Restores the session and returns the connection to its pool, or discards it if that fails. */
   void giveBack() {
     isRevoked = true;
     try {
@@ -238,9 +225,7 @@ final class EnlistedConnection implements InvocationHandler {
     }
   }
 
-  /**
-   * Closes the physical connection. The database rolls back a transaction that is not prepared.
-   */
+  /** Closes the physical connection. The database rolls back a transaction that is not prepared. */
   void discard() {
     isReleased.set(true);
     isRevoked = true;
@@ -273,7 +258,9 @@ final class EnlistedConnection implements InvocationHandler {
       case "toString" -> "enlisted " + connection;
       case "unwrap" -> unwrap(proxy, connection, (Class<?>) requireNonNull(first));
       default ->
-          onClose == null ? invokeInTransaction(method, first, arguments) : delegate(method, first, arguments);
+          onClose == null
+              ? invokeInTransaction(method, first, arguments)
+              : delegate(method, first, arguments);
     };
   }
 
@@ -354,7 +341,9 @@ final class EnlistedConnection implements InvocationHandler {
   }
 
   /**
-   * Handles {@code setTransactionIsolation}, and returns false if the call must go to the driver instead. PostgreSQL's driver would change the level for the whole session, and H2 would commit the open transaction.
+   * Handles {@code setTransactionIsolation}, and returns false if the call must go to the driver
+   * instead. PostgreSQL's driver would change the level for the whole session, and H2 would commit
+   * the open transaction.
    */
   private boolean interceptIsolation(int level) throws SQLException {
     requireOpen();
@@ -387,9 +376,7 @@ final class EnlistedConnection implements InvocationHandler {
     }
   }
 
-  /**
-   * Analyzes the application's SQL, and rejects it if it would end the transaction.
-   */
+  /** Analyzes the application's SQL, and rejects it if it would end the transaction. */
   SqlText read(String sql) throws SQLException {
     SqlText text = SqlText.of(sql, dialect);
     if (onClose == null) {
@@ -440,9 +427,7 @@ final class EnlistedConnection implements InvocationHandler {
     return result;
   }
 
-  /**
-   * Returns the proxy if it implements {@code type}, and otherwise the driver's object.
-   */
+  /** Returns the proxy if it implements {@code type}, and otherwise the driver's object. */
   Object unwrap(Object proxy, Wrapper target, Class<?> type) throws SQLException {
     if (type.isInstance(proxy)) {
       return proxy;
@@ -454,9 +439,7 @@ final class EnlistedConnection implements InvocationHandler {
     return target.unwrap(type);
   }
 
-  /**
-   * Invokes the driver's method. An SQL error is reported to the guard and rethrown unwrapped.
-   */
+  /** Invokes the driver's method. An SQL error is reported to the guard and rethrown unwrapped. */
   @Nullable Object call(Object target, Method method, Object @Nullable [] arguments)
       throws Throwable {
     try {

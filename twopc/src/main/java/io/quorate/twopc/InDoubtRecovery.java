@@ -20,11 +20,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rolls back transactions that have timed out, and resolves prepared branches that no coordinator is working on.
- * 
- * <p>A prepared branch whose transaction is not in the log is rolled back (<em>presumed abort</em>; Mohan, Lindsay and Obermarck, 1986). This preserves atomicity only if no commit decision can be logged afterwards, which holds in two cases. If the transaction began in a fenced epoch, the log rejects that epoch's writes. If it began in the current epoch and is no longer in flight in this process, no other process can decide it.
- * 
- * <p>A replaced coordinator may still prepare branches before it detects that it is fenced. It can never log a commit for them, and a later scan rolls them back.
+ * Rolls back transactions that have timed out, and resolves prepared branches that no coordinator
+ * is working on.
+ *
+ * <p>A prepared branch whose transaction is not in the log is rolled back (<em>presumed abort</em>;
+ * Mohan, Lindsay and Obermarck, 1986). This preserves atomicity only if no commit decision can be
+ * logged afterwards, which holds in two cases. If the transaction began in a fenced epoch, the log
+ * rejects that epoch's writes. If it began in the current epoch and is no longer in flight in this
+ * process, no other process can decide it.
+ *
+ * <p>A replaced coordinator may still prepare branches before it detects that it is fenced. It can
+ * never log a commit for them, and a later scan rolls them back.
  */
 final class InDoubtRecovery {
   private static final Logger LOGGER = LoggerFactory.getLogger(TwoPhaseCoordinator.class);
@@ -42,9 +48,7 @@ final class InDoubtRecovery {
     this.ticker = ticker;
   }
 
-  /**
-   * Closes the connections of timed-out transactions, so that the databases roll them back.
-   */
+  /** Closes the connections of timed-out transactions, so that the databases roll them back. */
   void expire() {
     long now = ticker.nanos();
     for (TwoPhaseTransaction tx : branches.live().values()) {
@@ -61,7 +65,9 @@ final class InDoubtRecovery {
   }
 
   /**
-   * Resolves undecided transactions whose callers have received {@code Pending}. It looks up the outcome of a last resource commit again, and requests the cancellation of any other transaction.
+   * Resolves undecided transactions whose callers have received {@code Pending}. It looks up the
+   * outcome of a last resource commit again, and requests the cancellation of any other
+   * transaction.
    */
   void resolveUndecided() {
     for (TwoPhaseTransaction tx : branches.live().values()) {
@@ -81,9 +87,7 @@ final class InDoubtRecovery {
     }
   }
 
-  /**
-   * Rolls back a transaction whose first record never reached the log, and so has no decision.
-   */
+  /** Rolls back a transaction whose first record never reached the log, and so has no decision. */
   private void rollBackUnlogged(TwoPhaseTransaction tx) {
     for (EnlistedBranch part : tx.parts()) {
       Verdict unused = part.perform(Phase.CANCEL, 1);
@@ -92,9 +96,7 @@ final class InDoubtRecovery {
     branches.live().remove(tx.id());
   }
 
-  /**
-   * Runs the recovery scan, which ends prepared branches that no coordinator is working on.
-   */
+  /** Runs the recovery scan, which ends prepared branches that no coordinator is working on. */
   void sweep() {
     if (!(runtime instanceof RuntimeHandle.Fixed)) {
       branches.live().values().forEach(this::dropIfEndedElsewhere);
@@ -110,7 +112,9 @@ final class InDoubtRecovery {
       } catch (Throwable unreachable) {
         if (unavailable.add(participant.name()) && runtime.active().isPresent()) {
           LOGGER.warn(
-              "participant unavailable participant={} cause={}", participant, unreachable.toString());
+              "participant unavailable participant={} cause={}",
+              participant,
+              unreachable.toString());
         }
       }
     }
@@ -150,9 +154,7 @@ final class InDoubtRecovery {
         verdict);
   }
 
-  /**
-   * Determines from the log how a prepared branch must be resolved.
-   */
+  /** Determines from the log how a prepared branch must be resolved. */
   private InDoubt.Fate fate(@Nullable BranchId id) {
     Sessions.Session session = sessions.current();
     TxNames names = session.names();

@@ -146,9 +146,7 @@ public final class InDoubtTool {
     }
   }
 
-  /**
-   * Returns a data source that opens a new connection for each request.
-   */
+  /** Returns a data source that opens a new connection for each request. */
   private static DataSource dataSource(String url) {
     return (DataSource)
         Proxy.newProxyInstance(
@@ -170,9 +168,7 @@ public final class InDoubtTool {
     return ours == 0 ? CLEAR : IN_DOUBT;
   }
 
-  /**
-   * Prints a database's prepared branches, and returns how many of them belong to the log.
-   */
+  /** Prints a database's prepared branches, and returns how many of them belong to the log. */
   private int list(Participant participant) throws SQLException {
     int ours = 0;
     for (ResourceManager.Prepared found : participant.store().prepared()) {
@@ -185,9 +181,7 @@ public final class InDoubtTool {
     return ours;
   }
 
-  /**
-   * Describes the branch's resolution according to the decision in the log, if any.
-   */
+  /** Describes the branch's resolution according to the decision in the log, if any. */
   private String fate(ResourceManager.Prepared found) {
     BranchId id = found.id();
     TxNames names = new TxNames(name, Epoch.NONE, log.identity(), false);
@@ -242,7 +236,10 @@ public final class InDoubtTool {
 
   private static List<String> unresolved(TwoPhaseCoordinator coordinator) {
     List<String> unresolved = new ArrayList<>();
-    coordinator.operator().unfinished(100).forEach(head -> unresolved.add("unfinished " + head.tx()));
+    coordinator
+        .operator()
+        .unfinished(100)
+        .forEach(head -> unresolved.add("unfinished " + head.tx()));
     InDoubt inDoubt = coordinator.inDoubt();
     for (InDoubt.Prepared each : inDoubt.branches()) {
       if (each.fate() != InDoubt.Fate.FOREIGN) {

@@ -17,20 +17,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A proxy for a statement, result set or metadata object of an {@link EnlistedConnection}. It routes every execution through that connection's checks, and {@code getConnection} returns the connection's proxy, so that the application cannot bypass them by accident.
+ * A proxy for a statement, result set or metadata object of an {@link EnlistedConnection}. It
+ * routes every execution through that connection's checks, and {@code getConnection} returns the
+ * connection's proxy, so that the application cannot bypass them by accident.
  */
 final class JdbcView implements InvocationHandler {
   private final EnlistedConnection owner;
   private final Object target;
 
-  /**
-   * The proxy that created this one.
-   */
+  /** The proxy that created this one. */
   private final Object parent;
 
-  /**
-   * The SQL of a prepared statement, or the current batch of a plain statement.
-   */
+  /** The SQL of a prepared statement, or the current batch of a plain statement. */
   private final List<SqlText> texts = new ArrayList<>(1);
 
   private JdbcView(EnlistedConnection owner, Object target, Object parent) {
@@ -41,6 +39,7 @@ final class JdbcView implements InvocationHandler {
 
   /**
    * Wraps a value returned by the driver if it gives access to the connection.
+   *
    * @param text the SQL, if the value is a prepared statement
    */
   static @Nullable Object of(
@@ -119,9 +118,7 @@ final class JdbcView implements InvocationHandler {
     }
   }
 
-  /**
-   * Returns whether the return value of an {@code execute} method indicates changed rows.
-   */
+  /** Returns whether the return value of an {@code execute} method indicates changed rows. */
   private boolean hasChanged(@Nullable Object result) throws SQLException {
     return switch (result) {
       case Integer count -> count > 0;

@@ -23,10 +23,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Commits a transaction that has a branch in the log's database (last resource commit).
- * 
- * <p>All other branches are prepared first. The commit decision is then inserted in the last branch's own local transaction, so one COMMIT makes both that branch and the decision durable, or neither. If the response to that COMMIT is lost, the other branches stay prepared until its outcome is known, because either guess could break atomicity.
- * 
- * <p>The log rejects the decision of a fenced epoch, and fencing waits for a local transaction that has inserted one. A successor therefore cannot presume an abort for a decision that commits later.
+ *
+ * <p>All other branches are prepared first. The commit decision is then inserted in the last
+ * branch's own local transaction, so one COMMIT makes both that branch and the decision durable, or
+ * neither. If the response to that COMMIT is lost, the other branches stay prepared until its
+ * outcome is known, because either guess could break atomicity.
+ *
+ * <p>The log rejects the decision of a fenced epoch, and fencing waits for a local transaction that
+ * has inserted one. A successor therefore cannot presume an abort for a decision that commits
+ * later.
  */
 final class LastResourceCommit {
   private static final Retry POLL_BACKOFF =
@@ -46,9 +51,7 @@ final class LastResourceCommit {
     this.epoch = epoch;
   }
 
-  /**
-   * Returns an instance, or {@code null} if no participant is known to be the log's database.
-   */
+  /** Returns an instance, or {@code null} if no participant is known to be the log's database. */
   static @Nullable LastResourceCommit of(
       TransactionProtocol<?> protocol,
       TransactionLog log,
@@ -71,7 +74,8 @@ final class LastResourceCommit {
   }
 
   /**
-   * Returns whether a branch from the log's pool can be the last resource, which avoids borrowing a second connection from that pool for the decision.
+   * Returns whether a branch from the log's pool can be the last resource, which avoids borrowing a
+   * second connection from that pool for the decision.
    */
   boolean canBeLastResource(EnlistedBranch part, EnlistedBranch firstToCommit) {
     return part.branch() instanceof PostgresBranch branch
@@ -100,7 +104,8 @@ final class LastResourceCommit {
     Instant at;
     try {
       at = log.now();
-      log.append(branch.rawConnection(), epoch, protocol.enlist(tx.id(), prepared.opening().encode(), at));
+      log.append(
+          branch.rawConnection(), epoch, protocol.enlist(tx.id(), prepared.opening().encode(), at));
     } catch (Throwable refused) {
       return completedFuture(strategies.outcomes().undo(tx, String.valueOf(refused.getMessage())));
     }
@@ -109,18 +114,20 @@ final class LastResourceCommit {
       lastResource.markInDoubt();
       verdict = pollCommitResult(tx.id(), branch, timeout);
     }
-    CompletableFuture<Outcome<TxId>> outcome = finishPrepared(strategies, tx, prepared, at, verdict);
+    CompletableFuture<Outcome<TxId>> outcome =
+        finishPrepared(strategies, tx, prepared, at, verdict);
     if (outcome == null) {
-      tx.leaveInDoubt(() -> finishPrepared(strategies, tx, prepared, at, commitResult(tx.id(), branch)) != null);
+      tx.leaveInDoubt(
+          () ->
+              finishPrepared(strategies, tx, prepared, at, commitResult(tx.id(), branch)) != null);
       return completedFuture(
-          new Outcome.Pending<>(tx.id(), Outcome.Direction.UNDECIDED, List.of(lastResource.name())));
+          new Outcome.Pending<>(
+              tx.id(), Outcome.Direction.UNDECIDED, List.of(lastResource.name())));
     }
     return outcome;
   }
 
-  /**
-   * Polls for the outcome of the COMMIT, which may still be unknown after {@code timeout}.
-   */
+  /** Polls for the outcome of the COMMIT, which may still be unknown after {@code timeout}. */
   private Verdict pollCommitResult(TxId tx, Branch branch, Duration timeout) {
     long deadline = ticker.nanos() + timeout.toNanos();
     Verdict commitResult = commitResult(tx, branch);
@@ -132,7 +139,9 @@ final class LastResourceCommit {
   }
 
   /**
-   * Looks up the outcome of the COMMIT. If a crash or failover has made the PostgreSQL transaction ID unreliable, it reads the log, which contains the decision if and only if the COMMIT succeeded.
+   * Looks up the outcome of the COMMIT. If a crash or failover has made the PostgreSQL transaction
+   * ID unreliable, it reads the log, which contains the decision if and only if the COMMIT
+   * succeeded.
    */
   private Verdict commitResult(TxId tx, Branch branch) {
     Verdict commitResult = branch.readBack();
@@ -153,10 +162,15 @@ final class LastResourceCommit {
   }
 
   /**
-   * Commits or rolls back the prepared branches to match the last resource. Returns {@code null} if the outcome of its COMMIT is still unknown.
+   * Commits or rolls back the prepared branches to match the last resource. Returns {@code null} if
+   * the outcome of its COMMIT is still unknown.
    */
   private static @Nullable CompletableFuture<Outcome<TxId>> finishPrepared(
-      CommitStrategies strategies, TwoPhaseTransaction tx, PreparedBranches prepared, Instant at, Verdict commitResult) {
+      CommitStrategies strategies,
+      TwoPhaseTransaction tx,
+      PreparedBranches prepared,
+      Instant at,
+      Verdict commitResult) {
     return switch (commitResult) {
       case Verdict.Ok committed -> {
         tx.keep(prepared.parts());

@@ -53,9 +53,7 @@ final class MySqlBranch {
     writesBefore = writes();
   }
 
-  /**
-   * Checks the server version and the privilege for XA RECOVER before recovery depends on them.
-   */
+  /** Checks the server version and the privilege for XA RECOVER before recovery depends on them. */
   static void requireRecoverable(Connection connection) throws SQLException {
     MySqlServer.requireVersion(connection, "8.0.30", "10.5.2");
     try {
@@ -73,7 +71,8 @@ final class MySqlBranch {
   }
 
   /**
-   * Returns the session's count of row writes. Unlike JDBC update counts, it includes writes by stored functions and excludes unchanged rows.
+   * Returns the session's count of row writes. Unlike JDBC update counts, it includes writes by
+   * stored functions and excludes unchanged rows.
    */
   private long writes() throws SQLException {
     try (Statement statement = connection.createStatement();
@@ -97,9 +96,7 @@ final class MySqlBranch {
     return !hasWritten;
   }
 
-  /**
-   * Restarts a branch that has run no statements, to apply a setting that is read at XA START.
-   */
+  /** Restarts a branch that has run no statements, to apply a setting that is read at XA START. */
   void restart(Setter setter) throws Throwable {
     resource.end(xid, XAResource.TMSUCCESS);
     resource.rollback(xid);

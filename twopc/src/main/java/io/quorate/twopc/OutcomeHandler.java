@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Concludes a transaction in this process: derives the {@link Outcome} for its caller, and releases,
- * rolls back or hands over its branches accordingly.
+ * Concludes a transaction in this process: derives the {@link Outcome} for its caller, and
+ * releases, rolls back or hands over its branches accordingly.
  */
 final class OutcomeHandler {
   private static final Logger LOGGER = LoggerFactory.getLogger(TwoPhaseCoordinator.class);
@@ -62,9 +62,7 @@ final class OutcomeHandler {
     return with(tx.id(), outcome);
   }
 
-  /**
-   * Returns the same outcome with a different result value.
-   */
+  /** Returns the same outcome with a different result value. */
   static <R> Outcome<R> with(R value, Outcome<?> outcome) {
     return OutcomeFutures.mapValue(outcome, ignored -> value);
   }
@@ -90,7 +88,9 @@ final class OutcomeHandler {
   }
 
   /**
-   * Handles a transaction that the runtime could not finish because the log is unavailable or the coordinator has stopped. The decision may have been logged regardless, so no branch is rolled back.
+   * Handles a transaction that the runtime could not finish because the log is unavailable or the
+   * coordinator has stopped. The decision may have been logged regardless, so no branch is rolled
+   * back.
    */
   Outcome<TxId> pending(TwoPhaseTransaction tx) {
     for (EnlistedBranch part : tx.parts()) {
@@ -116,7 +116,8 @@ final class OutcomeHandler {
   }
 
   /**
-   * Rolls back all branches of a transaction that has no commit decision. An unreachable branch that is prepared is rolled back by a later recovery scan.
+   * Rolls back all branches of a transaction that has no commit decision. An unreachable branch
+   * that is prepared is rolled back by a later recovery scan.
    */
   Outcome<TxId> undo(TwoPhaseTransaction tx, String why) {
     List<String> facts = new ArrayList<>(0);
@@ -147,7 +148,8 @@ final class OutcomeHandler {
   }
 
   /**
-   * Hands transactions over to the next coordinator if their callers received an early {@code Done} and some branches have not committed yet.
+   * Hands transactions over to the next coordinator if their callers received an early {@code Done}
+   * and some branches have not committed yet.
    */
   void handOverEarlyCommits() {
     for (TwoPhaseTransaction tx : branches.live().values()) {
@@ -157,9 +159,7 @@ final class OutcomeHandler {
     }
   }
 
-  /**
-   * Gives up the transaction's connections, so that another coordinator can end its branches.
-   */
+  /** Gives up the transaction's connections, so that another coordinator can end its branches. */
   private void leave(TwoPhaseTransaction tx) {
     branches.live().remove(tx.id());
     for (EnlistedBranch part : tx.all()) {

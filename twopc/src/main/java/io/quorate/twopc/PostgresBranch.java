@@ -10,21 +10,18 @@ import java.sql.Statement;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * A PostgreSQL branch, together with the connection on which the application did its work.
- */
+/** A PostgreSQL branch, together with the connection on which the application did its work. */
 final class PostgresBranch implements Branch {
   private static final String ORIGIN = XactId.INCARNATION + ", " + ServerIdentity.START;
   private static final String SELECT_XID = "select pg_current_xact_id_if_assigned(), " + ORIGIN;
 
   /**
-   * Forces the assignment of a transaction ID. A transaction that writes only to foreign tables has none, but must not be treated as read-only.
+   * Forces the assignment of a transaction ID. A transaction that writes only to foreign tables has
+   * none, but must not be treated as read-only.
    */
   private static final String ASSIGN_XID = "select pg_current_xact_id(), " + ORIGIN;
 
-  /**
-   * Counts the locks that indicate a write. Reading or locking rows takes weaker table locks.
-   */
+  /** Counts the locks that indicate a write. Reading or locking rows takes weaker table locks. */
   private static final String WRITE_LOCKS =
       "select count(*) from pg_locks where pid = pg_backend_pid() and locktype in ('relation',"
           + " 'object') and mode not in ('AccessShareLock', 'RowShareLock')";
@@ -34,9 +31,7 @@ final class PostgresBranch implements Branch {
   private final String participant;
   private final EnlistedConnection enlisted;
 
-  /**
-   * The PostgreSQL transaction ID, once it has been assigned and queried.
-   */
+  /** The PostgreSQL transaction ID, once it has been assigned and queried. */
   private XactId xact = XactId.NONE;
 
   private volatile Stage stage = Stage.WORKING;
@@ -47,26 +42,19 @@ final class PostgresBranch implements Branch {
 
   private enum Stage {
     WORKING,
-    /**
-     * Read-only. The branch keeps its locks until the writers have finished.
-     */
+    /** Read-only. The branch keeps its locks until the writers have finished. */
     READ,
 
-    /**
-     * PREPARE was sent, so the branch may be prepared.
-     */
+    /** PREPARE was sent, so the branch may be prepared. */
     ASKED,
-    /**
-     * The branch no longer has its connection, and may be prepared.
-     */
+    /** The branch no longer has its connection, and may be prepared. */
     LOST,
-    /**
-     * The branch has ended or was left to recovery.
-     */
+    /** The branch has ended or was left to recovery. */
     OVER
   }
 
-  PostgresBranch(PostgresStore store, BranchId id, String participant, EnlistedConnection enlisted) {
+  PostgresBranch(
+      PostgresStore store, BranchId id, String participant, EnlistedConnection enlisted) {
     this.store = store;
     this.id = id;
     this.participant = participant;
@@ -103,17 +91,17 @@ final class PostgresBranch implements Branch {
     return stage == Stage.WORKING;
   }
 
-  /**
-   * Returns the underlying connection, on which {@link LastResourceCommit} writes the decision.
-   */
+  /** Returns the underlying connection, on which {@link LastResourceCommit} writes the decision. */
   Connection rawConnection() {
     return enlisted.connection();
   }
 
   /**
    * {@inheritDoc}
-   * 
-   * <p>PostgreSQL assigns a transaction ID at the first write, so a transaction without one is read-only. The query for the ID fails if an earlier statement failed, even if the application ignored that error.
+   *
+   * <p>PostgreSQL assigns a transaction ID at the first write, so a transaction without one is
+   * read-only. The query for the ID fails if an earlier statement failed, even if the application
+   * ignored that error.
    */
   @Override
   public boolean hasOnlyRead() throws SQLException {
@@ -123,7 +111,9 @@ final class PostgresBranch implements Branch {
     enlisted.revoke();
     // A prepared statement lets the connection reuse the query plan.
     try (PreparedStatement statement =
-            enlisted.connection().prepareStatement(isKnownToHaveWritten() ? ASSIGN_XID : SELECT_XID);
+            enlisted
+                .connection()
+                .prepareStatement(isKnownToHaveWritten() ? ASSIGN_XID : SELECT_XID);
         ResultSet row = statement.executeQuery()) {
       row.next();
       String assigned = row.getString(1);
@@ -140,7 +130,8 @@ final class PostgresBranch implements Branch {
   }
 
   /**
-   * Marks the branch as read-only if it has a transaction ID only because it locked rows, and returns whether it is read-only.
+   * Marks the branch as read-only if it has a transaction ID only because it locked rows, and
+   * returns whether it is read-only.
    */
   boolean hasOnlyLocked() throws SQLException {
     if (enlisted.commitOrder() == 2 && Statements.value(rawConnection(), WRITE_LOCKS).equals("0")) {
@@ -200,10 +191,14 @@ final class PostgresBranch implements Branch {
 
   /**
    * {@inheritDoc}
-   * 
-   * <p>In an aborted transaction, PREPARE TRANSACTION rolls back without an error. Taking that for a yes vote would commit the other branches without this one. PREPARE is therefore preceded, in the same message, by a statement that fails in an aborted transaction and makes the server skip the rest.
-   * 
-   * <p>If the response is lost, the transaction ID may be unknown, and the coordinator's rollback may overtake the PREPARE. The recovery scan rolls back such a branch later.
+   *
+   * <p>In an aborted transaction, PREPARE TRANSACTION rolls back without an error. Taking that for
+   * a yes vote would commit the other branches without this one. PREPARE is therefore preceded, in
+   * the same message, by a statement that fails in an aborted transaction and makes the server skip
+   * the rest.
+   *
+   * <p>If the response is lost, the transaction ID may be unknown, and the coordinator's rollback
+   * may overtake the PREPARE. The recovery scan rolls back such a branch later.
    */
   @Override
   public Verdict prepare() {
@@ -274,7 +269,8 @@ final class PostgresBranch implements Branch {
   }
 
   /**
-   * Returns whether an error proves that the COMMIT was rejected, for example by a constraint or trigger. Other errors may come from a connection pooler after the server has committed.
+   * Returns whether an error proves that the COMMIT was rejected, for example by a constraint or
+   * trigger. Other errors may come from a connection pooler after the server has committed.
    */
   private static boolean isRefusal(SQLException failed) {
     return SqlFailures.commitWasRefused(failed)
@@ -302,9 +298,7 @@ final class PostgresBranch implements Branch {
     };
   }
 
-  /**
-   * Rolls back an unprepared branch. If that fails, closing the connection has the same effect.
-   */
+  /** Rolls back an unprepared branch. If that fails, closing the connection has the same effect. */
   private void rollBackUnprepared() {
     enlisted.revoke();
     try {
@@ -360,7 +354,9 @@ final class PostgresBranch implements Branch {
   @Override
   public Verdict readBack() {
     Verdict commitResult = store.readBack(evidence());
-    return commitResult instanceof Verdict.No(String reason) ? new Verdict.No(reason + commitError) : commitResult;
+    return commitResult instanceof Verdict.No(String reason)
+        ? new Verdict.No(reason + commitError)
+        : commitResult;
   }
 
   @Override

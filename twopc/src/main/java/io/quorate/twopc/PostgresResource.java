@@ -12,7 +12,9 @@ import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The XA resource of PostgreSQL's driver. It needs extra checks, because it reports success for a transaction that an error has rolled back. XA has no {@code unwrap}, so the resource is found by reflection on the fields of a pool's wrappers.
+ * The XA resource of PostgreSQL's driver. It needs extra checks, because it reports success for a
+ * transaction that an error has rolled back. XA has no {@code unwrap}, so the resource is found by
+ * reflection on the fields of a pool's wrappers.
  */
 record PostgresResource(XAResource driver) {
   private static final int WRAPPERS_MAX = 4;
@@ -36,9 +38,7 @@ record PostgresResource(XAResource driver) {
         }
       };
 
-  /**
-   * Returns the PostgreSQL resource that {@code resource} is or wraps, or {@code null} if none.
-   */
+  /** Returns the PostgreSQL resource that {@code resource} is or wraps, or {@code null} if none. */
   static @Nullable PostgresResource behind(XAResource resource) {
     return find(resource, WRAPPERS_MAX);
   }
@@ -73,7 +73,9 @@ record PostgresResource(XAResource driver) {
   }
 
   /**
-   * Changes the driver's {@code autosave=always}, which lets a transaction commit after a failed statement, to {@code conservative}, which rolls back only statements that the driver retries.
+   * Changes the driver's {@code autosave=always}, which lets a transaction commit after a failed
+   * statement, to {@code conservative}, which rolls back only statements that the driver retries.
+   *
    * @return whether the setting was changed, in which case {@link #restoreAutosave} must be called
    */
   boolean restrictAutosave() {

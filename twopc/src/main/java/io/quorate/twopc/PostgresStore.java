@@ -15,14 +15,14 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A resource manager that uses PostgreSQL's native {@code PREPARE TRANSACTION} and {@code COMMIT PREPARED} instead of XA.
- * 
- * <p>After a failure, it queries the server for the state of a branch: {@code pg_prepared_xacts} shows whether it is still prepared, and {@code pg_xact_status} whether it has committed.
+ * A resource manager that uses PostgreSQL's native {@code PREPARE TRANSACTION} and {@code COMMIT
+ * PREPARED} instead of XA.
+ *
+ * <p>After a failure, it queries the server for the state of a branch: {@code pg_prepared_xacts}
+ * shows whether it is still prepared, and {@code pg_xact_status} whether it has committed.
  */
 final class PostgresStore implements ResourceManager {
-  /**
-   * The SQLSTATE of {@code pg_xact_status} for a transaction ID that has not been assigned yet.
-   */
+  /** The SQLSTATE of {@code pg_xact_status} for a transaction ID that has not been assigned yet. */
   private static final String FUTURE = "22023";
 
   private static final String SERVER =
@@ -32,16 +32,15 @@ final class PostgresStore implements ResourceManager {
           + ", "
           + ServerIdentity.START;
   private static final String STATUS =
-      "select pg_xact_status(nullif(?, '')::xid8), " + XactId.INCARNATION + ", " + ServerIdentity.START;
+      "select pg_xact_status(nullif(?, '')::xid8), "
+          + XactId.INCARNATION
+          + ", "
+          + ServerIdentity.START;
 
-  /**
-   * The network timeout for recovery statements, unless the connection already has one.
-   */
+  /** The network timeout for recovery statements, unless the connection already has one. */
   private static final int NETWORK_TIMEOUT_MILLIS = 30_000;
 
-  /**
-   * Terminates the backend that runs a transaction. A role may do so for its own sessions.
-   */
+  /** Terminates the backend that runs a transaction. A role may do so for its own sessions. */
   private static final String TERMINATE_BACKEND =
       "select pg_terminate_backend(pid) from pg_stat_activity where backend_xid = ?::xid8::xid";
 
@@ -74,15 +73,14 @@ final class PostgresStore implements ResourceManager {
     T on(Connection connection) throws SQLException;
   }
 
-  /**
-   * Runs work on a borrowed connection in autocommit mode, regardless of the pool's settings.
-   */
+  /** Runs work on a borrowed connection in autocommit mode, regardless of the pool's settings. */
   private <T> T withAutoCommit(Work<T> work) throws SQLException {
     try (Connection connection = source.getConnection()) {
       boolean autoCommit = connection.getAutoCommit();
       connection.setAutoCommit(true);
       int timeoutMillis = connection.getNetworkTimeout();
-      connection.setNetworkTimeout(Runnable::run, timeoutMillis == 0 ? NETWORK_TIMEOUT_MILLIS : timeoutMillis);
+      connection.setNetworkTimeout(
+          Runnable::run, timeoutMillis == 0 ? NETWORK_TIMEOUT_MILLIS : timeoutMillis);
       try {
         return work.on(connection);
       } catch (SQLException failed) {
@@ -106,9 +104,7 @@ final class PostgresStore implements ResourceManager {
     }
   }
 
-  /**
-   * Commits or rolls back a prepared branch, on a connection without an open transaction.
-   */
+  /** Commits or rolls back a prepared branch, on a connection without an open transaction. */
   Verdict finish(Connection connection, BranchId id, boolean commit, XactId xact)
       throws SQLException {
     String refusal;
@@ -127,9 +123,11 @@ final class PostgresStore implements ResourceManager {
   }
 
   /**
-   * Queries the state of a branch on the primary. An entry in {@code pg_prepared_xacts} is valid on any primary, but the status of a transaction ID only on the server that assigned it.
+   * Queries the state of a branch on the primary. An entry in {@code pg_prepared_xacts} is valid on
+   * any primary, but the status of a transaction ID only on the server that assigned it.
    */
-  private Verdict queryState(Connection connection, String gid, XactId xact, StateInterpreter interpreter)
+  private Verdict queryState(
+      Connection connection, String gid, XactId xact, StateInterpreter interpreter)
       throws SQLException {
     try (PreparedStatement select = connection.prepareStatement(SERVER)) {
       select.setString(1, gid);
@@ -186,8 +184,10 @@ final class PostgresStore implements ResourceManager {
 
   /**
    * {@inheritDoc}
-   * 
-   * <p>If the transaction is still running on a replaced coordinator's connection, that backend is terminated and the result is {@code Ongoing}. A no vote at this point would be unsafe: the old coordinator could still prepare the branch and report a commit to its caller.
+   *
+   * <p>If the transaction is still running on a replaced coordinator's connection, that backend is
+   * terminated and the result is {@code Ongoing}. A no vote at this point would be unsafe: the old
+   * coordinator could still prepare the branch and report a commit to its caller.
    */
   @Override
   public Verdict recoverVote(BranchId id, byte[] evidence) {
@@ -215,7 +215,8 @@ final class PostgresStore implements ResourceManager {
   /**
    * Terminates the transaction's backend if the verdict is {@code Ongoing}. Returns the verdict.
    */
-  private static Verdict terminateIfRunning(Connection connection, String sql, XactId xact, Verdict verdict) {
+  private static Verdict terminateIfRunning(
+      Connection connection, String sql, XactId xact, Verdict verdict) {
     if (verdict instanceof Verdict.Ongoing) {
       try (PreparedStatement end = connection.prepareStatement(sql)) {
         end.setString(1, xact.number());
@@ -241,7 +242,11 @@ final class PostgresStore implements ResourceManager {
                     xact,
                     (isPrepared, status, incarnation) -> xact.committed(status, incarnation));
             // If the COMMIT never arrived, the backend would stay idle and keep its locks.
-            return terminateIfRunning(connection, TERMINATE_BACKEND + " and state = 'idle in transaction'", xact, commitResult);
+            return terminateIfRunning(
+                connection,
+                TERMINATE_BACKEND + " and state = 'idle in transaction'",
+                xact,
+                commitResult);
           });
     } catch (Throwable failed) {
       return new Verdict.Unknown(failed.toString());

@@ -22,11 +22,14 @@ final class PreCommitChecks {
   }
 
   /**
-   * Returns whether the commit may block on a database, and so must leave the caller's thread. It need not if the runtime makes all calls on its own threads, or if the transaction uses no database that is registered with the coordinator.
+   * Returns whether the commit may block on a database, and so must leave the caller's thread. It
+   * need not if the runtime makes all calls on its own threads, or if the transaction uses no
+   * database that is registered with the coordinator.
    */
   boolean mayBlock(TwoPhaseTransaction tx) {
     boolean hasDatabase = false;
-    boolean runtimeMakesAllCalls = config.parallel() && !needsReadOnlyCheck(tx.parts()) && tx.refusal() == null;
+    boolean runtimeMakesAllCalls =
+        config.parallel() && !needsReadOnlyCheck(tx.parts()) && tx.refusal() == null;
     for (EnlistedBranch part : tx.parts()) {
       EnlistedConnection enlisted = part.branch().enlistedConnection();
       hasDatabase |= enlisted != null || branches.hasXa();
@@ -36,9 +39,7 @@ final class PreCommitChecks {
     return hasDatabase && !runtimeMakesAllCalls;
   }
 
-  /**
-   * Returns the reason why the transaction must roll back, or {@code null} if it may commit.
-   */
+  /** Returns the reason why the transaction must roll back, or {@code null} if it may commit. */
   static @Nullable String refusal(TwoPhaseTransaction tx) throws SQLException {
     if (tx.refusal() != null) {
       return tx.refusal();
@@ -61,7 +62,8 @@ final class PreCommitChecks {
   }
 
   /**
-   * Returns whether the databases must be queried for read-only branches before a strategy is chosen. Plain two-phase commit can skip that once two branches are known to have written.
+   * Returns whether the databases must be queried for read-only branches before a strategy is
+   * chosen. Plain two-phase commit can skip that once two branches are known to have written.
    */
   private boolean needsReadOnlyCheck(EnlistedBranch[] all) {
     int known = 0;
@@ -72,10 +74,12 @@ final class PreCommitChecks {
   }
 
   /**
-   * Returns the branches that may have written, in commit order. Plain two-phase commit stops checking after two writers, because the votes identify any other read-only branches.
+   * Returns the branches that may have written, in commit order. Plain two-phase commit stops
+   * checking after two writers, because the votes identify any other read-only branches.
    */
   EnlistedBranch[] writers(EnlistedBranch[] all) throws SQLException {
-    int enough = config.answerEarly() || hasLastResource ? all.length : needsReadOnlyCheck(all) ? 2 : 0;
+    int enough =
+        config.answerEarly() || hasLastResource ? all.length : needsReadOnlyCheck(all) ? 2 : 0;
     List<EnlistedBranch> writers = new ArrayList<>(all.length);
     for (EnlistedBranch part : all) {
       Branch branch = part.branch();

@@ -9,7 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prepares branches sequentially on the current thread, before anything is logged. If one votes no, no log record is needed (presumed abort). If all vote yes, the first record is the decision.
+ * Prepares branches sequentially on the current thread, before anything is logged. If one votes no,
+ * no log record is needed (presumed abort). If all vote yes, the first record is the decision.
  */
 final class PreparedBranches {
   private final List<EnlistedBranch> parts;
@@ -22,9 +23,7 @@ final class PreparedBranches {
     votes = new ArrayList<>(atMost);
   }
 
-  /**
-   * Prepares a branch. Returns the reason for a failure, or {@code null} on success.
-   */
+  /** Prepares a branch. Returns the reason for a failure, or {@code null} on success. */
   @Nullable String prepare(EnlistedBranch part) {
     Verdict verdict = part.perform(Phase.TRY, 1);
     return switch (verdict) {
@@ -43,9 +42,7 @@ final class PreparedBranches {
     };
   }
 
-  /**
-   * Returns whether all branches so far have voted read-only.
-   */
+  /** Returns whether all branches so far have voted read-only. */
   boolean isEmpty() {
     return parts.isEmpty();
   }
@@ -54,9 +51,7 @@ final class PreparedBranches {
     return parts.toArray(EnlistedBranch[]::new);
   }
 
-  /**
-   * Returns the protocol input that logs the commit decision for these branches.
-   */
+  /** Returns the protocol input that logs the commit decision for these branches. */
   Opening opening() {
     return Opening.held(plans, votes);
   }

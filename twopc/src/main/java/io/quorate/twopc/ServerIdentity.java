@@ -16,7 +16,10 @@ import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Distinguishes a PostgreSQL server from one that has replaced it. A restart keeps the identity, whereas a logical replica has a different system identifier, a promoted standby a different timeline, and a copy a different address. The identity is cached until the server restarts. Thread-safe.
+ * Distinguishes a PostgreSQL server from one that has replaced it. A restart keeps the identity,
+ * whereas a logical replica has a different system identifier, a promoted standby a different
+ * timeline, and a copy a different address. The identity is cached until the server restarts.
+ * Thread-safe.
  */
 final class ServerIdentity {
   /**
@@ -24,9 +27,7 @@ final class ServerIdentity {
    */
   static final String START = "timestamptz_send(pg_postmaster_start_time())";
 
-  /**
-   * The origin of PostgreSQL's binary timestamps, which count microseconds.
-   */
+  /** The origin of PostgreSQL's binary timestamps, which count microseconds. */
   private static final Instant POSTGRES_EPOCH = Instant.parse("2000-01-01T00:00:00Z");
 
   private static final String IDENTITY =
@@ -39,20 +40,17 @@ final class ServerIdentity {
 
   private volatile Known known = new Known(Instant.MIN, "");
 
-  /**
-   * The identity for each physical connection that reaches its server without a pooler.
-   */
+  /** The identity for each physical connection that reaches its server without a pooler. */
   private final Map<Object, String> direct = Collections.synchronizedMap(new WeakHashMap<>());
 
-  /**
-   * Returns the identity that {@link #remember} cached for the connection, or {@code null}.
-   */
+  /** Returns the identity that {@link #remember} cached for the connection, or {@code null}. */
   @Nullable String remembered(Connection connection) {
     return direct.get(PostgresDriver.physical(connection));
   }
 
   /**
-   * Caches the identity for a direct connection, whose server cannot change. A connection is direct if the backend's process ID is the one that the driver received when it connected.
+   * Caches the identity for a direct connection, whose server cannot change. A connection is direct
+   * if the backend's process ID is the one that the driver received when it connected.
    */
   void remember(Connection connection, int processId, String identity) {
     if (processId == PostgresDriver.processId(connection)) {
@@ -64,9 +62,7 @@ final class ServerIdentity {
     return POSTGRES_EPOCH.plus(ByteBuffer.wrap(row.getBytes(column)).getLong(), ChronoUnit.MICROS);
   }
 
-  /**
-   * Returns the identity of the primary that returned {@code start} for {@link #START}.
-   */
+  /** Returns the identity of the primary that returned {@code start} for {@link #START}. */
   String of(Connection connection, Instant start) throws SQLException {
     Known last = known;
     if (!last.start.equals(start)) {
@@ -77,7 +73,9 @@ final class ServerIdentity {
   }
 
   /**
-   * Queries the identity. Returns empty if the server has changed, or denies access to these functions as managed services may. The start time then serves as the identity, so that every restart counts as a replacement.
+   * Queries the identity. Returns empty if the server has changed, or denies access to these
+   * functions as managed services may. The start time then serves as the identity, so that every
+   * restart counts as a replacement.
    */
   private static Optional<String> read(Connection connection, Instant start) throws SQLException {
     Savepoint before = connection.getAutoCommit() ? null : connection.setSavepoint();

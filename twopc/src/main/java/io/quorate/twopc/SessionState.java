@@ -13,7 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the application's changes to a database session, and reverts them before the connection is reused. On PostgreSQL this happens before the transaction ends, because a transaction pooler may give the session to another client immediately afterwards.
+ * Tracks the application's changes to a database session, and reverts them before the connection is
+ * reused. On PostgreSQL this happens before the transaction ends, because a transaction pooler may
+ * give the session to another client immediately afterwards.
  */
 final class SessionState {
   private static final Set<Trait> LASTING =
@@ -38,16 +40,12 @@ final class SessionState {
   private final boolean isPostgresTransaction;
   private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
 
-  /**
-   * The original values of the settings that the application has changed.
-   */
+  /** The original values of the settings that the application has changed. */
   private final Map<String, String> settings = new HashMap<>();
 
   private final Set<String> localSettings = new HashSet<>();
 
-  /**
-   * The actions that revert JDBC setters, by method name.
-   */
+  /** The actions that revert JDBC setters, by method name. */
   private final Map<String, Undo> setters = new HashMap<>();
 
   SessionState(Connection connection, boolean isPostgresTransaction) {
@@ -60,7 +58,8 @@ final class SessionState {
   }
 
   /**
-   * Returns whether the search path or role may have changed, so that the log's statements could resolve to other tables or run with other privileges on this connection.
+   * Returns whether the search path or role may have changed, so that the log's statements could
+   * resolve to other tables or run with other privileges on this connection.
    */
   boolean mayResolveOtherwise() {
     return has(Trait.CHANGES_SESSION)
@@ -68,16 +67,12 @@ final class SessionState {
             .anyMatch(name -> settings.containsKey(name) || localSettings.contains(name));
   }
 
-  /**
-   * Marks the session as impossible to restore, so that its connection is discarded.
-   */
+  /** Marks the session as impossible to restore, so that its connection is discarded. */
   void markNotReusable() {
     traits.add(Trait.CHANGES_SESSION);
   }
 
-  /**
-   * Records the session changes of a statement that is about to run.
-   */
+  /** Records the session changes of a statement that is about to run. */
   void note(SqlText text) throws SQLException {
     traits.addAll(text.traits());
     for (String name : text.settings()) {
@@ -96,7 +91,8 @@ final class SessionState {
   }
 
   /**
-   * Reads a setting. SHOW is preferred because it takes no snapshot, but it fails for a custom setting that is not defined yet.
+   * Reads a setting. SHOW is preferred because it takes no snapshot, but it fails for a custom
+   * setting that is not defined yet.
    */
   private String current(String name) throws SQLException {
     return name.contains(".")
@@ -104,9 +100,7 @@ final class SessionState {
         : Statements.value(connection, "show " + name);
   }
 
-  /**
-   * Saves the value that a call of the named {@code Connection} method is about to overwrite.
-   */
+  /** Saves the value that a call of the named {@code Connection} method is about to overwrite. */
   void noteCall(String method) throws SQLException {
     if (setters.containsKey(method)) {
       return;
@@ -126,7 +120,8 @@ final class SessionState {
           saveOriginal(method, connection.getHoldability(), connection::setHoldability);
       case "setTypeMap" -> saveOriginal(method, connection.getTypeMap(), connection::setTypeMap);
       case "setTransactionIsolation" ->
-          saveOriginal(method, connection.getTransactionIsolation(), connection::setTransactionIsolation);
+          saveOriginal(
+              method, connection.getTransactionIsolation(), connection::setTransactionIsolation);
       case "setNetworkTimeout" ->
           saveOriginal(
               method,
@@ -148,9 +143,7 @@ final class SessionState {
     }
   }
 
-  /**
-   * Reverts session changes before COMMIT or PREPARE. Sends nothing if there are none.
-   */
+  /** Reverts session changes before COMMIT or PREPARE. Sends nothing if there are none. */
   void beforeCommit() throws SQLException {
     if (!isPostgresTransaction || (settings.isEmpty() && Collections.disjoint(traits, LASTING))) {
       return;
@@ -176,9 +169,7 @@ final class SessionState {
     executeIf(Trait.CHANGES_SESSION, "reset session authorization; reset role; reset all");
   }
 
-  /**
-   * Reverts the session changes that ROLLBACK does not: advisory locks and prepared statements.
-   */
+  /** Reverts the session changes that ROLLBACK does not: advisory locks and prepared statements. */
   void beforeRollback() throws SQLException {
     if (isPostgresTransaction && (has(Trait.SESSION_LOCK) || has(Trait.PREPARES))) {
       Statements.execute(

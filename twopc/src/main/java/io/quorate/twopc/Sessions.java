@@ -73,9 +73,7 @@ final class Sessions {
         new TransactionCompletion(runtime, log, branches, config, last));
   }
 
-  /**
-   * See {@link OutcomeHandler#handOverEarlyCommits}.
-   */
+  /** See {@link OutcomeHandler#handOverEarlyCommits}. */
   void handOverEarlyCommits() {
     Session session = latest;
     if (session != null) {

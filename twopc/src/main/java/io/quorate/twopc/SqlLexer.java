@@ -19,9 +19,7 @@ final class SqlLexer {
     this.dialect = dialect;
   }
 
-  /**
-   * Returns the tokens of each non-empty statement.
-   */
+  /** Returns the tokens of each non-empty statement. */
   static List<List<String>> statements(String sql, SqlDialect dialect) {
     SqlLexer lexer = new SqlLexer(sql, dialect);
     List<List<String>> statements = new ArrayList<>(1);

@@ -10,20 +10,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lexical analysis of the application's SQL: whether it would end the transaction, and how it affects the session. Effects inside stored functions are not visible to it.
+ * A lexical analysis of the application's SQL: whether it would end the transaction, and how it
+ * affects the session. Effects inside stored functions are not visible to it.
  */
 final class SqlText {
-  /**
-   * An effect of a statement.
-   */
+  /** An effect of a statement. */
   enum Trait {
-    /**
-     * Contains an explicit data modification, such as an insert, update or delete.
-     */
+    /** Contains an explicit data modification, such as an insert, update or delete. */
     WRITES,
-    /**
-     * Requests an explicit lock.
-     */
+    /** Requests an explicit lock. */
     LOCKS,
     /** Begins with a rollback to a savepoint. */
     RECOVERS,
@@ -76,9 +71,7 @@ final class SqlText {
   private final List<String> localSettings = new ArrayList<>();
   private @Nullable String ending;
 
-  /**
-   * Analyzes the SQL, or returns a cached analysis.
-   */
+  /** Analyzes the SQL, or returns a cached analysis. */
   static SqlText of(String sql, SqlDialect dialect) {
     if (sql.length() > RECENT_LENGTH_MAX) {
       return new SqlText(sql, dialect);
@@ -118,9 +111,7 @@ final class SqlText {
     return index >= 0 && index < tokens.size() ? tokens.get(index) : "";
   }
 
-  /**
-   * Returns the command that would end the transaction, or {@code null} if there is none.
-   */
+  /** Returns the command that would end the transaction, or {@code null} if there is none. */
   @Nullable String ending() {
     return ending;
   }
@@ -136,9 +127,7 @@ final class SqlText {
     return settings;
   }
 
-  /**
-   * Returns the PostgreSQL settings that are changed for the transaction only.
-   */
+  /** Returns the PostgreSQL settings that are changed for the transaction only. */
   List<String> localSettings() {
     return localSettings;
   }
@@ -217,7 +206,8 @@ final class SqlText {
   }
 
   /**
-   * Records a changed setting. Even a transaction-local role must be reverted, because that role would own the prepared transaction.
+   * Records a changed setting. Even a transaction-local role must be reverted, because that role
+   * would own the prepared transaction.
    */
   private void set(String name, boolean isLocal) {
     if (isLocal && !name.equals("role")) {

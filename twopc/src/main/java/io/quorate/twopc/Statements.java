@@ -8,9 +8,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
 
-/**
- * Runs the coordinator's own SQL statements and classifies their errors.
- */
+/** Runs the coordinator's own SQL statements and classifies their errors. */
 final class Statements {
   private Statements() {}
 
@@ -20,9 +18,7 @@ final class Statements {
     }
   }
 
-  /**
-   * Returns the first column of the first row, or an empty string for NULL or no rows.
-   */
+  /** Returns the first column of the first row, or an empty string for NULL or no rows. */
   static String value(Connection connection, String sql, String... parameters) throws SQLException {
     try (PreparedStatement select = connection.prepareStatement(sql)) {
       for (int i = 0; i < parameters.length; i++) {
@@ -35,7 +31,8 @@ final class Statements {
   }
 
   /**
-   * Returns whether an error may mean that the server's response was lost, so that the statement may have taken effect. Connection poolers report a lost server as XX000 or 08P01.
+   * Returns whether an error may mean that the server's response was lost, so that the statement
+   * may have taken effect. Connection poolers report a lost server as XX000 or 08P01.
    */
   static boolean isOutcomeUnknown(SQLException failed) {
     String state = failed.getSQLState();

@@ -10,9 +10,9 @@ import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point for committing or rolling back the transactions of one epoch. It ensures that each
- * transaction is completed only once, and delegates the work to {@link CommitStrategies} and {@link
- * OutcomeHandler}.
+ * The entry point for committing or rolling back the transactions of one epoch. It ensures that
+ * each transaction is completed only once, and delegates the work to {@link CommitStrategies} and
+ * {@link OutcomeHandler}.
  */
 final class TransactionCompletion {
   static final ProtocolId PROTOCOL = new ProtocolId("twopc", "transaction", 1);
@@ -25,13 +25,19 @@ final class TransactionCompletion {
   private final CommitStrategies strategies;
   private final CommitExecutor executor;
 
-  TransactionCompletion(TransactionRuntime runtime, TransactionLog log, Branches branches, TwoPhaseConfig config, @Nullable LastResourceCommit lastResource) {
+  TransactionCompletion(
+      TransactionRuntime runtime,
+      TransactionLog log,
+      Branches branches,
+      TwoPhaseConfig config,
+      @Nullable LastResourceCommit lastResource) {
     this.runtime = runtime;
     this.branches = branches;
     this.config = config;
     this.checks = new PreCommitChecks(branches, config, lastResource != null);
     this.outcomes = new OutcomeHandler(runtime, branches);
-    this.strategies = new CommitStrategies(runtime, log, branches, config, lastResource, checks, outcomes);
+    this.strategies =
+        new CommitStrategies(runtime, log, branches, config, lastResource, checks, outcomes);
     this.executor = new CommitExecutor(runtime, config, strategies);
   }
 
@@ -58,7 +64,8 @@ final class TransactionCompletion {
         }
         throw new IllegalStateException("transaction %s has ended".formatted(tx.id()));
       }
-      return executor.await(tx, checks.mayBlock(tx) ? executor.commitAsync(tx) : strategies.commitActive(tx));
+      return executor.await(
+          tx, checks.mayBlock(tx) ? executor.commitAsync(tx) : strategies.commitActive(tx));
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();
@@ -67,7 +74,8 @@ final class TransactionCompletion {
   }
 
   /**
-   * Rolls the transaction back. If its commit or rollback has already begun, this does nothing and returns {@code Undone}, whatever the actual outcome.
+   * Rolls the transaction back. If its commit or rollback has already begun, this does nothing and
+   * returns {@code Undone}, whatever the actual outcome.
    */
   Outcome<TxId> rollback(TwoPhaseTransaction tx, String why) {
     if (!tx.compareAndSetStage(Stage.ACTIVE, Stage.ENDING)
@@ -85,9 +93,7 @@ final class TransactionCompletion {
     }
   }
 
-  /**
-   * Returns the connection owner for a resource that the application enlisted itself.
-   */
+  /** Returns the connection owner for a resource that the application enlisted itself. */
   XaBranch.ConnectionOwner ownerOf(XAResource resource) {
     return new ApplicationResource(resource, branches);
   }

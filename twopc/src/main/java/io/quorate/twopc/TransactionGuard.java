@@ -7,9 +7,12 @@ import java.sql.SQLRecoverableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prevents the application from ending a branch's database transaction behind the coordinator's back, which would break atomicity.
- * 
- * <p>SQL that would commit or roll back is rejected. Calls on the unwrapped driver connection and H2 functions can end the transaction without such SQL, so they are detected afterwards by querying the database. MySQL, MariaDB and Oracle reject them in an XA branch anyway.
+ * Prevents the application from ending a branch's database transaction behind the coordinator's
+ * back, which would break atomicity.
+ *
+ * <p>SQL that would commit or roll back is rejected. Calls on the unwrapped driver connection and
+ * H2 functions can end the transaction without such SQL, so they are detected afterwards by
+ * querying the database. MySQL, MariaDB and Oracle reject them in an XA branch anyway.
  */
 final class TransactionGuard {
   private static final String BEGAN = "select extract(epoch from now())";
@@ -26,9 +29,7 @@ final class TransactionGuard {
   /** A driver may reconnect by itself, and the new session is outside the transaction. */
   private boolean isConnectionLost;
 
-  /**
-   * The error that prevents a commit, until the application rolls back to a savepoint.
-   */
+  /** The error that prevents a commit, until the application rolls back to a savepoint. */
   private @Nullable SQLException failure;
 
   /**
@@ -58,9 +59,7 @@ final class TransactionGuard {
     return hasBegun;
   }
 
-  /**
-   * Returns whether {@link #wasEnded} may have to query the database.
-   */
+  /** Returns whether {@link #wasEnded} may have to query the database. */
   boolean needsCheck() {
     return isExposed || dialect == SqlDialect.H2;
   }
@@ -69,9 +68,7 @@ final class TransactionGuard {
     return failure;
   }
 
-  /**
-   * Rejects SQL that would end the transaction. The rejection counts as a failed statement.
-   */
+  /** Rejects SQL that would end the transaction. The rejection counts as a failed statement. */
   void admit(SqlText text) throws SQLException {
     if (text.ending() != null) {
       SQLException refused = refusal(text.ending() + ", which ends the transaction");
@@ -81,7 +78,9 @@ final class TransactionGuard {
   }
 
   /**
-   * Checks that the application may run a statement. After an error that aborts the transaction, only a rollback to a savepoint is allowed, as in PostgreSQL without the driver's autosave.
+   * Checks that the application may run a statement. After an error that aborts the transaction,
+   * only a rollback to a savepoint is allowed, as in PostgreSQL without the driver's autosave.
+   *
    * @param recovers whether the statement begins with a rollback to a savepoint
    */
   void before(boolean recovers) throws SQLException {
@@ -106,7 +105,8 @@ final class TransactionGuard {
   }
 
   /**
-   * Records a successful statement. On H2, it also detects that the transaction has ended, from the disappearance of its uncommitted changes.
+   * Records a successful statement. On H2, it also detects that the transaction has ended, from the
+   * disappearance of its uncommitted changes.
    */
   void after(boolean rolledBackPart) throws SQLException {
     if (rolledBackPart) {
@@ -120,7 +120,9 @@ final class TransactionGuard {
   }
 
   /**
-   * Records an error if it aborts the transaction. On PostgreSQL every server error does. Other databases roll back only the statement, except after a lost connection or SQLSTATE class 40. Connector/J also uses that class for a lock timeout, which leaves the transaction intact.
+   * Records an error if it aborts the transaction. On PostgreSQL every server error does. Other
+   * databases roll back only the statement, except after a lost connection or SQLSTATE class 40.
+   * Connector/J also uses that class for a lock timeout, which leaves the transaction intact.
    */
   void failed(SQLException thrown) {
     isConnectionLost |=
@@ -141,9 +143,7 @@ final class TransactionGuard {
     }
   }
 
-  /**
-   * Distinguishes server errors from client-side ones, such as a missing parameter.
-   */
+  /** Distinguishes server errors from client-side ones, such as a missing parameter. */
   private static boolean isFromServer(SQLException thrown) {
     for (Throwable each : thrown) {
       if (hasServerMessage(each)) {
@@ -162,7 +162,8 @@ final class TransactionGuard {
   }
 
   /**
-   * Records the transaction's identity before the application obtains an unwrapped driver object, whose calls cannot be intercepted.
+   * Records the transaction's identity before the application obtains an unwrapped driver object,
+   * whose calls cannot be intercepted.
    */
   void expose() throws SQLException {
     if (isExposed || failure != null) {
@@ -178,12 +179,15 @@ final class TransactionGuard {
 
   /**
    * Returns whether the application may have committed or rolled back part of the work itself.
+   *
    * @param rollsBack whether a rollback follows, so that the check may discard the work
    */
   boolean wasEnded(boolean rollsBack) throws SQLException {
     if (dialect == SqlDialect.H2 && hasBegun) {
       after(false);
-      isEnded |= connection.getAutoCommit() || (rollsBack && hasInitialSavepoint && !tryRollbackToInitialSavepoint());
+      isEnded |=
+          connection.getAutoCommit()
+              || (rollsBack && hasInitialSavepoint && !tryRollbackToInitialSavepoint());
     } else if (dialect == SqlDialect.POSTGRESQL && isExposed && !isEnded) {
       try {
         isEnded = !Statements.value(connection, BEGAN).equals(began);

@@ -169,7 +169,10 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
             .withPutAsideAfter(RuntimeConfig.DURATION_MAX);
     var runtime =
         RuntimeHandle.share(
-            log, List.of(Sessions.protocol(branches)), withoutEviction, branches.live()::containsKey);
+            log,
+            List.of(Sessions.protocol(branches)),
+            withoutEviction,
+            branches.live()::containsKey);
     return new TwoPhaseCoordinator(log, runtime, config, branches, ticker);
   }
 
@@ -332,9 +335,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
     recover();
   }
 
-  /**
-   * Runs one round of in-doubt recovery, unless another round is in progress.
-   */
+  /** Runs one round of in-doubt recovery, unless another round is in progress. */
   private void recover() {
     if (!sweeping.tryLock()) {
       return;
@@ -354,9 +355,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
     }
   }
 
-  /**
-   * Waits until the deadline for a running recovery round to stop using the databases.
-   */
+  /** Waits until the deadline for a running recovery round to stop using the databases. */
   private void awaitRecovery(long deadlineNanos) {
     try {
       if (sweeping.tryLock(deadlineNanos - Ticker.system().nanos(), TimeUnit.NANOSECONDS)) {

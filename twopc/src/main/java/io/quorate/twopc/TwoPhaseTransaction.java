@@ -45,41 +45,27 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   private final long deadlineNanos;
   private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.ACTIVE);
 
-  /**
-   * The branches that still take part in the commit. Copy-on-write, for the expiry thread.
-   */
+  /** The branches that still take part in the commit. Copy-on-write, for the expiry thread. */
   private volatile EnlistedBranch[] parts = NONE;
 
-  /**
-   * All branches that were enlisted, including read-only ones.
-   */
+  /** All branches that were enlisted, including read-only ones. */
   private volatile EnlistedBranch[] all = NONE;
 
-  /**
-   * The commit or rollback decision, once it is final.
-   */
+  /** The commit or rollback decision, once it is final. */
   private volatile Outcome.Direction direction = Outcome.Direction.UNDECIDED;
 
-  /**
-   * Whether the protocol has been started, so that a cancel request can be sent to it.
-   */
+  /** Whether the protocol has been started, so that a cancel request can be sent to it. */
   private volatile boolean cancellable;
 
-  /**
-   * Whether the pre-commit checks are running. No branch is prepared before they end.
-   */
+  /** Whether the pre-commit checks are running. No branch is prepared before they end. */
   private final AtomicBoolean checking = new AtomicBoolean();
 
-  /**
-   * Whether the caller has stopped waiting and received {@code Pending}.
-   */
+  /** Whether the caller has stopped waiting and received {@code Pending}. */
   private volatile boolean callerStoppedWaiting;
 
   private @Nullable String refusal;
 
-  /**
-   * Whether the caller may receive {@code Done} before the branches have committed.
-   */
+  /** Whether the caller may receive {@code Done} before the branches have committed. */
   private volatile boolean answeredEarly;
 
   /**
@@ -280,9 +266,7 @@ public final class TwoPhaseTransaction implements AutoCloseable {
     return parts;
   }
 
-  /**
-   * Restricts the rest of the commit to the given branches.
-   */
+  /** Restricts the rest of the commit to the given branches. */
   void keep(EnlistedBranch[] left) {
     parts = left;
   }
@@ -292,7 +276,8 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   }
 
   /**
-   * Ends the read-only branches. This comes last, because their locks may protect the writes of the other branches.
+   * Ends the read-only branches. This comes last, because their locks may protect the writes of the
+   * other branches.
    */
   void releaseReaders(boolean commit) {
     for (EnlistedBranch part : all) {
@@ -311,7 +296,8 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   }
 
   /**
-   * Applies the call timeout as a network timeout to the transaction's connections. This is skipped when the runtime enforces the timeout, because it costs a virtual thread one timer per read.
+   * Applies the call timeout as a network timeout to the transaction's connections. This is skipped
+   * when the runtime enforces the timeout, because it costs a virtual thread one timer per read.
    */
   void applyNetworkTimeout(Duration callTimeout) {
     for (EnlistedBranch part : parts) {
@@ -335,7 +321,9 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   }
 
   /**
-   * Ends the pre-commit checks, and returns true for the first caller only. The committing thread and the expiry thread race here, so that expiry never closes a connection that is being prepared.
+   * Ends the pre-commit checks, and returns true for the first caller only. The committing thread
+   * and the expiry thread race here, so that expiry never closes a connection that is being
+   * prepared.
    */
   boolean endChecks() {
     return checking.getAndSet(false);
@@ -349,9 +337,7 @@ public final class TwoPhaseTransaction implements AutoCloseable {
     return callerStoppedWaiting;
   }
 
-  /**
-   * Returns a {@code Pending} outcome that describes the progress of the commit.
-   */
+  /** Returns a {@code Pending} outcome that describes the progress of the commit. */
   Outcome<TxId> pending() {
     return new Outcome.Pending<>(
         id,
@@ -359,17 +345,13 @@ public final class TwoPhaseTransaction implements AutoCloseable {
         Arrays.stream(parts).filter(part -> !part.isFinished()).map(EnlistedBranch::name).toList());
   }
 
-  /**
-   * Records that the caller has stopped waiting, and returns the outcome to report to it.
-   */
+  /** Records that the caller has stopped waiting, and returns the outcome to report to it. */
   Outcome<TxId> leavePending() {
     callerStoppedWaiting = true;
     return pending();
   }
 
-  /**
-   * Registers the lookup with which recovery resolves an in-doubt last resource commit.
-   */
+  /** Registers the lookup with which recovery resolves an in-doubt last resource commit. */
   void leaveInDoubt(BooleanSupplier lookup) {
     outcomeLookup = lookup;
   }
@@ -383,12 +365,11 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   }
 
   boolean isUndecided() {
-    return outcomeLookup != null || (callerStoppedWaiting && cancellable && direction == Outcome.Direction.UNDECIDED);
+    return outcomeLookup != null
+        || (callerStoppedWaiting && cancellable && direction == Outcome.Direction.UNDECIDED);
   }
 
-  /**
-   * Repeats the lookup of an in-doubt last resource commit. Returns false if there is none.
-   */
+  /** Repeats the lookup of an in-doubt last resource commit. Returns false if there is none. */
   boolean retryOutcomeLookup() {
     BooleanSupplier lookup = outcomeLookup;
     if (lookup != null && lookup.getAsBoolean()) {
@@ -398,7 +379,8 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   }
 
   /**
-   * Performs a protocol call on a branch, or returns {@code null} if there is no such branch. A commit waits for the branches that precede it in {@link EnlistedConnection#commitOrder}.
+   * Performs a protocol call on a branch, or returns {@code null} if there is no such branch. A
+   * commit waits for the branches that precede it in {@link EnlistedConnection#commitOrder}.
    */
   @Nullable Verdict perform(BranchRef ref) {
     EnlistedBranch part = part(ref.branch());

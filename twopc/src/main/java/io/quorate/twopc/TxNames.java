@@ -9,9 +9,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
 /**
- * Generates transaction IDs of the form {@code NAME.EPOCH.NUMBER}, with the last two parts in base 36. From the ID of a prepared branch, recovery can thus determine which coordinator owns it and whether its epoch is fenced. IDs never repeat, so they need no uniqueness check.
- * 
- * <p>XA lists the branches of a whole server, where other installations may use the same coordinator name. With XA participants, an ID therefore ends with {@code .LOG}, a digest of the log's identity.
+ * Generates transaction IDs of the form {@code NAME.EPOCH.NUMBER}, with the last two parts in base
+ * 36. From the ID of a prepared branch, recovery can thus determine which coordinator owns it and
+ * whether its epoch is fenced. IDs never repeat, so they need no uniqueness check.
+ *
+ * <p>XA lists the branches of a whole server, where other installations may use the same
+ * coordinator name. With XA participants, an ID therefore ends with {@code .LOG}, a digest of the
+ * log's identity.
  */
 final class TxNames {
   private static final int RADIX = 36;
@@ -47,7 +51,8 @@ final class TxNames {
   }
 
   /**
-   * Returns whether a coordinator of this log began the transaction. An ID without a digest is matched by the coordinator name alone.
+   * Returns whether a coordinator of this log began the transaction. An ID without a digest is
+   * matched by the coordinator name alone.
    */
   boolean isOurs(TxId tx) {
     String[] parts = tx.value().split("\\.", 4);
@@ -56,9 +61,7 @@ final class TxNames {
         && (parts.length < 4 || suffix.equals('.' + parts[3]));
   }
 
-  /**
-   * Returns the epoch in which the transaction began, or -1 if the ID contains none.
-   */
+  /** Returns the epoch in which the transaction began, or -1 if the ID contains none. */
   long epoch(TxId tx) {
     int from = ours.length();
     int to = tx.value().indexOf('.', from);

@@ -11,38 +11,28 @@ import javax.transaction.xa.Xid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A branch of an XA resource. It ends the branch on the original connection whenever possible: some databases let no other connection do so while the original is open, and some roll the branch back when the original is closed.
+ * A branch of an XA resource. It ends the branch on the original connection whenever possible: some
+ * databases let no other connection do so while the original is open, and some roll the branch back
+ * when the original is closed.
  */
 final class XaBranch implements Branch {
   private static final Verdict VOTE_YES = new Verdict.Ok(new byte[] {1});
 
-  /**
-   * Manages the branch's connection, and can reach the database through other connections.
-   */
+  /** Manages the branch's connection, and can reach the database through other connections. */
   interface ConnectionOwner {
-    /**
-     * Releases the connection for reuse after the branch has ended on it.
-     */
+    /** Releases the connection for reuse after the branch has ended on it. */
     void free();
 
-    /**
-     * Discards the connection, because the branch did not end cleanly on it.
-     */
+    /** Discards the connection, because the branch did not end cleanly on it. */
     void drop();
 
-    /**
-     * Gives up the connection without ending the branch, which may be prepared.
-     */
+    /** Gives up the connection without ending the branch, which may be prepared. */
     void leave();
 
-    /**
-     * Checks on another connection whether the branch is prepared.
-     */
+    /** Checks on another connection whether the branch is prepared. */
     boolean holds(BranchId id) throws SQLException;
 
-    /**
-     * Commits or rolls back a prepared branch, using another connection if necessary.
-     */
+    /** Commits or rolls back a prepared branch, using another connection if necessary. */
     Verdict finish(BranchId id, boolean commit, int attempt);
   }
 
@@ -54,14 +44,10 @@ final class XaBranch implements Branch {
   private final @Nullable EnlistedConnection enlisted;
   private final @Nullable PostgresResource postgres;
 
-  /**
-   * Whether the driver's {@code autosave} setting was changed and must be restored.
-   */
+  /** Whether the driver's {@code autosave} setting was changed and must be restored. */
   private boolean isAutosaveRestricted;
 
-  /**
-   * Whether the resource is associated with the branch, between XA start and end.
-   */
+  /** Whether the resource is associated with the branch, between XA start and end. */
   private boolean associated = true;
 
   private boolean suspended;
@@ -69,9 +55,7 @@ final class XaBranch implements Branch {
   private boolean prepared;
   private boolean isEnded;
 
-  /**
-   * Whether an earlier commit attempt has an unknown outcome.
-   */
+  /** Whether an earlier commit attempt has an unknown outcome. */
   private volatile boolean mayHaveCommitted;
 
   /**
@@ -84,9 +68,7 @@ final class XaBranch implements Branch {
   /** The conflict to report, unless the branch turns out to be still prepared. */
   private String suspectedConflict = "";
 
-  /**
-   * Wraps a branch for which {@link XAResource#start} has already been called.
-   */
+  /** Wraps a branch for which {@link XAResource#start} has already been called. */
   XaBranch(
       BranchId id,
       Xid xid,
@@ -105,7 +87,8 @@ final class XaBranch implements Branch {
   }
 
   /**
-   * Restricts autosave on an application-enlisted PostgreSQL resource. A managed connection does not need this, because its proxy sees every error.
+   * Restricts autosave on an application-enlisted PostgreSQL resource. A managed connection does
+   * not need this, because its proxy sees every error.
    */
   private void restrictAutosave() {
     isAutosaveRestricted = enlisted == null && postgres != null && postgres.restrictAutosave();
@@ -136,9 +119,7 @@ final class XaBranch implements Branch {
     return enlisted.view();
   }
 
-  /**
-   * Ends or suspends the association; {@code flag} is as for {@link XAResource#end}.
-   */
+  /** Ends or suspends the association; {@code flag} is as for {@link XAResource#end}. */
   void end(int flag) throws XAException {
     boolean suspend = flag == XAResource.TMSUSPEND;
     if (associated || (suspended && !suspend)) {
@@ -152,9 +133,7 @@ final class XaBranch implements Branch {
     }
   }
 
-  /**
-   * Associates the resource with the branch again.
-   */
+  /** Associates the resource with the branch again. */
   void resume() throws XAException {
     if (!associated) {
       resource.start(xid, suspended ? XAResource.TMRESUME : XAResource.TMJOIN);
@@ -205,7 +184,8 @@ final class XaBranch implements Branch {
   }
 
   /**
-   * Ends the association before a prepare or one-phase commit. Returns {@code null} on success, and otherwise rolls back and returns a no vote.
+   * Ends the association before a prepare or one-phase commit. Returns {@code null} on success, and
+   * otherwise rolls back and returns a no vote.
    */
   private @Nullable Verdict endWork(boolean isOnePhase) {
     String refusal;
@@ -274,9 +254,7 @@ final class XaBranch implements Branch {
     }
   }
 
-  /**
-   * Checks both the driver and its wrapper, because a wrapper may translate Xids.
-   */
+  /** Checks both the driver and its wrapper, because a wrapper may translate Xids. */
   private boolean isPreparedAt(PostgresResource found) throws XAException {
     return XaErrors.holds(found.driver(), id) || XaErrors.holds(resource, id);
   }
@@ -349,7 +327,8 @@ final class XaBranch implements Branch {
   }
 
   /**
-   * Reports the suspected conflict only if the branch is no longer prepared. A branch that is still listed was not rolled back, regardless of the error code, so the commit is retried.
+   * Reports the suspected conflict only if the branch is no longer prepared. A branch that is still
+   * listed was not rolled back, regardless of the error code, so the commit is retried.
    */
   private Verdict verifyConflict(int attempt) {
     try {

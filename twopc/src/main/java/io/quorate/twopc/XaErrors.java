@@ -14,9 +14,7 @@ final class XaErrors {
 
   private XaErrors() {}
 
-  /**
-   * Returns whether a verdict of {@link #finish} means that the branch is still prepared.
-   */
+  /** Returns whether a verdict of {@link #finish} means that the branch is still prepared. */
   static boolean isStillPrepared(Verdict verdict) {
     return verdict instanceof Verdict.Unknown(String cause) && cause.startsWith(STILL_PREPARED);
   }
@@ -33,25 +31,27 @@ final class XaErrors {
     return failure;
   }
 
-  /**
-   * Returns whether the error is one of the {@code XA_RB*} codes, which report a rollback.
-   */
+  /** Returns whether the error is one of the {@code XA_RB*} codes, which report a rollback. */
   static boolean isRolledBack(XAException failed) {
     return failed.errorCode >= XAException.XA_RBBASE && failed.errorCode <= XAException.XA_RBEND;
   }
 
   /**
-   * Returns whether the error of a commit indicates a rollback. For a prepared branch, the caller must also check that it is no longer listed. Drivers use XAER_RMERR for a lost connection too, which is recognized by its cause.
+   * Returns whether the error of a commit indicates a rollback. For a prepared branch, the caller
+   * must also check that it is no longer listed. Drivers use XAER_RMERR for a lost connection too,
+   * which is recognized by its cause.
    */
   static boolean claimsRollback(XAException failed) {
     return isRolledBack(failed)
         || (failed.errorCode == XAException.XAER_RMERR
             && !(failed.getCause() instanceof IOException)
-            && !(failed.getCause() instanceof SQLException cause && Statements.isOutcomeUnknown(cause)));
+            && !(failed.getCause() instanceof SQLException cause
+                && Statements.isOutcomeUnknown(cause)));
   }
 
   /**
-   * Returns whether the resource does not recognize the Xid. MariaDB reports this as XAER_OUTSIDE if autocommit is off.
+   * Returns whether the resource does not recognize the Xid. MariaDB reports this as XAER_OUTSIDE
+   * if autocommit is off.
    */
   static boolean isUnknownBranch(XAException failed) {
     return failed.errorCode == XAException.XAER_NOTA
@@ -76,7 +76,8 @@ final class XaErrors {
   }
 
   /**
-   * Returns the verdict for a heuristic outcome, or {@code null} for any other error. If the outcome matches the decision, this also calls {@link XAResource#forget}.
+   * Returns the verdict for a heuristic outcome, or {@code null} for any other error. If the
+   * outcome matches the decision, this also calls {@link XAResource#forget}.
    */
   static @Nullable Verdict heuristic(
       XAResource resource, Xid xid, boolean commit, XAException failed) {
@@ -103,9 +104,7 @@ final class XaErrors {
     return Branch.NOTHING;
   }
 
-  /**
-   * Returns whether the resource lists the branch as prepared.
-   */
+  /** Returns whether the resource lists the branch as prepared. */
   static boolean holds(XAResource resource, BranchId id) throws XAException {
     return find(resource, id) != null;
   }
@@ -120,7 +119,9 @@ final class XaErrors {
   }
 
   /**
-   * Commits or rolls back a prepared branch. After an inconclusive error, the list of prepared branches determines the verdict. A missing branch counts as committed only from the second attempt, because a server may take a moment to list the branches of a lost connection.
+   * Commits or rolls back a prepared branch. After an inconclusive error, the list of prepared
+   * branches determines the verdict. A missing branch counts as committed only from the second
+   * attempt, because a server may take a moment to list the branches of a lost connection.
    */
   static Verdict finish(XAResource resource, BranchId id, boolean commit, int attempt)
       throws XAException {

@@ -34,9 +34,7 @@ final class XaStore implements ResourceManager {
     }
   }
 
-  /**
-   * Returns a connection to the pool if its session can be restored, and otherwise closes it.
-   */
+  /** Returns a connection to the pool if its session can be restored, and otherwise closes it. */
   private void reuse(XaPool.Entry physical, EnlistedConnection used) {
     if (used.foundReadOnly()) {
       pool.discardIdle();
@@ -66,7 +64,8 @@ final class XaStore implements ResourceManager {
       Xid xid = id.xid();
       XAResource resource = physical.connection().getXAResource();
       EnlistedConnection enlisted = EnlistedConnection.start(handle, resource, xid);
-      return new XaBranch(id, xid, participant, resource, new PooledOwner(physical, enlisted), enlisted);
+      return new XaBranch(
+          id, xid, participant, resource, new PooledOwner(physical, enlisted), enlisted);
     } catch (XAException refused) {
       physical.discard();
       throw new SQLException("branch not begun: " + XaErrors.text(refused), refused);
@@ -76,9 +75,7 @@ final class XaStore implements ResourceManager {
     }
   }
 
-  /**
-   * Manages the pooled connection of one branch.
-   */
+  /** Manages the pooled connection of one branch. */
   private final class PooledOwner implements XaBranch.ConnectionOwner {
     private final XaPool.Entry physical;
     private final Connection handle;
@@ -108,9 +105,7 @@ final class XaStore implements ResourceManager {
       physical.discard();
     }
 
-    /**
-     * Closes the connection, except on H2, where that would roll back a prepared branch.
-     */
+    /** Closes the connection, except on H2, where that would roll back a prepared branch. */
     @Override
     public void leave() {
       try {
@@ -126,7 +121,8 @@ final class XaStore implements ResourceManager {
     }
 
     /**
-     * Closes a broken original connection first, because no other connection can end the branch while the server considers that one alive.
+     * Closes a broken original connection first, because no other connection can end the branch
+     * while the server considers that one alive.
      */
     @Override
     public Verdict finish(BranchId id, boolean commit, int attempt) {

@@ -8,27 +8,32 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A PostgreSQL transaction ID, with the context needed to trust {@code pg_xact_status} for it.
- * 
- * <p>After a crash, the server reuses IDs that had not reached its write-ahead log on disk. The status of such an ID describes an unrelated transaction, so trusting it could report lost work as committed. An ID is therefore valid only within one <em>incarnation</em> of the server, that is, until the next crash recovery, unless PREPARE has made it durable. It is never trusted on a different server.
+ *
+ * <p>After a crash, the server reuses IDs that had not reached its write-ahead log on disk. The
+ * status of such an ID describes an unrelated transaction, so trusting it could report lost work as
+ * committed. An ID is therefore valid only within one <em>incarnation</em> of the server, that is,
+ * until the next crash recovery, unless PREPARE has made it durable. It is never trusted on a
+ * different server.
+ *
  * @param number the transaction ID, or an empty string if it is unknown
- * @param incarnation the value of {@link #INCARNATION} when the ID was read; empty once the ID is durable
- * @param server the {@link ServerIdentity} of the server that assigned the ID; empty if not recorded
+ * @param incarnation the value of {@link #INCARNATION} when the ID was read; empty once the ID is
+ *     durable
+ * @param server the {@link ServerIdentity} of the server that assigned the ID; empty if not
+ *     recorded
  */
 record XactId(String number, String incarnation, String server) {
   static final XactId NONE = new XactId("", "", "");
 
-  /**
-   * The status of an ID that the server has not assigned yet.
-   */
+  /** The status of an ID that the server has not assigned yet. */
   static final String FUTURE = "future";
 
-  /**
-   * The status of an ID that a different server assigned.
-   */
+  /** The status of an ID that a different server assigned. */
   static final String FOREIGN = "foreign";
 
   /**
-   * SQL for a value that changes whenever the server recovers from a crash or a standby takes over: the time of the last statistics reset. A clean restart preserves both this value and the IDs. A manual reset changes it too, which is safe, because it only causes a valid ID to be distrusted.
+   * SQL for a value that changes whenever the server recovers from a crash or a standby takes over:
+   * the time of the last statistics reset. A clean restart preserves both this value and the IDs. A
+   * manual reset changes it too, which is safe, because it only causes a valid ID to be distrusted.
    */
   static final String INCARNATION =
       "coalesce(extract(epoch from pg_stat_get_bgwriter_stat_reset_time())::text, 'never')";
@@ -55,15 +60,14 @@ record XactId(String number, String incarnation, String server) {
             .formatted(server, number));
   }
 
-  /**
-   * Returns whether the ID cannot have been reused for another transaction.
-   */
+  /** Returns whether the ID cannot have been reused for another transaction. */
   private boolean isStillValid(String currentIncarnation) {
     return incarnation.isEmpty() || incarnation.equals(currentIncarnation);
   }
 
   /**
    * Returns the verdict for a commit or rollback that found the branch not prepared.
+   *
    * @param status the result of {@code pg_xact_status}, which is {@code null} for a very old ID
    */
   Verdict ended(boolean commit, @Nullable String status, String currentIncarnation) {
@@ -101,7 +105,9 @@ record XactId(String number, String incarnation, String server) {
 
   /**
    * Returns the vote of a branch that is not prepared and that no coordinator has ended.
-   * @return Ok if it was committed externally or may have been lost in a failover, so that the second phase checks it against the decision
+   *
+   * @return Ok if it was committed externally or may have been lost in a failover, so that the
+   *     second phase checks it against the decision
    */
   Verdict neverPrepared(@Nullable String status, String currentIncarnation) {
     if (FOREIGN.equals(status)) {
@@ -117,9 +123,7 @@ record XactId(String number, String incarnation, String server) {
     };
   }
 
-  /**
-   * Returns the outcome of a one-phase commit whose response was lost.
-   */
+  /** Returns the outcome of a one-phase commit whose response was lost. */
   Verdict committed(@Nullable String status, String currentIncarnation) {
     if (FOREIGN.equals(status)) {
       return onAnotherServer();

@@ -5,9 +5,7 @@ import java.util.List;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/**
- * Closes the resources that a test has registered, in reverse order, after the test.
- */
+/** Closes the resources that a test has registered, in reverse order, after the test. */
 final class AutoCloser implements AfterEachCallback {
   private final List<Object> all = new ArrayList<>();
 

@@ -16,9 +16,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.sql.DataSource;
 
-/**
- * Two bank databases with 100 cents each, and a coordinator with a manually advanced clock.
- */
+/** Two bank databases with 100 cents each, and a coordinator with a manually advanced clock. */
 final class Banks implements AutoCloseable {
   static final TwoPhaseConfig CONFIG =
       TwoPhaseConfig.named("bank")
@@ -74,17 +72,13 @@ final class Banks implements AutoCloseable {
     return TwoPhaseCoordinator.open(on, config, nanos::get, participants);
   }
 
-  /**
-   * Returns the coordinator's protocol, for tests that write log records directly.
-   */
+  /** Returns the coordinator's protocol, for tests that write log records directly. */
   TransactionProtocol<?> protocol() {
     Branches branches = new Branches(List.of(participants), config.callTimeout());
     return Commitment.protocol(TransactionCompletion.PROTOCOL, Registration.LAZY, branches);
   }
 
-  /**
-   * Closes the coordinator and opens a new one on the same log.
-   */
+  /** Closes the coordinator and opens a new one on the same log. */
   void reopen() throws EpochHeldException {
     coordinator.close();
     log.close();
@@ -92,9 +86,7 @@ final class Banks implements AutoCloseable {
     coordinator = open(log);
   }
 
-  /**
-   * Advances the clock by one scan interval and runs the recovery scan.
-   */
+  /** Advances the clock by one scan interval and runs the recovery scan. */
   void sweep() {
     nanos.addAndGet(config.sweepEvery().toNanos());
     coordinator.runMaintenance();

@@ -12,19 +12,16 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Checks that no background work is still running after a coordinator has closed.
- */
+/** Checks that no background work is still running after a coordinator has closed. */
 class ClosingTest {
 
-  /**
-   * Otherwise the application could close its data sources while the scan still uses them.
-   */
+  /** Otherwise the application could close its data sources while the scan still uses them. */
   @Test
   void close_waits_for_a_running_recovery_scan(@TempDir Path directory) throws Exception {
     SqlInterceptor a = new SqlInterceptor(Postgres.shared().newDatabase());
     TwoPhaseConfig longTimeout = Banks.CONFIG.withCallTimeout(Duration.ofMinutes(1));
-    Banks banks = new Banks(directory, longTimeout, a.dataSource(), Postgres.shared().newDatabase());
+    Banks banks =
+        new Banks(directory, longTimeout, a.dataSource(), Postgres.shared().newDatabase());
     CountDownLatch scanStarted = new CountDownLatch(1);
     CountDownLatch resumeScan = new CountDownLatch(1);
     List<String> ends = new CopyOnWriteArrayList<>();

@@ -31,9 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/**
- * Tests commits under ambiguous errors, hangs and failovers, and the order of branch commits.
- */
+/** Tests commits under ambiguous errors, hangs and failovers, and the order of branch commits. */
 @Timeout(300)
 class CommitFaultsTest {
   @RegisterExtension final AutoCloser opened = new AutoCloser();
@@ -57,7 +55,8 @@ class CommitFaultsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"XX000", "08P01", "57014"})
-  void the_outcome_is_looked_up_after_an_error_that_may_come_from_a_pooler(String state) throws Exception {
+  void the_outcome_is_looked_up_after_an_error_that_may_come_from_a_pooler(String state)
+      throws Exception {
     Banks banks = banks(Banks.CONFIG);
     a.state = state;
     a.disconnectAt("COMMIT", true);
@@ -69,7 +68,8 @@ class CommitFaultsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"COMMIT", "prepare transaction", "commit prepared"})
-  void a_hanging_database_yields_pending_and_the_outcome_is_available_later(String statement) throws Exception {
+  void a_hanging_database_yields_pending_and_the_outcome_is_available_later(String statement)
+      throws Exception {
     Banks banks = banks(Banks.CONFIG.withParallel(false).withAnswerWithin(Duration.ofMillis(200)));
     CompletableFuture<Boolean> resume = new CompletableFuture<>();
     a.watch(
@@ -82,7 +82,8 @@ class CommitFaultsTest {
     assertThat(outcome).isInstanceOf(Outcome.Pending.class);
     assertThat(banks.coordinator.outcome(outcome.id())).containsInstanceOf(Outcome.Pending.class);
     resume.complete(true);
-    await().until(() -> banks.coordinator.outcome(outcome.id()).orElse(null) instanceof Outcome.Done);
+    await()
+        .until(() -> banks.coordinator.outcome(outcome.id()).orElse(null) instanceof Outcome.Done);
     assertThat(banks.cents(banks.a)).isEqualTo(90);
   }
 

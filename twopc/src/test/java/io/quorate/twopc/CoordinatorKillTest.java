@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
- * Kills coordinator processes with SIGKILL during transfers. {@code -Dquorate.kills=N} sets the number of kills.
+ * Kills coordinator processes with SIGKILL during transfers. {@code -Dquorate.kills=N} sets the
+ * number of kills.
  */
 @Tag("trap-4")
 @Tag("trap-5")
@@ -33,8 +34,7 @@ class CoordinatorKillTest {
   private final Queue<String> undone = new ConcurrentLinkedQueue<>();
 
   @Test
-  void money_is_conserved_when_coordinators_are_killed(@TempDir Path directory)
-      throws Exception {
+  void money_is_conserved_when_coordinators_are_killed(@TempDir Path directory) throws Exception {
     PGSimpleDataSource a = Postgres.shared().newDatabase();
     PGSimpleDataSource b = Postgres.shared().newDatabase();
     Transfers.prepare(a);

@@ -22,7 +22,8 @@ import org.postgresql.ds.PGSimpleDataSource;
 import org.testcontainers.containers.GenericContainer;
 
 /**
- * Kills a database with SIGKILL during transfers and restarts it. {@code -Dquorate.kills=N} sets the number of kills.
+ * Kills a database with SIGKILL during transfers and restarts it. {@code -Dquorate.kills=N} sets
+ * the number of kills.
  */
 @Tag("trap-36")
 class DatabaseKillTest {
@@ -37,8 +38,7 @@ class DatabaseKillTest {
 
   @Test
   @Tag("long")
-  void money_is_conserved_when_a_database_is_killed(@TempDir Path directory)
-      throws Exception {
+  void money_is_conserved_when_a_database_is_killed(@TempDir Path directory) throws Exception {
     try (Postgres server = Postgres.start(directory.resolve("data"))) {
       transfer(directory, server.dataSource(), KILLS, server::crashAndRestart);
     }

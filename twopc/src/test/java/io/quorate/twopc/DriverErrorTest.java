@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.xa.PGXADataSource;
 
 /**
- * Injects an {@link Error} into each driver call in turn, and checks that the reported outcome matches the database and that no connection leaks.
+ * Injects an {@link Error} into each driver call in turn, and checks that the reported outcome
+ * matches the database and that no connection leaks.
  */
 @Tag("integration")
 @Timeout(600)

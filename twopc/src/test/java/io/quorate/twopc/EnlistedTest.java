@@ -26,9 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests application-enlisted XA resources with each kind of vote and error code.
- */
+/** Tests application-enlisted XA resources with each kind of vote and error code. */
 @Timeout(300)
 class EnlistedTest {
   @TempDir Path directory;
@@ -111,9 +109,7 @@ class EnlistedTest {
     assertThat(one.prepared).isEmpty();
   }
 
-  /**
-   * After the decision, the list of prepared branches is trusted over the error code.
-   */
+  /** After the decision, the list of prepared branches is trusted over the error code. */
   @ParameterizedTest
   @Tag("trap-37")
   @Tag("trap-41")
@@ -125,8 +121,7 @@ class EnlistedTest {
         XAException.XA_RETRY,
         0
       })
-  void a_failed_commit_is_retried_while_the_branch_is_prepared(int code)
-      throws Exception {
+  void a_failed_commit_is_retried_while_the_branch_is_prepared(int code) throws Exception {
     two.fails("commit", code);
     assertThat(commit(one, two)).isInstanceOf(Outcome.Done.class);
     assertThat(two.prepared).isEmpty();
@@ -157,9 +152,7 @@ class EnlistedTest {
     assertThat(two.calls).endsWith("commit", "forget");
   }
 
-  /**
-   * XA provides no way to look up the outcome afterwards.
-   */
+  /** XA provides no way to look up the outcome afterwards. */
   @Test
   @Tag("trap-42")
   void a_lost_response_to_a_one_phase_commit_is_a_hazard() throws Exception {

@@ -14,9 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/**
- * Tests the command line tool for in-doubt transactions.
- */
+/** Tests the command line tool for in-doubt transactions. */
 @Timeout(300)
 class InDoubtToolTest {
   private final ByteArrayOutputStream output = new ByteArrayOutputStream();
@@ -42,7 +40,9 @@ class InDoubtToolTest {
     assertThat(run("list", log.toString(), "shop", at))
         .as(output.toString(UTF_8))
         .isEqualTo(InDoubtTool.IN_DOUBT);
-    assertThat(output.toString(UTF_8)).contains("a quorate:shop.1.8:a since=").contains("rolls back");
+    assertThat(output.toString(UTF_8))
+        .contains("a quorate:shop.1.8:a since=")
+        .contains("rolls back");
     assertThat(run("list", log.toString(), "other", at)).isEqualTo(InDoubtTool.CLEAR);
     FileTransactionLog held = FileTransactionLog.open(log);
     assertThat(run("finish", log.toString(), "shop", at)).isEqualTo(InDoubtTool.USAGE);

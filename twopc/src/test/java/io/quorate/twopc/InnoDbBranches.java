@@ -28,9 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests transactions across PostgreSQL and a MySQL or MariaDB server that a subclass provides.
- */
+/** Tests transactions across PostgreSQL and a MySQL or MariaDB server that a subclass provides. */
 @Timeout(300)
 abstract class InnoDbBranches {
   @TempDir Path directory;
@@ -82,9 +80,7 @@ abstract class InnoDbBranches {
     }
   }
 
-  /**
-   * On MariaDB, an "unknown XID" error can mean that another connection still owns the branch.
-   */
+  /** On MariaDB, an "unknown XID" error can mean that another connection still owns the branch. */
   @Test
   @Tag("trap-37")
   void a_branch_owned_by_an_open_connection_is_not_considered_finished() throws Exception {
@@ -118,7 +114,8 @@ abstract class InnoDbBranches {
         "set autocommit = 1",
         "lock tables entry write"
       })
-  void a_statement_that_would_commit_is_rejected_and_the_transaction_rolls_back(String sql) throws Exception {
+  void a_statement_that_would_commit_is_rejected_and_the_transaction_rolls_back(String sql)
+      throws Exception {
     TwoPhaseTransaction tx = coordinator.begin();
     String unused = insert(tx, 1);
     assertThatThrownBy(() -> Sql.execute(tx.connection(atMaria), sql))

@@ -47,9 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests the cases in which MySQL, MariaDB or their drivers deviate from the usual XA behaviour.
- */
+/** Tests the cases in which MySQL, MariaDB or their drivers deviate from the usual XA behaviour. */
 @Tag("integration")
 @ParameterizedClass
 @EnumSource(MySql.Product.class)
@@ -173,7 +171,8 @@ final class InnoDbFaultsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void the_tool_rolls_back_orphaned_branches_with_or_without_a_log_digest(boolean hasIdentity) throws Exception {
+  void the_tool_rolls_back_orphaned_branches_with_or_without_a_log_digest(boolean hasIdentity)
+      throws Exception {
     String id = hasIdentity ? open("").run(tx -> "").id().value() : "bank.0.1";
     close();
     String log = Files.createDirectories(directory.resolve("log0")).toString();
@@ -262,7 +261,8 @@ final class InnoDbFaultsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "&pinGlobalTxToPhysicalConnection=true"})
-  void a_prepared_branch_commits_on_a_new_connection_if_its_own_is_lost(String options) throws Exception {
+  void a_prepared_branch_commits_on_a_new_connection_if_its_own_is_lost(String options)
+      throws Exception {
     TwoPhaseTransaction tx = payBoth(open(options));
     long session = Sql.number(tx.connection(b), "select connection_id()");
     beforeCommit.set(

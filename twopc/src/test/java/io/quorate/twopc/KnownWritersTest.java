@@ -21,9 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Branches whose update counts show a write are prepared without the read-only check.
- */
+/** Branches whose update counts show a write are prepared without the read-only check. */
 class KnownWritersTest {
   private static final String READ_ONLY_CHECK = "if_assigned";
 
@@ -41,9 +39,7 @@ class KnownWritersTest {
     banks.close();
   }
 
-  /**
-   * The JDBC methods that change rows and report an update count.
-   */
+  /** The JDBC methods that change rows and report an update count. */
   private enum WriteMethod {
     EXECUTE {
       @Override
@@ -97,9 +93,7 @@ class KnownWritersTest {
     assertThat(banks.cents(banks.b)).isEqualTo(8);
   }
 
-  /**
-   * A function called from a SELECT writes without reporting an update count.
-   */
+  /** A function called from a SELECT writes without reporting an update count. */
   @Test
   @Tag("trap-43")
   void a_branch_without_an_observed_write_gets_the_read_only_check() throws Exception {
@@ -120,13 +114,12 @@ class KnownWritersTest {
     assertThat(banks.cents(banks.b)).isEqualTo(110);
   }
 
-  /**
-   * The PostgreSQL transaction ID is unknown, so the branch has to be found by its global ID.
-   */
+  /** The PostgreSQL transaction ID is unknown, so the branch has to be found by its global ID. */
   @ParameterizedTest
   @Tag("trap-36")
   @ValueSource(booleans = {true, false})
-  void a_lost_prepare_response_rolls_back_and_leaves_no_prepared_branch(boolean arrives) throws Exception {
+  void a_lost_prepare_response_rolls_back_and_leaves_no_prepared_branch(boolean arrives)
+      throws Exception {
     a.disconnectAt("prepare transaction", arrives);
     Outcome<String> outcome = banks.transfer(10);
     assertThat(outcome).isInstanceOf(Outcome.Undone.class);

@@ -40,9 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests last resource commit, in which the commit of the log's database is the decision.
- */
+/** Tests last resource commit, in which the commit of the log's database is the decision. */
 @Timeout(300)
 @Tag("repeat")
 class LastResourceCommitTest {
@@ -114,9 +112,7 @@ class LastResourceCommitTest {
     assertThat(log.read(outcome.id())).isEmpty();
   }
 
-  /**
-   * Simulates a coordinator crash immediately after the last resource has committed.
-   */
+  /** Simulates a coordinator crash immediately after the last resource has committed. */
   @Test
   @Tag("trap-44")
   void the_next_coordinator_delivers_the_decision() throws Exception {
@@ -170,9 +166,7 @@ class LastResourceCommitTest {
     assertBoth(1);
   }
 
-  /**
-   * Recovery delivers the decision before the last resource's COMMIT returns to the caller.
-   */
+  /** Recovery delivers the decision before the last resource's COMMIT returns to the caller. */
   @Test
   void the_caller_gets_its_outcome_even_if_recovery_finished_the_transaction() throws Exception {
     coordinator.close();
@@ -201,13 +195,10 @@ class LastResourceCommitTest {
     assertBoth(1);
   }
 
-  /**
-   * The connection breaks while the last resource commits.
-   */
+  /** The connection breaks while the last resource commits. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void the_outcome_is_looked_up_if_the_commit_response_is_lost(boolean committed)
-      throws Exception {
+  void the_outcome_is_looked_up_if_the_commit_response_is_lost(boolean committed) throws Exception {
     coordinator.close();
     AtomicBoolean breaks = new AtomicBoolean(true);
     Participant fragile =
@@ -278,9 +269,7 @@ class LastResourceCommitTest {
             });
   }
 
-  /**
-   * Wraps a data source so that a callback runs after each commit.
-   */
+  /** Wraps a data source so that a callback runs after each commit. */
   private static DataSource afterCommit(DataSource source, Runnable committed) {
     return atCommit(
         source,
@@ -290,9 +279,7 @@ class LastResourceCommitTest {
         });
   }
 
-  /**
-   * A replacement for {@link Connection#commit}.
-   */
+  /** A replacement for {@link Connection#commit}. */
   private interface Commit {
     void of(Connection connection) throws SQLException;
   }
@@ -332,9 +319,7 @@ class LastResourceCommitTest {
         .enlist(tx, opening.encode(), log.now());
   }
 
-  /**
-   * A takeover must not happen between inserting the decision and committing it.
-   */
+  /** A takeover must not happen between inserting the decision and committing it. */
   @Test
   @Tag("trap-30")
   void a_newer_epoch_waits_for_a_decision_that_is_being_committed() throws Exception {

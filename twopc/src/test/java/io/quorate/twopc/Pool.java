@@ -7,16 +7,12 @@ import io.agroal.api.security.NamePrincipal;
 import java.sql.SQLException;
 import javax.sql.DataSource;
 
-/**
- * The connection pool implementations to test against.
- */
+/** The connection pool implementations to test against. */
 enum Pool {
   HIKARI,
   AGROAL;
 
-  /**
-   * Creates a pool, which also implements {@link AutoCloseable}.
-   */
+  /** Creates a pool, which also implements {@link AutoCloseable}. */
   DataSource of(String url, int size) throws SQLException {
     if (this == AGROAL) {
       return AgroalDataSource.from(

@@ -31,9 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests recovery from coordinator restarts, lost connections and manual intervention.
- */
+/** Tests recovery from coordinator restarts, lost connections and manual intervention. */
 @Timeout(300)
 class RecoveryTest {
   @TempDir Path directory;
@@ -81,9 +79,7 @@ class RecoveryTest {
     assertThat(banks.prepared()).isPositive();
   }
 
-  /**
-   * Presumed abort applies to this log's branches only; foreign branches are left alone.
-   */
+  /** Presumed abort applies to this log's branches only; foreign branches are left alone. */
   @Test
   @Tag("trap-4")
   @Tag("trap-33")
@@ -105,9 +101,7 @@ class RecoveryTest {
     Sql.execute(banks.b, "rollback prepared 'quorate:other.1.77:b'");
   }
 
-  /**
-   * A fenced coordinator prepares a branch after its successor's first recovery scan.
-   */
+  /** A fenced coordinator prepares a branch after its successor's first recovery scan. */
   @Test
   @Tag("trap-30")
   void a_late_prepare_by_a_fenced_coordinator_is_rolled_back() throws Exception {
@@ -128,9 +122,7 @@ class RecoveryTest {
     assertThat(banks.cents(banks.a) + banks.cents(banks.b)).isEqualTo(200);
   }
 
-  /**
-   * At this point the log has no record of the transaction.
-   */
+  /** At this point the log has no record of the transaction. */
   @Test
   @Tag("trap-32")
   void a_sweep_between_two_prepares_does_not_touch_the_first() throws Exception {
@@ -174,9 +166,7 @@ class RecoveryTest {
     assertThat(banks.cents(banks.b)).isEqualTo(110);
   }
 
-  /**
-   * An administrator manually rolls back a branch after the commit decision.
-   */
+  /** An administrator manually rolls back a branch after the commit decision. */
   @Test
   @Tag("trap-41")
   void a_manual_rollback_after_the_commit_decision_is_a_hazard() throws Exception {
@@ -223,9 +213,7 @@ class RecoveryTest {
     }
   }
 
-  /**
-   * A participant becomes unavailable after the decision, until the coordinator is restarted.
-   */
+  /** A participant becomes unavailable after the decision, until the coordinator is restarted. */
   @Test
   @Tag("trap-5")
   @Tag("trap-34")
@@ -268,9 +256,7 @@ class RecoveryTest {
         .startsWith(LogRecord.Kind.BEGIN, LogRecord.Kind.DECIDE);
   }
 
-  /**
-   * Simulates a coordinator crash between the staging record and the decision record.
-   */
+  /** Simulates a coordinator crash between the staging record and the decision record. */
   @ParameterizedTest
   @Tag("trap-4")
   @ValueSource(booleans = {true, false})
@@ -308,9 +294,7 @@ class RecoveryTest {
     }
   }
 
-  /**
-   * Writes the log records of a staged transaction, up to and including its staging record.
-   */
+  /** Writes the log records of a staged transaction, up to and including its staging record. */
   private static <S> void stage(
       TransactionProtocol<S> protocol, TransactionLog log, TxId tx, List<BranchPlan> plans)
       throws Exception {

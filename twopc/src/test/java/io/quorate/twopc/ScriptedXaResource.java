@@ -10,9 +10,7 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A fake XA resource that records its calls and fails as scripted.
- */
+/** A fake XA resource that records its calls and fails as scripted. */
 final class ScriptedXaResource implements XAResource {
   final List<String> calls = new ArrayList<>();
   final List<Xid> prepared = new ArrayList<>();
@@ -21,19 +19,13 @@ final class ScriptedXaResource implements XAResource {
   private int vote = XA_OK;
   private Runnable onPrepare = () -> {};
 
-  /**
-   * If set, a commit drops the prepared branch and throws this exception.
-   */
+  /** If set, a commit drops the prepared branch and throws this exception. */
   @Nullable XAException vanishes;
 
-  /**
-   * If true, every call fails with XAER_RMFAIL.
-   */
+  /** If true, every call fails with XAER_RMFAIL. */
   volatile boolean unavailable;
 
-  /**
-   * Makes the next call of an operation fail with an XA error code.
-   */
+  /** Makes the next call of an operation fail with an XA error code. */
   ScriptedXaResource fails(String operation, int code) {
     errors.put(operation, code);
     return this;
@@ -45,17 +37,13 @@ final class ScriptedXaResource implements XAResource {
     return this;
   }
 
-  /**
-   * Runs a callback during each prepare.
-   */
+  /** Runs a callback during each prepare. */
   ScriptedXaResource whilePreparing(Runnable act) {
     onPrepare = act;
     return this;
   }
 
-  /**
-   * Makes the resource vote read-only.
-   */
+  /** Makes the resource vote read-only. */
   ScriptedXaResource votesReadOnly() {
     vote = XA_RDONLY;
     return this;

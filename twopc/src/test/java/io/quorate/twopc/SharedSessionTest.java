@@ -200,8 +200,8 @@ class SharedSessionTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"read committed", "repeatable read", "serializable"})
-  void an_append_in_the_callers_transaction_survives_a_lease_renewal_but_not_a_takeover(String isolation)
-      throws Exception {
+  void an_append_in_the_callers_transaction_survives_a_lease_renewal_but_not_a_takeover(
+      String isolation) throws Exception {
     PGSimpleDataSource database = database(isolation);
     JdbcTransactionLog log = log(database);
     Epoch epoch = log.acquire("ann", Duration.ofMinutes(1));
@@ -221,7 +221,8 @@ class SharedSessionTest {
   @Tag("integration")
   @ParameterizedTest
   @EnumSource(Pool.class)
-  void contending_transfers_do_not_deadlock_when_the_log_shares_their_pool(Pool kind) throws Exception {
+  void contending_transfers_do_not_deadlock_when_the_log_shares_their_pool(Pool kind)
+      throws Exception {
     Banks banks =
         opened.add(
             new Banks(
@@ -243,8 +244,7 @@ class SharedSessionTest {
 
   @ParameterizedTest
   @EnumSource(Pool.class)
-  void an_append_reports_an_exhausted_pool(Pool kind)
-      throws Exception {
+  void an_append_reports_an_exhausted_pool(Pool kind) throws Exception {
     DataSource pool = opened.add(kind.of(Postgres.shared().newDatabase().getURL(), 1));
     var log =
         opened.add(

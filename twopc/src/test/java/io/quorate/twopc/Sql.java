@@ -8,9 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
 
-/**
- * Shortcuts for running SQL statements in tests.
- */
+/** Shortcuts for running SQL statements in tests. */
 public final class Sql {
   private Sql() {}
 

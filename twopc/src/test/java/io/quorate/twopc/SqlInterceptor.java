@@ -13,9 +13,7 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Wraps a data source to record its SQL and to drop a connection before or after a statement.
- */
+/** Wraps a data source to record its SQL and to drop a connection before or after a statement. */
 final class SqlInterceptor {
   /** Every statement, in the order they were sent. */
   final List<String> sent = new CopyOnWriteArrayList<>();
@@ -26,9 +24,7 @@ final class SqlInterceptor {
   /** The SQLSTATE of a lost connection. */
   volatile String state = "08006";
 
-  /**
-   * The SQL fragment that triggers the next connection loss, or {@code null}.
-   */
+  /** The SQL fragment that triggers the next connection loss, or {@code null}. */
   private volatile @Nullable String disconnectTrigger;
 
   private volatile boolean arrives;
@@ -40,16 +36,15 @@ final class SqlInterceptor {
   }
 
   /**
-   * Drops the connection at the next statement that contains {@code fragment}. If {@code arrivesFirst} is true, the server executes the statement and only the response is lost.
+   * Drops the connection at the next statement that contains {@code fragment}. If {@code
+   * arrivesFirst} is true, the server executes the statement and only the response is lost.
    */
   void disconnectAt(String fragment, boolean arrivesFirst) {
     arrives = arrivesFirst;
     disconnectTrigger = fragment;
   }
 
-  /**
-   * Sets a callback that runs before each statement is sent, and that may block to delay it.
-   */
+  /** Sets a callback that runs before each statement is sent, and that may block to delay it. */
   void watch(Consumer<String> by) {
     watcher = by;
   }

@@ -6,9 +6,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests the detection of SQL that would end a transaction.
- */
+/** Tests the detection of SQL that would end a transaction. */
 class SqlTextTest {
   @ParameterizedTest
   @ValueSource(

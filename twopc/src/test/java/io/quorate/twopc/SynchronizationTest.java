@@ -26,9 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests the JTA rules for synchronization callbacks and heuristic outcomes.
- */
+/** Tests the JTA rules for synchronization callbacks and heuristic outcomes. */
 @Timeout(300)
 class SynchronizationTest {
   @RegisterExtension final AutoCloser opened = new AutoCloser();
@@ -52,7 +50,8 @@ class SynchronizationTest {
   }
 
   /**
-   * Creates a synchronization that turns any exception from a callback into an {@link AssertionError}.
+   * Creates a synchronization that turns any exception from a callback into an {@link
+   * AssertionError}.
    */
   private static Synchronization synchronization(Executable before, Executable after) {
     return new Synchronization() {
@@ -73,8 +72,10 @@ class SynchronizationTest {
   }
 
   @Test
-  void a_failing_synchronization_causes_a_rollback_and_the_others_are_still_notified() throws Exception {
-    tx.registerSynchronization(synchronization(SynchronizationTest::fail, SynchronizationTest::fail));
+  void a_failing_synchronization_causes_a_rollback_and_the_others_are_still_notified()
+      throws Exception {
+    tx.registerSynchronization(
+        synchronization(SynchronizationTest::fail, SynchronizationTest::fail));
     tx.registerSynchronization(synchronization(() -> {}, () -> calls.add("after")));
     assertThatThrownBy(jta::commit)
         .isInstanceOf(RollbackException.class)
@@ -86,7 +87,9 @@ class SynchronizationTest {
   @Test
   void a_synchronization_registered_by_an_interposed_one_is_called() throws Exception {
     jta.registerInterposedSynchronization(
-        synchronization(() -> tx.registerSynchronization(synchronization(() -> calls.add("late"), () -> {})), () -> {}));
+        synchronization(
+            () -> tx.registerSynchronization(synchronization(() -> calls.add("late"), () -> {})),
+            () -> {}));
     jta.commit();
     assertThat(calls).containsExactly("late");
   }

@@ -15,9 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Checks the spans of a transaction with the OpenTelemetry SDK.
- */
+/** Checks the spans of a transaction with the OpenTelemetry SDK. */
 @Timeout(300)
 class TelemetryTest {
   @Test

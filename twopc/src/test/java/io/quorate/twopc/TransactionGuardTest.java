@@ -25,9 +25,7 @@ import org.postgresql.jdbc.AutoSave;
 import org.postgresql.jdbc.PgConnection;
 import org.postgresql.xa.PGXADataSource;
 
-/**
- * Tests applications that commit or roll back a branch directly, or that ignore an SQL error.
- */
+/** Tests applications that commit or roll back a branch directly, or that ignore an SQL error. */
 @Timeout(300)
 class TransactionGuardTest {
   @RegisterExtension final AutoCloser opened = new AutoCloser();
@@ -194,8 +192,7 @@ class TransactionGuardTest {
   }
 
   @Test
-  void an_ignored_error_on_a_postgres_xa_resource_rolls_back_all_branches()
-      throws Exception {
+  void an_ignored_error_on_a_postgres_xa_resource_rolls_back_all_branches() throws Exception {
     Banks banks = banks();
     XAConnection xa = xaConnection(banks);
     Connection connection = xa.getConnection();

@@ -10,9 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Runs the examples from the module's README.
- */
+/** Runs the examples from the module's README. */
 @Timeout(300)
 class TransferExampleTest {
   @Test

@@ -7,16 +7,15 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 
 /**
- * A process that runs transfers until it is killed, and prints the outcome of each. Its arguments are the log directory, the two JDBC URLs and the value of {@code answerEarly}.
+ * A process that runs transfers until it is killed, and prints the outcome of each. Its arguments
+ * are the log directory, the two JDBC URLs and the value of {@code answerEarly}.
  */
 final class TransferProcess {
   private static final int THREADS = 4;
 
   private TransferProcess() {}
 
-  /**
-   * Starts the transfer threads, which never stop.
-   */
+  /** Starts the transfer threads, which never stop. */
   public static void main(String[] args) throws Exception {
     Participant a = Participant.postgres("a", Pools.of(args[1]));
     Participant b = Participant.postgres("b", Pools.of(args[2]));

@@ -16,9 +16,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.sql.DataSource;
 
-/**
- * The workload and invariants of the crash tests: random transfers between two databases.
- */
+/** The workload and invariants of the crash tests: random transfers between two databases. */
 final class Transfers {
   static final int ACCOUNTS = 16;
   static final TwoPhaseConfig CONFIG =
@@ -45,9 +43,7 @@ final class Transfers {
         "create table moved (tx varchar(64) primary key)");
   }
 
-  /**
-   * Runs one random transfer, and records its transaction ID in both databases.
-   */
+  /** Runs one random transfer, and records its transaction ID in both databases. */
   Outcome<TxId> move() throws SQLException {
     ThreadLocalRandom random = ThreadLocalRandom.current();
     int from = random.nextInt(ACCOUNTS) + 1;
@@ -69,9 +65,7 @@ final class Transfers {
     Sql.execute(connection, "insert into moved values ('" + tx.id() + "')");
   }
 
-  /**
-   * Runs recovery until no transaction is unfinished and no branch of this log is prepared.
-   */
+  /** Runs recovery until no transaction is unfinished and no branch of this log is prepared. */
   static void settle(TwoPhaseCoordinator coordinator, AtomicLong nanos) {
     await()
         .pollInterval(Duration.ofMillis(10))
@@ -88,7 +82,8 @@ final class Transfers {
   }
 
   /**
-   * Checks that both databases recorded the same transfers, that the total balance is unchanged, and that the outcomes reported to callers match the data.
+   * Checks that both databases recorded the same transfers, that the total balance is unchanged,
+   * and that the outcomes reported to callers match the data.
    */
   static void check(DataSource a, DataSource b, Queue<String> done, Queue<String> undone)
       throws SQLException {

@@ -19,9 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests transactions across two PostgreSQL databases, without crashes.
- */
+/** Tests transactions across two PostgreSQL databases, without crashes. */
 @Timeout(300)
 class TwoPhaseCoordinatorTest {
   @TempDir Path directory;
@@ -71,9 +69,7 @@ class TwoPhaseCoordinatorTest {
     assertThat(banks.cents(banks.b)).isEqualTo(100);
   }
 
-  /**
-   * The statement fails after the read-only check and bypasses the connection proxy.
-   */
+  /** The statement fails after the read-only check and bypasses the connection proxy. */
   @Test
   @Tag("trap-35")
   void prepare_votes_no_for_an_aborted_transaction() throws Exception {

@@ -16,9 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/**
- * Simulates faults at every log append and every message of the two-phase commit protocol.
- */
+/** Simulates faults at every log append and every message of the two-phase commit protocol. */
 @Verifies({
   "INV-tx-A",
   "INV-tx-B",
@@ -44,7 +42,8 @@ class TwoPhaseCrashTest {
     Opening opening = early ? Opening.staged(plans) : new Opening(null, plans, true);
     CrashReport report =
         CrashPoints.of(
-                Commitment.protocol(TransactionCompletion.PROTOCOL, Registration.LAZY, branches), opening.encode())
+                Commitment.protocol(TransactionCompletion.PROTOCOL, Registration.LAZY, branches),
+                opening.encode())
             .inquiring()
             .exhaust();
     System.out.println(report);

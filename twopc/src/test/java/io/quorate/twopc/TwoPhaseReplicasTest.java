@@ -61,9 +61,7 @@ class TwoPhaseReplicasTest {
         TwoPhaseCoordinator.share(log, CONFIG, banks.nanos::get, banks.atA, banks.atB));
   }
 
-  /**
-   * Starts a transfer, and pauses it before it sends SQL containing {@code fragment} to bank b.
-   */
+  /** Starts a transfer, and pauses it before it sends SQL containing {@code fragment} to bank b. */
   private Future<Outcome<String>> transferUntil(String fragment, TwoPhaseCoordinator on)
       throws Exception {
     CompletableFuture<Void> reached = new CompletableFuture<>();

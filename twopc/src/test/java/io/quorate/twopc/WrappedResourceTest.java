@@ -70,8 +70,8 @@ class WrappedResourceTest {
 
   @ParameterizedTest
   @CsvSource({"NEVER,true", "NEVER,false", "ALWAYS,true", "ALWAYS,false"})
-  void an_ignored_error_rolls_back_when_agroal_wraps_the_resource(AutoSave autosave, boolean isAlone)
-      throws Exception {
+  void an_ignored_error_rolls_back_when_agroal_wraps_the_resource(
+      AutoSave autosave, boolean isAlone) throws Exception {
     JtaTransactions jta = JtaTransactions.of(banks.coordinator);
     DataSource pool = agroal(jta, "autosave=" + autosave.value());
 

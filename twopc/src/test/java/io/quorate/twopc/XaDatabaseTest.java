@@ -20,9 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests transactions across H2, through XA, and PostgreSQL, through PREPARE TRANSACTION.
- */
+/** Tests transactions across H2, through XA, and PostgreSQL, through PREPARE TRANSACTION. */
 @Timeout(300)
 class XaDatabaseTest {
   @TempDir Path directory;

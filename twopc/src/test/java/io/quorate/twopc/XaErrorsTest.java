@@ -10,16 +10,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Tests how XA error codes are interpreted when recovery commits or rolls back a branch.
- */
+/** Tests how XA error codes are interpreted when recovery commits or rolls back a branch. */
 class XaErrorsTest {
   private static final BranchId ID = new BranchId(new TxId("bank.1.1"), "a");
 
   private final ScriptedXaResource resource = new ScriptedXaResource();
 
   /**
-   * {@code prepared} is whether the resource lists the branch. The codes are 0 for success, -3 for XAER_RMERR, -4 for XAER_NOTA, 6 for XA_HEURRB, 7 for XA_HEURCOM and 100 for XA_RBROLLBACK.
+   * {@code prepared} is whether the resource lists the branch. The codes are 0 for success, -3 for
+   * XAER_RMERR, -4 for XAER_NOTA, 6 for XA_HEURRB, 7 for XA_HEURCOM and 100 for XA_RBROLLBACK.
    */
   @ParameterizedTest
   @CsvSource({

@@ -31,9 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests XA participants with broken connections and outages.
- */
+/** Tests XA participants with broken connections and outages. */
 @Timeout(300)
 @Tag("repeat")
 class XaStoreTest {
@@ -45,9 +43,7 @@ class XaStoreTest {
   private TransactionLog log;
   private TwoPhaseCoordinator coordinator;
 
-  /**
-   * A fake database that implements only the calls that a transaction manager makes.
-   */
+  /** A fake database that implements only the calls that a transaction manager makes. */
   private static final class Database {
     final ScriptedXaResource resource = new ScriptedXaResource();
     final AtomicBoolean broken = new AtomicBoolean();
@@ -166,9 +162,7 @@ class XaStoreTest {
     assertThat(two.resource.calls).endsWith("commit");
   }
 
-  /**
-   * The caller has received {@code Pending}, so background recovery must abort the transaction.
-   */
+  /** The caller has received {@code Pending}, so background recovery must abort the transaction. */
   @Test
   void a_hanging_prepare_is_rolled_back_after_the_caller_stops_waiting() throws Exception {
     close();
@@ -205,9 +199,7 @@ class XaStoreTest {
     }
   }
 
-  /**
-   * Returns the direction of a pending transaction, or {@code null} if it is not pending.
-   */
+  /** Returns the direction of a pending transaction, or {@code null} if it is not pending. */
   private Outcome.@Nullable Direction direction(TxId tx) {
     return coordinator.outcome(tx).orElseThrow() instanceof Outcome.Pending<?> pending
         ? pending.direction()

@@ -30,7 +30,10 @@ class XactIdTest {
     try (Statement statement = connection.createStatement();
         ResultSet row =
             statement.executeQuery(
-                "select pg_current_xact_id(), " + XactId.INCARNATION + ", " + ServerIdentity.START)) {
+                "select pg_current_xact_id(), "
+                    + XactId.INCARNATION
+                    + ", "
+                    + ServerIdentity.START)) {
       row.next();
       return new XactId(
           row.getString(1),
@@ -81,7 +84,8 @@ class XactIdTest {
   }
 
   @Test
-  void a_transaction_id_stays_valid_after_a_clean_restart(@TempDir Path directory) throws Exception {
+  void a_transaction_id_stays_valid_after_a_clean_restart(@TempDir Path directory)
+      throws Exception {
     XactId ours;
     int port;
     try (Postgres server = Postgres.start(directory);

@@ -16,7 +16,9 @@ public final class BoundedWait {
   private BoundedWait() {}
 
   /**
-   * Runs {@code work} on a daemon thread, and rethrows its exception if it fails within the timeout. Preserves the interrupt status.
+   * Runs {@code work} on a daemon thread, and rethrows its exception if it fails within the
+   * timeout. Preserves the interrupt status.
+   *
    * @return whether the work finished in time; if not, it continues in the background
    */
   public static boolean run(String thread, Duration atMost, Runnable work) {

@@ -7,7 +7,9 @@ import java.security.PublicKey;
 import java.security.Signature;
 
 /**
- * Validates a key pair when it is loaded. TLS itself would detect a mismatch only by failing every handshake.
+ * Validates a key pair when it is loaded. TLS itself would detect a mismatch only by failing every
+ * handshake.
+ *
  * @hidden
  */
 @Internal

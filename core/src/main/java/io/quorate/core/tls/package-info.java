@@ -1,6 +1,4 @@
-/**
- * Key validation for the modules that reload TLS certificates.
- */
+/** Key validation for the modules that reload TLS certificates. */
 @NullMarked
 package io.quorate.core.tls;
 

@@ -9,32 +9,28 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The double buffer between appenders and the writer. It assigns positions, encodes records into one batch while the writer flushes the other, and blocks appenders when the batch is full. All state is guarded by one lock, which the writer does not hold during I/O.
- * 
- * <p>A <em>spare</em> is the preallocated file for the next segment. A <em>seal</em> is an empty frame, written when the log becomes idle, that proves to recovery that the previous batch was durable.
+ * The double buffer between appenders and the writer. It assigns positions, encodes records into
+ * one batch while the writer flushes the other, and blocks appenders when the batch is full. All
+ * state is guarded by one lock, which the writer does not hold during I/O.
+ *
+ * <p>A <em>spare</em> is the preallocated file for the next segment. A <em>seal</em> is an empty
+ * frame, written when the log becomes idle, that proves to recovery that the previous batch was
+ * durable.
  */
 final class AppendQueue {
-  /**
-   * Returned instead of blocking when the runtime is inline. The caller flushes and retries.
-   */
+  /** Returned instead of blocking when the runtime is inline. The caller flushes and retries. */
   static final long NO_ROOM = -1;
 
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
   private static final long SPARE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /**
-   * The state of the next segment's file. At most one preallocation is in progress at any time.
-   */
+  /** The state of the next segment's file. At most one preallocation is in progress at any time. */
   private enum Spare {
-    /**
-     * Preallocation has not finished; an append that needs the next segment waits.
-     */
+    /** Preallocation has not finished; an append that needs the next segment waits. */
     PENDING,
     READY,
     REFUSED,
-    /**
-     * Preallocation failed, and another attempt is in progress.
-     */
+    /** Preallocation failed, and another attempt is in progress. */
     RETRYING
   }
 
@@ -49,9 +45,7 @@ final class AppendQueue {
   private final String directory;
   private final DurableGate gate;
 
-  /**
-   * Starts the preallocation of a spare.
-   */
+  /** Starts the preallocation of a spare. */
   private final Runnable prepareSpare;
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -64,24 +58,16 @@ final class AppendQueue {
   private @Nullable Batch idle;
   private Segment current;
 
-  /**
-   * The position of the next record. Written under the lock.
-   */
+  /** The position of the next record. Written under the lock. */
   private volatile long tail;
 
-  /**
-   * The position up to which a flush has been requested, so the writer needs no further signal.
-   */
+  /** The position up to which a flush has been requested, so the writer needs no further signal. */
   private volatile long flushRequestedTo;
 
-  /**
-   * Whether the log ends with a seal, or has no records that need one.
-   */
+  /** Whether the log ends with a seal, or has no records that need one. */
   private boolean sealed;
 
-  /**
-   * Whether the writer waits without a timeout, so that even a lazy append has to wake it.
-   */
+  /** Whether the writer waits without a timeout, so that even a lazy append has to wake it. */
   private boolean writerWaitsIndefinitely;
 
   private long lastWorkNanos;
@@ -118,7 +104,8 @@ final class AppendQueue {
   }
 
   /**
-   * Queues one record and returns its end position, or {@link #NO_ROOM} if an inline log would block.
+   * Queues one record and returns its end position, or {@link #NO_ROOM} if an inline log would
+   * block.
    */
   long append(
       int type,
@@ -202,7 +189,9 @@ final class AppendQueue {
   }
 
   /**
-   * Returns whether there is disk space for {@link Room#NORMAL} appends, and periodically retries the preallocation if there is not. A failed or closed log is not reported as full, because the caller would then wait for space forever.
+   * Returns whether there is disk space for {@link Room#NORMAL} appends, and periodically retries
+   * the preallocation if there is not. A failed or closed log is not reported as full, because the
+   * caller would then wait for space forever.
    */
   boolean hasRoom() {
     lock.lock();
@@ -219,9 +208,7 @@ final class AppendQueue {
     }
   }
 
-  /**
-   * Returns whether {@code bytes} and a following seal fit in the current segment.
-   */
+  /** Returns whether {@code bytes} and a following seal fit in the current segment. */
   private boolean fitsSegment(int bytes) {
     return tail + bytes + Frame.HEADER_BYTES <= current.limit();
   }
@@ -237,7 +224,8 @@ final class AppendQueue {
   }
 
   /**
-   * Throws {@link WalFullException}, unless a retry of the preallocation is due and succeeds immediately.
+   * Throws {@link WalFullException}, unless a retry of the preallocation is due and succeeds
+   * immediately.
    */
   private void rejectIfStillFull() {
     if (runtime.ticker().nanos() - refusedNanos >= SPARE_RETRY_NANOS) {
@@ -248,9 +236,7 @@ final class AppendQueue {
     }
   }
 
-  /**
-   * Retries a failed preallocation.
-   */
+  /** Retries a failed preallocation. */
   void retrySpare() {
     lock.lock();
     try {
@@ -264,7 +250,10 @@ final class AppendQueue {
   }
 
   /**
-   * Encodes a record into the unused part of the batch, which must be large enough. If this method throws, the queue is unchanged, because the bytes become part of the batch only in {@link #commit}.
+   * Encodes a record into the unused part of the batch, which must be large enough. If this method
+   * throws, the queue is unchanged, because the bytes become part of the batch only in {@link
+   * #commit}.
+   *
    * @param at the offset in the batch
    * @param start the record's position in the log
    */
@@ -298,9 +287,7 @@ final class AppendQueue {
     frame.encode(target, at, current.salt(), crc);
   }
 
-  /**
-   * Adds the encoded bytes to the batch and advances the tail. Cannot fail partway.
-   */
+  /** Adds the encoded bytes to the batch and advances the tail. Cannot fail partway. */
   private void commit(int bytes, long nowNanos, boolean forced) {
     boolean first = filling.isEmpty();
     filling.commit(bytes, nowNanos);
@@ -322,9 +309,7 @@ final class AppendQueue {
     sealed = true;
   }
 
-  /**
-   * Wakes the writer if the batch is due, or if the writer has to start timing a lazy record.
-   */
+  /** Wakes the writer if the batch is due, or if the writer has to start timing a lazy record. */
   private void appended(boolean forced, boolean first) {
     if (forced) {
       flushRequestedTo = tail;
@@ -339,9 +324,7 @@ final class AppendQueue {
     return filling.used() >= config.queueBytesMax() / 2;
   }
 
-  /**
-   * Requests an immediate flush of everything before {@code position}.
-   */
+  /** Requests an immediate flush of everything before {@code position}. */
   void requestFlush(long position) {
     if (position <= flushRequestedTo) {
       return;
@@ -386,9 +369,7 @@ final class AppendQueue {
     }
   }
 
-  /**
-   * Returns the time until a lazy batch or a seal is due, assuming no further appends.
-   */
+  /** Returns the time until a lazy batch or a seal is due, assuming no further appends. */
   private long nanosUntilDue() {
     if (filling.isEmpty() && !wantsSeal()) {
       return Long.MAX_VALUE;
@@ -433,9 +414,7 @@ final class AppendQueue {
     return batch;
   }
 
-  /**
-   * Returns a written batch to the queue for reuse.
-   */
+  /** Returns a written batch to the queue for reuse. */
   void recycle(Batch batch) {
     lock.lock();
     try {
@@ -469,9 +448,7 @@ final class AppendQueue {
     }
   }
 
-  /**
-   * Rejects further appends. Queued records are still written.
-   */
+  /** Rejects further appends. Queued records are still written. */
   void close() {
     lock.lock();
     try {
@@ -509,7 +486,8 @@ final class AppendQueue {
   }
 
   /**
-   * Throws if the log has failed or is closed. The failure is read from the gate, which reports it to waiters before this queue's state changes.
+   * Throws if the log has failed or is closed. The failure is read from the gate, which reports it
+   * to waiters before this queue's state changes.
    */
   private void requireUsable() {
     WalPoisonedException poisoned = gate.failure();

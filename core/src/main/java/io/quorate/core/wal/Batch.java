@@ -8,9 +8,7 @@ import java.util.List;
 final class Batch {
   private static final int BYTES_INITIAL = 256 << 10;
 
-  /**
-   * A segment rollover: the records from offset {@code at} onwards belong to {@code segment}.
-   */
+  /** A segment rollover: the records from offset {@code at} onwards belong to {@code segment}. */
   record Roll(int at, Segment segment) {}
 
   private final int bytesMax;
@@ -26,9 +24,7 @@ final class Batch {
     this.bytes = ByteBuffer.allocateDirect(Math.min(BYTES_INITIAL, bytesMax));
   }
 
-  /**
-   * Empties the batch, whose first record will have the position {@code start}.
-   */
+  /** Empties the batch, whose first record will have the position {@code start}. */
   void reset(long start) {
     this.start = start;
     used = 0;
@@ -36,9 +32,7 @@ final class Batch {
     rolls.clear();
   }
 
-  /**
-   * Grows the buffer if necessary, so that {@code length} more bytes fit.
-   */
+  /** Grows the buffer if necessary, so that {@code length} more bytes fit. */
   void ensure(int length) {
     int needed = used + length;
     if (needed > bytes.capacity()) {
@@ -49,9 +43,7 @@ final class Batch {
     }
   }
 
-  /**
-   * Adds the next {@code length} bytes of the buffer, which are already encoded, to the batch.
-   */
+  /** Adds the next {@code length} bytes of the buffer, which are already encoded, to the batch. */
   void commit(int length, long nowNanos) {
     if (used == 0) {
       openedNanos = nowNanos;
@@ -79,16 +71,12 @@ final class Batch {
     return used;
   }
 
-  /**
-   * Returns the position of the first byte. Earlier batches are durable or being written.
-   */
+  /** Returns the position of the first byte. Earlier batches are durable or being written. */
   long start() {
     return start;
   }
 
-  /**
-   * Returns the position after the last byte.
-   */
+  /** Returns the position after the last byte. */
   long end() {
     return start + used;
   }
@@ -106,7 +94,9 @@ final class Batch {
   }
 
   /**
-   * Returns the position up to which the log will be durable by the time the next record of this batch is written. This is known in advance, because the writer fsyncs the previous batch and the previous segment first.
+   * Returns the position up to which the log will be durable by the time the next record of this
+   * batch is written. This is known in advance, because the writer fsyncs the previous batch and
+   * the previous segment first.
    */
   long provenPosition() {
     return rolls.isEmpty() ? start : rolls.getLast().segment().first();

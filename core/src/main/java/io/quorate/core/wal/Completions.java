@@ -5,7 +5,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Completes futures in order on a virtual thread, because their dependent actions may block and must not stall the writer. The thread exits when the queue is empty.
+ * Completes futures in order on a virtual thread, because their dependent actions may block and
+ * must not stall the writer. The thread exits when the queue is empty.
  */
 final class Completions {
   private final boolean inline;

@@ -12,25 +12,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Blocks callers until their position is durable.
- * 
- * <p>Waiters are kept on a lock-free stack, which the writer drains after each fsync. The writer wakes every waiter itself. Waking them in a tree, where each wakes two more, frees the writer sooner, but halves the batch size at 16 and 64 threads and makes each waiter depend on the scheduling of others.
- * 
- * <p>No wake-up is lost. A waiter pushes itself and then reads {@code durable}; the writer updates {@code durable} and then drains the stack. So either the waiter sees the new position, or the writer sees the waiter.
+ *
+ * <p>Waiters are kept on a lock-free stack, which the writer drains after each fsync. The writer
+ * wakes every waiter itself. Waking them in a tree, where each wakes two more, frees the writer
+ * sooner, but halves the batch size at 16 and 64 threads and makes each waiter depend on the
+ * scheduling of others.
+ *
+ * <p>No wake-up is lost. A waiter pushes itself and then reads {@code durable}; the writer updates
+ * {@code durable} and then drains the stack. So either the waiter sees the new position, or the
+ * writer sees the waiter.
  */
 final class DurableGate {
 
-  /**
-   * A parked thread, a future or a callback that waits for a position.
-   */
+  /** A parked thread, a future or a callback that waits for a position. */
   private static final class Waiter {
     final long position;
     final @Nullable Thread thread;
     final @Nullable CompletableFuture<Void> future;
     final @Nullable Callback callback;
 
-    /**
-     * The next waiter on the stack. Not modified while this one is on the stack.
-     */
+    /** The next waiter on the stack. Not modified while this one is on the stack. */
     @Nullable Waiter below;
 
     Waiter(
@@ -46,7 +47,8 @@ final class DurableGate {
   }
 
   /**
-   * A callback that runs once, although the writer and the registering thread may race to invoke it.
+   * A callback that runs once, although the writer and the registering thread may race to invoke
+   * it.
    */
   private static final class Callback {
     private final Consumer<@Nullable WalPoisonedException> listener;
@@ -75,24 +77,18 @@ final class DurableGate {
     this.completions = completions;
   }
 
-  /**
-   * Returns the position up to which the log is durable. It never decreases.
-   */
+  /** Returns the position up to which the log is durable. It never decreases. */
   long durable() {
     return durable;
   }
 
-  /**
-   * Returns the failure that stopped the writer, or null.
-   */
+  /** Returns the failure that stopped the writer, or null. */
   @Nullable WalPoisonedException failure() {
     Throwable cause = failure;
     return cause == null ? null : new WalPoisonedException(directory, durable, cause);
   }
 
-  /**
-   * Returns whether {@code position} is durable, and throws if it never will be.
-   */
+  /** Returns whether {@code position} is durable, and throws if it never will be. */
   boolean isOpenFor(long position) {
     // Read first, because the durable position is final once a failure is visible.
     WalPoisonedException poisoned = failure();
@@ -105,9 +101,7 @@ final class DurableGate {
     return false;
   }
 
-  /**
-   * Blocks until {@code position} is durable. Preserves the interrupt status.
-   */
+  /** Blocks until {@code position} is durable. Preserves the interrupt status. */
   void await(long position) {
     if (isOpenFor(position)) {
       return;
@@ -127,7 +121,8 @@ final class DurableGate {
   }
 
   /**
-   * Returns a future that completes when {@code position} is durable. Cancelling it does not affect the log.
+   * Returns a future that completes when {@code position} is durable. Cancelling it does not affect
+   * the log.
    */
   CompletableFuture<Void> whenDurable(long position) {
     CompletableFuture<Void> future = new CompletableFuture<>();
@@ -139,7 +134,8 @@ final class DurableGate {
   }
 
   /**
-   * Invokes a callback on the writer thread, or on the calling thread if the result is already known.
+   * Invokes a callback on the writer thread, or on the calling thread if the result is already
+   * known.
    */
   void whenDurable(long position, Consumer<@Nullable WalPoisonedException> listener) {
     Callback callback = new Callback(listener);
@@ -184,9 +180,7 @@ final class DurableGate {
     releaseUpTo(position);
   }
 
-  /**
-   * Records a fatal failure and releases all waiters. Only the writer calls this.
-   */
+  /** Records a fatal failure and releases all waiters. Only the writer calls this. */
   void fail(Throwable cause) {
     failure = cause;
     releaseUpTo(Long.MAX_VALUE);

@@ -34,8 +34,11 @@ public final class FileSystemDisk implements Disk {
 
   /**
    * The prefix of the system properties that record which lock files this process holds.
-   * 
-   * <p>POSIX ties a file lock to the process, and releases it when the process closes <em>any</em> descriptor of that file. A second attempt to open the log must therefore be rejected before it opens the lock file, or it would release the first owner's lock. System properties are used because, unlike a static field, they are shared by all class loaders.
+   *
+   * <p>POSIX ties a file lock to the process, and releases it when the process closes <em>any</em>
+   * descriptor of that file. A second attempt to open the log must therefore be rejected before it
+   * opens the lock file, or it would release the first owner's lock. System properties are used
+   * because, unlike a static field, they are shared by all class loaders.
    */
   private static final String LOCK_PROPERTY_PREFIX = "quorate.lock:";
 
@@ -164,7 +167,9 @@ public final class FileSystemDisk implements Disk {
   }
 
   /**
-   * Writes the owner's description to the lock file. A full disk must not prevent the log from opening, so if the write fails the file is emptied instead, and no error message names a previous owner.
+   * Writes the owner's description to the lock file. A full disk must not prevent the log from
+   * opening, so if the write fails the file is emptied instead, and no error message names a
+   * previous owner.
    */
   static void name(FileChannel channel, String owner) throws IOException {
     byte[] bytes = (owner.replace('\n', ' ') + '\n').getBytes(UTF_8);

@@ -11,7 +11,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
 /**
- * A {@link DiskFile} backed by a {@link FileChannel}, which the JDK closes if a thread is interrupted during I/O. A read is safe to repeat, so it reopens the file, continues and preserves the interrupt status. Writes and fsyncs are never repeated; the log runs them on its own threads, which are not interrupted.
+ * A {@link DiskFile} backed by a {@link FileChannel}, which the JDK closes if a thread is
+ * interrupted during I/O. A read is safe to repeat, so it reopens the file, continues and preserves
+ * the interrupt status. Writes and fsyncs are never repeated; the log runs them on its own threads,
+ * which are not interrupted.
  */
 final class FileSystemFile implements DiskFile {
   private final Path path;

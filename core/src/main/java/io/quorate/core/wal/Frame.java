@@ -6,18 +6,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The header of a record on disk. Its layout is in {@code docs/reference/write-ahead-log.md}.
- * 
- * <p>In a valid header, {@code start} equals the header's own position, {@code end > start}, both are multiples of {@link #ALIGN}, and {@code 0 <= sinceDurable <= start}.
+ *
+ * <p>In a valid header, {@code start} equals the header's own position, {@code end > start}, both
+ * are multiples of {@link #ALIGN}, and {@code 0 <= sinceDurable <= start}.
+ *
  * @param start the record's position
  * @param payloadBytes the length of the payload
  * @param word0 the first application-defined header word
  * @param word1 the second application-defined header word
  * @param payloadCrc the CRC32C of the payload
- * @param sinceDurable the distance from the durable position to {@code start} when the record was written; each record thus proves that everything before its batch was durable
+ * @param sinceDurable the distance from the durable position to {@code start} when the record was
+ *     written; each record thus proves that everything before its batch was durable
  * @param stream the application-defined stream
  * @param type the application-defined type
- * @param flags a combination of {@link #FORCED}, {@link #CONTINUES}, {@link #CONTINUED} and {@link #SEAL}
- * @param zeroSectors the number of whole 512-byte sectors within the payload that contain only zeros; finding more on disk indicates a torn write
+ * @param flags a combination of {@link #FORCED}, {@link #CONTINUES}, {@link #CONTINUED} and {@link
+ *     #SEAL}
+ * @param zeroSectors the number of whole 512-byte sectors within the payload that contain only
+ *     zeros; finding more on disk indicates a torn write
  */
 record Frame(
     long start,
@@ -36,7 +41,8 @@ record Frame(
   static final int SECTOR_BYTES = 512;
 
   /**
-   * The non-zero last byte of every header and padded payload, which shows that the end was written.
+   * The non-zero last byte of every header and padded payload, which shows that the end was
+   * written.
    */
   static final int MARK = 0xA7;
 
@@ -48,16 +54,12 @@ record Frame(
   /** The previous record belongs to the same append. */
   static final int CONTINUED = 4;
 
-  /**
-   * An empty frame whose only purpose is to prove that the preceding batches were durable.
-   */
+  /** An empty frame whose only purpose is to prove that the preceding batches were durable. */
   static final int SEAL = 8;
 
   private static final int CRC_START = 4;
 
-  /**
-   * Returns the size on disk of a record with a payload of this length.
-   */
+  /** Returns the size on disk of a record with a payload of this length. */
   static int bytes(int payloadBytes) {
     int padded = payloadBytes == 0 ? 0 : payloadBytes + ALIGN & -ALIGN;
     return HEADER_BYTES + padded;
@@ -67,9 +69,7 @@ record Frame(
     return start + bytes(payloadBytes);
   }
 
-  /**
-   * Returns the position up to which the log was durable when this frame was written.
-   */
+  /** Returns the position up to which the log was durable when this frame was written. */
   long provenPosition() {
     return start - sinceDurable;
   }
@@ -90,6 +90,7 @@ record Frame(
 
   /**
    * Reads the header at offset {@code at}.
+   *
    * @param start the log position that corresponds to {@code at}
    * @return null if the bytes are not a valid header for that position and salt
    */
@@ -131,9 +132,7 @@ record Frame(
     return (int) crc.getValue();
   }
 
-  /**
-   * Writes the padding and end marker for a payload that starts at offset {@code at}.
-   */
+  /** Writes the padding and end marker for a payload that starts at offset {@code at}. */
   static void pad(ByteBuffer target, int at, int payloadBytes) {
     int end = at - HEADER_BYTES + bytes(payloadBytes);
     for (int i = at + payloadBytes; i < end - 1; i++) {
@@ -146,6 +145,7 @@ record Frame(
 
   /**
    * Counts the whole file sectors within a range of {@code bytes} that contain only zeros.
+   *
    * @param offset the file offset that corresponds to {@code at}
    */
   static int zeroSectors(ByteBuffer bytes, int at, int length, long offset) {

@@ -10,7 +10,9 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs recovery, preallocation and deletion, one task at a time. It uses a dedicated thread, which exits when idle, so that interrupting a caller cannot close a file in the middle of a write. An inline log runs the tasks on the caller's thread.
+ * Runs recovery, preallocation and deletion, one task at a time. It uses a dedicated thread, which
+ * exits when idle, so that interrupting a caller cannot close a file in the middle of a write. An
+ * inline log runs the tasks on the caller's thread.
  */
 final class Housekeeper implements AutoCloseable {
   private static final long KEEP_ALIVE_SECONDS = 1;
@@ -38,9 +40,7 @@ final class Housekeeper implements AutoCloseable {
     executor.execute(task);
   }
 
-  /**
-   * Runs a task, waits for it and rethrows its exception. Preserves the interrupt status.
-   */
+  /** Runs a task, waits for it and rethrows its exception. Preserves the interrupt status. */
   <T> T call(Callable<T> task) throws Exception {
     FutureTask<T> future = new FutureTask<>(task);
     executor.execute(future);
@@ -72,9 +72,7 @@ final class Housekeeper implements AutoCloseable {
     }
   }
 
-  /**
-   * Waits until a thread has terminated. Preserves the interrupt status.
-   */
+  /** Waits until a thread has terminated. Preserves the interrupt status. */
   static void join(Thread thread) {
     boolean interrupted = false;
     while (thread.isAlive()) {
@@ -89,9 +87,7 @@ final class Housekeeper implements AutoCloseable {
     }
   }
 
-  /**
-   * Waits for all submitted tasks to finish.
-   */
+  /** Waits for all submitted tasks to finish. */
   @Override
   public void close() {
     if (!(executor instanceof ThreadPoolExecutor pool)) {

@@ -5,11 +5,14 @@ import java.nio.ByteBuffer;
 
 /**
  * Makes the files match the result of a {@link LogScan} before the log accepts appends.
- * 
- * <p>A torn tail is zeroed. Otherwise an intact record from the discarded batch could reappear after newer records in a later recovery.
- * 
- * <p>Records that are readable but not proven durable are rewritten and fsynced. After a failed fsync, the kernel may keep unwritten pages in its cache and mark them clean. Another fsync alone would not write them, and a power failure would lose records that had already been replayed.
- * 
+ *
+ * <p>A torn tail is zeroed. Otherwise an intact record from the discarded batch could reappear
+ * after newer records in a later recovery.
+ *
+ * <p>Records that are readable but not proven durable are rewritten and fsynced. After a failed
+ * fsync, the kernel may keep unwritten pages in its cache and mark them clean. Another fsync alone
+ * would not write them, and a power failure would lose records that had already been replayed.
+ *
  * <p>A crash during the repair leaves at most a torn tail, which the next recovery repairs.
  */
 final class LogRepair {

@@ -9,11 +9,27 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a whole log and classifies any damage, without modifying it.
- * 
- * <p>Recovery may discard data only if it was never acknowledged, so it has to distinguish a torn write from corruption. Let {@code proven} be the highest position that a readable header, or the start of a later segment, shows to have been durable. Each unreadable append is classified in log order: <ul> <li>If it starts before {@code proven}, it had been durable and is <em>corrupt</em> ({@code ROTTEN}). <li>Otherwise, if a crash explains the damage ({@link SegmentReader#isTorn}), it is <em>torn</em>. The fsync of its batch never completed, so nothing from here on was acknowledged, and the log ends here. <li>Otherwise it is <em>suspect</em>: the last batch is complete but damaged, and may have been acknowledged. </ul>
- * @param segments the segments in order; one with an unreadable header lies entirely in a lost range, so its salt is never used
+ *
+ * <p>Recovery may discard data only if it was never acknowledged, so it has to distinguish a torn
+ * write from corruption. Let {@code proven} be the highest position that a readable header, or the
+ * start of a later segment, shows to have been durable. Each unreadable append is classified in log
+ * order:
+ *
+ * <ul>
+ *   <li>If it starts before {@code proven}, it had been durable and is <em>corrupt</em> ({@code
+ *       ROTTEN}).
+ *   <li>Otherwise, if a crash explains the damage ({@link SegmentReader#isTorn}), it is
+ *       <em>torn</em>. The fsync of its batch never completed, so nothing from here on was
+ *       acknowledged, and the log ends here.
+ *   <li>Otherwise it is <em>suspect</em>: the last batch is complete but damaged, and may have been
+ *       acknowledged.
+ * </ul>
+ *
+ * @param segments the segments in order; one with an unreadable header lies entirely in a lost
+ *     range, so its salt is never used
  * @param recovery the result of the classification
- * @param dirtyEnd the position after the last non-zero byte, up to which a torn batch must be zeroed
+ * @param dirtyEnd the position after the last non-zero byte, up to which a torn batch must be
+ *     zeroed
  * @param sealed whether the log ends with a seal
  * @param appendable whether the last segment has a readable header and can take more records
  */
@@ -39,9 +55,7 @@ record LogScan(
         frame.start(), frame.end(), frame.type(), frame.stream(), frame.word0(), frame.word1());
   }
 
-  /**
-   * The mutable state of one scan.
-   */
+  /** The mutable state of one scan. */
   private static final class Scanner {
     private final Disk disk;
     private final List<Segment> segments = new ArrayList<>();
@@ -50,9 +64,7 @@ record LogScan(
     private long records;
     private boolean sealed;
 
-    /**
-     * The end position of the last unit, readable or not.
-     */
+    /** The end position of the last unit, readable or not. */
     private long end;
 
     Scanner(Disk disk) {
@@ -130,7 +142,8 @@ record LogScan(
     }
 
     /**
-     * Records the range up to {@code limit} as lost, because its data or its segment header is missing.
+     * Records the range up to {@code limit} as lost, because its data or its segment header is
+     * missing.
      */
     private void recordGap(long limit) {
       SegmentWalk.Unit gap = new SegmentWalk.Unit(end, limit, false, false, List.of());

@@ -4,8 +4,10 @@ import java.util.Locale;
 
 /**
  * One file of the log.
+ *
  * @param name the file name, which encodes {@code first}
- * @param first the position of the first record, which directly follows the header block. The previous segment ends there, and was fully durable before this file received its name
+ * @param first the position of the first record, which directly follows the header block. The
+ *     previous segment ends there, and was fully durable before this file received its name
  * @param bytes the size of the file
  * @param salt the seed of the record header checksums
  */
@@ -28,23 +30,17 @@ record Segment(String name, long first, int bytes, long salt) {
         && file.equals(file.toLowerCase(Locale.ROOT));
   }
 
-  /**
-   * Parses the first position from a segment's file name.
-   */
+  /** Parses the first position from a segment's file name. */
   static long firstIn(String name) {
     return Long.parseLong(name, 0, NAME_DIGITS, 16);
   }
 
-  /**
-   * Converts a log position to a file offset.
-   */
+  /** Converts a log position to a file offset. */
   long offsetOf(long position) {
     return SegmentHeader.BYTES + position - first;
   }
 
-  /**
-   * Returns the position after the last byte of the file.
-   */
+  /** Returns the position after the last byte of the file. */
   long limit() {
     return first + bytes - SegmentHeader.BYTES;
   }

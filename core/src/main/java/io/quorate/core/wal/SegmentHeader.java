@@ -11,16 +11,12 @@ import org.jspecify.annotations.Nullable;
  * write.
  */
 final class SegmentHeader {
-  /**
-   * The size of the block that holds both copies. Records follow it.
-   */
+  /** The size of the block that holds both copies. Records follow it. */
   static final int BYTES = 4096;
 
   static final int VERSION = 1;
 
-  /**
-   * "QWAL", followed by bytes that reveal a line-ending conversion.
-   */
+  /** "QWAL", followed by bytes that reveal a line-ending conversion. */
   static final long MAGIC = 0x5157414C_0D0A1A0AL;
 
   private static final int COPY_BYTES = 48;
@@ -68,9 +64,7 @@ final class SegmentHeader {
     return (int) crc.getValue();
   }
 
-  /**
-   * Thrown for a format version that is newer than this release supports.
-   */
+  /** Thrown for a format version that is newer than this release supports. */
   static final class NewerVersion extends Exception {
     private static final long serialVersionUID = 1;
     final int version;

@@ -6,7 +6,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one segment by log position, through a buffer called the window. Reads beyond the end of a truncated file return zeros.
+ * Reads one segment by log position, through a buffer called the window. Reads beyond the end of a
+ * truncated file return zeros.
  */
 final class SegmentReader implements AutoCloseable {
   private static final int WINDOW_BYTES = 256 << 10;
@@ -48,9 +49,7 @@ final class SegmentReader implements AutoCloseable {
     return (int) sum.getValue() == frame.payloadCrc();
   }
 
-  /**
-   * Returns a copy of the payload, or null if its checksum does not match.
-   */
+  /** Returns a copy of the payload, or null if its checksum does not match. */
   byte @Nullable [] payload(Frame frame) throws IOException {
     byte[] payload = new byte[frame.payloadBytes()];
     long at = frame.start() + Frame.HEADER_BYTES;
@@ -66,8 +65,11 @@ final class SegmentReader implements AutoCloseable {
 
   /**
    * Returns whether a torn write explains the damage to a record with a valid header.
-   * 
-   * <p>Segments are zero-filled in advance, so an interrupted write leaves zeros, either in whole sectors or from some byte to the end. Both cases are distinguishable from zeros in the payload: the header counts the payload's own zero sectors, and the last byte of a record is never zero. Any other damage is not treated as torn, because that could discard an acknowledged record.
+   *
+   * <p>Segments are zero-filled in advance, so an interrupted write leaves zeros, either in whole
+   * sectors or from some byte to the end. Both cases are distinguishable from zeros in the payload:
+   * the header counts the payload's own zero sectors, and the last byte of a record is never zero.
+   * Any other damage is not treated as torn, because that could discard an acknowledged record.
    */
   boolean isTorn(Frame frame) throws IOException {
     return isEndMissing(frame.end() - 1) || zeroSectors(frame) > frame.zeroSectors();
@@ -84,9 +86,7 @@ final class SegmentReader implements AutoCloseable {
     return count;
   }
 
-  /**
-   * Returns whether a torn write explains an invalid header, which may span two sectors.
-   */
+  /** Returns whether a torn write explains an invalid header, which may span two sectors. */
   boolean isHeaderTorn(long position) throws IOException {
     return isZero(position, sectorEnd(position)) || isEndMissing(position + Frame.HEADER_BYTES - 1);
   }
@@ -112,9 +112,7 @@ final class SegmentReader implements AutoCloseable {
     return true;
   }
 
-  /**
-   * Returns the position of the first valid header at or after {@code from}, or {@code limit}.
-   */
+  /** Returns the position of the first valid header at or after {@code from}, or {@code limit}. */
   long nextFrame(long from, long limit) throws IOException {
     for (long at = from; at + Frame.HEADER_BYTES <= limit; at += Frame.ALIGN) {
       if (frameAt(at) != null) {
@@ -137,9 +135,7 @@ final class SegmentReader implements AutoCloseable {
     return end;
   }
 
-  /**
-   * Returns the bytes between two positions, truncated to the size of the window.
-   */
+  /** Returns the bytes between two positions, truncated to the size of the window. */
   ByteBuffer bytes(long from, long to) throws IOException {
     int length = (int) Math.min(to - from, window.capacity());
     return window.slice(load(from, length), length);

@@ -12,17 +12,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Manages the files of a log: its segments and the spare, which is the preallocated next segment.
- * 
- * <p>A segment is created in steps. The file {@code spare.tmp} is zero-filled, fsynced and renamed to {@code spare}. At rollover, the header is written and fsynced, the file is renamed to its {@code .wal} name, and the directory is fsynced. A {@code .wal} file therefore always has a header and allocated disk space, and a crash leaves only spare files, which {@code open} reuses or deletes.
- * 
- * <p>The writer thread activates and writes segments; the housekeeper thread prepares spares and deletes segments. They share only the segment list, to which the writer appends and from whose front the housekeeper removes.
+ *
+ * <p>A segment is created in steps. The file {@code spare.tmp} is zero-filled, fsynced and renamed
+ * to {@code spare}. At rollover, the header is written and fsynced, the file is renamed to its
+ * {@code .wal} name, and the directory is fsynced. A {@code .wal} file therefore always has a
+ * header and allocated disk space, and a crash leaves only spare files, which {@code open} reuses
+ * or deletes.
+ *
+ * <p>The writer thread activates and writes segments; the housekeeper thread prepares spares and
+ * deletes segments. They share only the segment list, to which the writer appends and from whose
+ * front the housekeeper removes.
  */
 final class SegmentStore implements AutoCloseable {
   static final String SPARE = "spare";
   static final String SPARE_UNFINISHED = "spare.tmp";
 
   /**
-   * The size of the chunks in which a spare is written and fsynced. Appends queue behind each chunk's fsync: a busy log stalls for about half of the preallocation time with 1 MiB chunks, and for a tenth with this size. Smaller chunks make preallocation slower.
+   * The size of the chunks in which a spare is written and fsynced. Appends queue behind each
+   * chunk's fsync: a busy log stalls for about half of the preallocation time with 1 MiB chunks,
+   * and for a tenth with this size. Smaller chunks make preallocation slower.
    */
   private static final int PIECE_BYTES = 256 << 10;
 
@@ -30,9 +38,7 @@ final class SegmentStore implements AutoCloseable {
   private final WalConfig config;
   private final AtomicReference<List<Segment>> segments = new AtomicReference<>(List.of());
 
-  /**
-   * The segment being filled, and its file. Used only by the writer.
-   */
+  /** The segment being filled, and its file. Used only by the writer. */
   private @Nullable Segment current;
 
   private @Nullable DiskFile active;
@@ -57,9 +63,7 @@ final class SegmentStore implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns whether a spare of the right size exists, and deletes any unusable one.
-   */
+  /** Returns whether a spare of the right size exists, and deletes any unusable one. */
   boolean adoptSpare() throws IOException {
     List<String> names = disk.list();
     if (names.contains(SPARE_UNFINISHED)) {
@@ -79,6 +83,7 @@ final class SegmentStore implements AutoCloseable {
 
   /**
    * Preallocates a spare.
+   *
    * @param abandoned polled between chunks; true cancels the preallocation
    * @return false if it was cancelled
    * @throws WalFullException if less than {@link WalConfig#freeBytesMin} would remain free
@@ -164,7 +169,10 @@ final class SegmentStore implements AutoCloseable {
   }
 
   /**
-   * Deletes the segments that end at or before {@code position}, oldest first. Each deletion is made durable before the next, because a crash could otherwise leave a gap between segments, which recovery would report as corruption.
+   * Deletes the segments that end at or before {@code position}, oldest first. Each deletion is
+   * made durable before the next, because a crash could otherwise leave a gap between segments,
+   * which recovery would report as corruption.
+   *
    * @return whether any segment was deleted
    */
   boolean deleteBefore(long position) throws IOException {

@@ -6,12 +6,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over a segment in contiguous units, each of which is an atomic append or an unreadable range. The iteration ends at the limit or, in the last segment, where only zeros follow.
+ * Iterates over a segment in contiguous units, each of which is an atomic append or an unreadable
+ * range. The iteration ends at the limit or, in the last segment, where only zeros follow.
  */
 final class SegmentWalk {
 
   /**
    * Records that were appended atomically, and are valid only together.
+   *
    * @param start the start position
    * @param end the position at which the next unit may start
    * @param intact whether all records are present and valid
@@ -24,9 +26,7 @@ final class SegmentWalk {
       return intact && frames.getFirst().has(Frame.SEAL);
     }
 
-    /**
-     * Returns the number of records, excluding seals.
-     */
+    /** Returns the number of records, excluding seals. */
     int records() {
       return (int) frames.stream().filter(frame -> !frame.has(Frame.SEAL)).count();
     }
@@ -36,7 +36,8 @@ final class SegmentWalk {
   private final long limit;
 
   /**
-   * Whether trailing zeros mark the end of the log. In all but the last segment they mean data loss.
+   * Whether trailing zeros mark the end of the log. In all but the last segment they mean data
+   * loss.
    */
   private final boolean endsInZeros;
 
@@ -49,6 +50,7 @@ final class SegmentWalk {
 
   /**
    * Creates an iterator that starts at {@code from}.
+   *
    * @param limit the start of the next segment, or the end of the file for the last segment
    */
   SegmentWalk(SegmentReader reader, long from, long limit, boolean last) {
@@ -116,7 +118,8 @@ final class SegmentWalk {
   }
 
   /**
-   * Marks the unit as damaged. The first defect classifies it, because nothing after a torn write was acknowledged.
+   * Marks the unit as damaged. The first defect classifies it, because nothing after a torn write
+   * was acknowledged.
    */
   private void damaged(boolean byCrash) {
     if (intact) {

@@ -42,9 +42,7 @@ public final class WalContents {
     }
   }
 
-  /**
-   * Like {@link #read}, for a caller that holds the directory's lock.
-   */
+  /** Like {@link #read}, for a caller that holds the directory's lock. */
   static WalContents scan(Disk disk) throws IOException {
     return new WalContents(disk, LogScan.read(disk));
   }
@@ -56,9 +54,7 @@ public final class WalContents {
         why);
   }
 
-  /**
-   * Returns the scan, or null if the directory contains no log.
-   */
+  /** Returns the scan, or null if the directory contains no log. */
   @Nullable LogScan scan() {
     return scan;
   }

@@ -7,7 +7,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens a log for writing: locks the directory, scans the log, runs the caller's validation, and then repairs or creates the last segment. No segment is modified before the validation has passed.
+ * Opens a log for writing: locks the directory, scans the log, runs the caller's validation, and
+ * then repairs or creates the last segment. No segment is modified before the validation has
+ * passed.
  */
 final class WalOpener {
   final Disk disk;
@@ -77,7 +79,8 @@ final class WalOpener {
   }
 
   /**
-   * Returns whether the caller's validation threw, in which case its exception is rethrown unwrapped.
+   * Returns whether the caller's validation threw, in which case its exception is rethrown
+   * unwrapped.
    */
   boolean isRefused() {
     return refused;
@@ -102,9 +105,7 @@ final class WalOpener {
     }
   }
 
-  /**
-   * Starts a segment at {@code position}, and first preallocates its file if necessary.
-   */
+  /** Starts a segment at {@code position}, and first preallocates its file if necessary. */
   private void begin(long position) throws IOException {
     if (!hasSpare) {
       store.prepareSpare(() -> false);
@@ -115,7 +116,8 @@ final class WalOpener {
   }
 
   /**
-   * Releases the resources of a failed attempt to open the log. No other thread may still be using them.
+   * Releases the resources of a failed attempt to open the log. No other thread may still be using
+   * them.
    */
   void abort(Throwable why) {
     try {

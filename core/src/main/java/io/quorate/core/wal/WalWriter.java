@@ -4,9 +4,13 @@ import java.io.IOException;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Writes and fsyncs batches (group commit). A batch consists of the records that were queued during the previous fsync.
- * 
- * <p>The durable position advances only to the end of the bytes that were written before the fsync began, never to the queue's current tail. The first error stops the writer for good: after a failed fsync the kernel may have dropped the dirty pages, so a retry could succeed and acknowledge data that is not on disk.
+ * Writes and fsyncs batches (group commit). A batch consists of the records that were queued during
+ * the previous fsync.
+ *
+ * <p>The durable position advances only to the end of the bytes that were written before the fsync
+ * began, never to the queue's current tail. The first error stops the writer for good: after a
+ * failed fsync the kernel may have dropped the dirty pages, so a retry could succeed and
+ * acknowledge data that is not on disk.
  */
 final class WalWriter {
   private final AppendQueue queue;
@@ -27,9 +31,7 @@ final class WalWriter {
     return forces.sum();
   }
 
-  /**
-   * Writes batches until the queue is closed and drained, or a write fails.
-   */
+  /** Writes batches until the queue is closed and drained, or a write fails. */
   void run() {
     try {
       for (Batch batch = queue.awaitBatch(); batch != null; batch = queue.awaitBatch()) {
@@ -40,9 +42,7 @@ final class WalWriter {
     }
   }
 
-  /**
-   * Writes the batches that are due, without waiting for more.
-   */
+  /** Writes the batches that are due, without waiting for more. */
   void pump() {
     for (Batch batch = queue.pollBatch(); batch != null; batch = queue.pollBatch()) {
       work(batch);
@@ -58,9 +58,7 @@ final class WalWriter {
     }
   }
 
-  /**
-   * Fails all waiters and appenders, which would otherwise block forever.
-   */
+  /** Fails all waiters and appenders, which would otherwise block forever. */
   private void fail(Throwable cause) {
     try {
       gate.fail(cause);

@@ -138,7 +138,8 @@ public final class WriteAheadLog implements AutoCloseable {
   }
 
   /**
-   * Translates a failure to open the log. Errors and the exceptions of {@code judge} are not wrapped.
+   * Translates a failure to open the log. Errors and the exceptions of {@code judge} are not
+   * wrapped.
    */
   private static RuntimeException openFailure(WalOpener opening, Throwable e) {
     if (e instanceof Error error) {
@@ -168,7 +169,8 @@ public final class WriteAheadLog implements AutoCloseable {
   }
 
   /**
-   * Schedules the preallocation of the next segment. Never throws, so that it cannot fail an append.
+   * Schedules the preallocation of the next segment. Never throws, so that it cannot fail an
+   * append.
    */
   private void requestSpare() {
     try {
@@ -179,7 +181,8 @@ public final class WriteAheadLog implements AutoCloseable {
   }
 
   /**
-   * Preallocates the next segment. Every failure is reported to the queue, because appends may be waiting for the result.
+   * Preallocates the next segment. Every failure is reported to the queue, because appends may be
+   * waiting for the result.
    */
   private void prepareSpare() {
     try {

@@ -13,18 +13,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that an append that throws partway leaves the log unchanged.
- */
+/** Tests that an append that throws partway leaves the log unchanged. */
 @Timeout(300)
 class BrokenAppendTest {
   @TempDir Path dir;
 
   private final WalConfig config = WalConfig.defaults().segmentBytes(16 << 10).freeBytesMin(0);
 
-  /**
-   * The number of clock reads before one throws; negative if none does.
-   */
+  /** The number of clock reads before one throws; negative if none does. */
   private int readings = -1;
 
   private boolean failNextSalt;
@@ -55,7 +51,8 @@ class BrokenAppendTest {
   }
 
   /**
-   * Returns a buffer whose memory has been freed, so that reading it throws. Uses reflection because the foreign memory API is a preview before JDK 22.
+   * Returns a buffer whose memory has been freed, so that reading it throws. Uses reflection
+   * because the foreign memory API is a preview before JDK 22.
    */
   private static ByteBuffer freed(int bytes) throws ReflectiveOperationException {
     Class<?> arenas = Class.forName("java.lang.foreign.Arena");

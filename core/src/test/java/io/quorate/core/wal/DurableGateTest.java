@@ -7,9 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the callbacks that run when a position becomes durable.
- */
+/** Tests the callbacks that run when a position becomes durable. */
 class DurableGateTest {
   private final DurableGate gate = new DurableGate("a directory", 10, new Completions(true));
   private final List<String> notified = new ArrayList<>();

@@ -28,7 +28,8 @@ class OpeningTest {
   private final WalConfig config = WalConfig.defaults().segmentBytes(64 << 10).freeBytesMin(0);
 
   /**
-   * A child process that appends until it is killed, and prints the number of each acknowledged record.
+   * A child process that appends until it is killed, and prints the number of each acknowledged
+   * record.
    */
   static final class Holder {
     private Holder() {}

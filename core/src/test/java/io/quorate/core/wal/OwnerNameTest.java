@@ -19,18 +19,14 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that the lock file names its current owner or, on a full disk, no owner at all.
- */
+/** Tests that the lock file names its current owner or, on a full disk, no owner at all. */
 class OwnerNameTest {
   @TempDir Path dir;
 
   private static final String OLD = "pid 123456 on a host with a long name since long ago";
   private static final String NEW = "pid 7 on h";
 
-  /**
-   * A file that rejects writes beyond a given size, as on a full disk.
-   */
+  /** A file that rejects writes beyond a given size, as on a full disk. */
   private static final class LimitedFile extends FileChannel {
     private final FileChannel file;
     private final int capacity;

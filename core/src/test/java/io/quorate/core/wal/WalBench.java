@@ -21,7 +21,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Measures the throughput and latency of durable appends on a real disk: {@code WalBench DIR SECONDS THREADS...}. {@code 64v} means 64 virtual threads, and {@code naive64} means 64 threads without group commit.
+ * Measures the throughput and latency of durable appends on a real disk: {@code WalBench DIR
+ * SECONDS THREADS...}. {@code 64v} means 64 virtual threads, and {@code naive64} means 64 threads
+ * without group commit.
  */
 final class WalBench {
   private static final int PAYLOAD_BYTES = 256;
@@ -117,9 +119,7 @@ final class WalBench {
     return all.stream().flatMapToLong(Arrays::stream).toArray();
   }
 
-  /**
-   * Appends until the deadline, and returns the latency of each append.
-   */
+  /** Appends until the deadline, and returns the latency of each append. */
   private static long[] appendUntil(Subject subject, long end) {
     ByteBuffer payload = ByteBuffer.wrap(new byte[PAYLOAD_BYTES]);
     long[] nanos = new long[1 << 10];

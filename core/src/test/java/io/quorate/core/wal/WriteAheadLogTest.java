@@ -29,9 +29,7 @@ class WriteAheadLogTest {
 
   private final WalConfig config = WalConfig.defaults().segmentBytes(64 << 10).freeBytesMin(0);
 
-  /**
-   * Delays the seal that an idle log appends, so that tests can assert exact positions.
-   */
+  /** Delays the seal that an idle log appends, so that tests can assert exact positions. */
   private final WalConfig unsealed = config.idleAfter(Duration.ofMinutes(1));
 
   private static List<WalRecord> all(WriteAheadLog log) {

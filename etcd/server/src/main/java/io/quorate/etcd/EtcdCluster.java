@@ -155,9 +155,7 @@ public final class EtcdCluster implements AutoCloseable {
     throw new IllegalStateException("no leader was elected within %s".formatted(LEADER_TIMEOUT));
   }
 
-  /**
-   * Returns whether the member is the leader, as confirmed by a linearizable read.
-   */
+  /** Returns whether the member is the leader, as confirmed by a linearizable read. */
   private static boolean isConfirmedLeader(EtcdMember member) {
     if (member.node().role().leader() != member.node().self()) {
       return false;
@@ -270,7 +268,8 @@ public final class EtcdCluster implements AutoCloseable {
             .read(() -> member.machine().leases().all().stream().map(LeaseTable.Lease::id).toList())
             .join();
     for (long lease : leases) {
-      callLeader(group -> group.propose(Command.of(LeaseRevokeRequest.newBuilder().setID(lease).build())));
+      callLeader(
+          group -> group.propose(Command.of(LeaseRevokeRequest.newBuilder().setID(lease).build())));
     }
   }
 

@@ -39,9 +39,7 @@ public final class EtcdFake implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(EtcdFake.class);
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
-  /**
-   * Stands in for the state machine's thread: runs tasks serially on the calling threads.
-   */
+  /** Stands in for the state machine's thread: runs tasks serially on the calling threads. */
   private final Executor thread =
       new SynchronizationContext((caller, failure) -> log.error("etcd.fake.failed", failure));
 
@@ -119,9 +117,7 @@ public final class EtcdFake implements AutoCloseable {
     }
   }
 
-  /**
-   * Queues the revocation of a batch of expired leases; returns true if there were none.
-   */
+  /** Queues the revocation of a batch of expired leases; returns true if there were none. */
   private boolean revokeExpiredLeases() {
     boolean isDone = !machine.hasEndedLeases();
     machine.tick();

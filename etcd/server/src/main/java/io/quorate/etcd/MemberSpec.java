@@ -25,6 +25,7 @@ import java.util.stream.LongStream;
 
 /**
  * The settings with which a member of an in-process cluster is started and restarted.
+ *
  * @param id the member id, from 1 to {@code members}
  * @param members the cluster size
  * @param directory the data directory
@@ -36,26 +37,24 @@ record MemberSpec(
     long id, int members, Path directory, boolean isDurable, LocalNetwork network, HeapShare heap) {
   static final String HOST = "127.0.0.1";
 
-  /**
-   * etcd's default election timeout, from which the minimum lease TTL is derived.
-   */
+  /** etcd's default election timeout, from which the minimum lease TTL is derived. */
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
   /**
-   * The timeout that Raft actually uses. It is short, because in-process messages have almost no latency and a new cluster waits this long for its first leader.
+   * The timeout that Raft actually uses. It is short, because in-process messages have almost no
+   * latency and a new cluster waits this long for its first leader.
    */
   private static final Duration RAFT_ELECTION_TIMEOUT = Duration.ofMillis(300);
 
   private static final Duration RAFT_HEARTBEAT_INTERVAL = Duration.ofMillis(50);
 
-  /**
-   * Uses small segments for a fast start: a new segment is zero-filled before the first write.
-   */
+  /** Uses small segments for a fast start: a new segment is zero-filled before the first write. */
   private static final RaftStoreConfig STORE =
       RaftStoreConfig.defaults().wal(WalConfig.defaults().segmentBytes(16 << 20));
 
   /**
    * Starts the member on the loopback interface.
+   *
    * @param port the client port, or 0 for any free port
    */
   EtcdMember start(int port) throws IOException {

@@ -15,9 +15,7 @@ import io.quorate.etcd.api.RangeRequest;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A test client for one node: gRPC stubs with a deadline, and shortcuts for common calls.
- */
+/** A test client for one node: gRPC stubs with a deadline, and shortcuts for common calls. */
 public final class Client implements AutoCloseable {
   private static final int TIMEOUT_SECONDS = 30;
 

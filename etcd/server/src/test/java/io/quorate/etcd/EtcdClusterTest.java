@@ -147,7 +147,8 @@ class EtcdClusterTest {
         assertThatThrownBy(() -> otherClient.maintenance().moveLeader(move))
             .hasMessage("FAILED_PRECONDITION: etcdserver: not leader");
         assertThatThrownBy(
-                () -> leaderClient.maintenance().moveLeader(move.toBuilder().setTargetID(99).build()))
+                () ->
+                    leaderClient.maintenance().moveLeader(move.toBuilder().setTargetID(99).build()))
             .hasMessage("FAILED_PRECONDITION: etcdserver: bad leader transferee");
         assertThat(leaderClient.maintenance().moveLeader(move)).isNotNull();
         assertThat(otherClient.maintenance().status(StatusRequest.getDefaultInstance()).getLeader())

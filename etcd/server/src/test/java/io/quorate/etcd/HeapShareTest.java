@@ -37,9 +37,7 @@ class HeapShareTest {
     assertThat(output).contains("cluster: full", "node: full", "node after the cluster: writes");
   }
 
-  /**
-   * Runs in a child JVM: fills a cluster that has one node down, then a node on the same heap.
-   */
+  /** Runs in a child JVM: fills a cluster that has one node down, then a node on the same heap. */
   public static void main(String[] arguments) throws IOException {
     String value = "x".repeat(Integer.parseInt(arguments[0]));
     try (EtcdNode node = EtcdNode.temporary();

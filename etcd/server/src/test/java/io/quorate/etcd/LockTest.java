@@ -46,9 +46,7 @@ class LockTest {
         .lock(LockRequest.newBuilder().setName(bytes("lock")).setLease(lease).build());
   }
 
-  /**
-   * Waits until the lock has this many keys, counting the holder and the waiters.
-   */
+  /** Waits until the lock has this many keys, counting the holder and the waiters. */
   private void awaitKeys(int count) {
     RangeRequest all =
         RangeRequest.newBuilder()

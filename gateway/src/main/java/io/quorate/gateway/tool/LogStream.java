@@ -23,9 +23,7 @@ final class LogStream extends PrintStream {
   private static final DateTimeFormatter SECOND =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-  /**
-   * A cached timestamp, because formatting a date costs more than the rest of a line.
-   */
+  /** A cached timestamp, because formatting a date costs more than the rest of a line. */
   private record Stamp(long millis, String second, String text) {}
 
   private final InstantSource clock;

@@ -8,8 +8,8 @@ import io.quorate.raft.log.Payload;
 import java.nio.ByteBuffer;
 
 /**
- * Encodes and decodes an {@link EntryBatch} as a fixed-size header followed by the payload. Format version 1, all
- * numbers big-endian:
+ * Encodes and decodes an {@link EntryBatch} as a fixed-size header followed by the payload. Format
+ * version 1, all numbers big-endian:
  *
  * <pre>
  *   offset  bytes

@@ -1,7 +1,8 @@
 package io.quorate.raft.codec;
 
 /**
- * Signals that bytes do not conform to their binary format. The message contains the field, its value and the rule that it violates.
+ * Signals that bytes do not conform to their binary format. The message contains the field, its
+ * value and the rule that it violates.
  */
 public final class CodecException extends RuntimeException {
   private static final long serialVersionUID = 1;
@@ -10,6 +11,7 @@ public final class CodecException extends RuntimeException {
 
   /**
    * Creates an exception for an invalid field.
+   *
    * @param field the name of the field
    * @param value the value that was found
    * @param rule a description of the valid values

@@ -45,9 +45,7 @@ public final class CommandList {
     return new Payload.Commands(commands.size(), packed.flip());
   }
 
-  /**
-   * Packs commands that are given as byte arrays; see {@link #pack}.
-   */
+  /** Packs commands that are given as byte arrays; see {@link #pack}. */
   public static Payload.Commands packArrays(List<byte[]> commands) {
     return pack(commands.stream().map(ByteBuffer::wrap).toList());
   }

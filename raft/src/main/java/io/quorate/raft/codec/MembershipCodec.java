@@ -6,7 +6,11 @@ import io.quorate.raft.quorum.NodeIds;
 import java.nio.ByteBuffer;
 
 /**
- * Encodes and decodes a {@link Membership}. The first byte is 1 if {@code autoLeave} is set and 0 otherwise. It is followed by the sets voters, outgoing, learners, learnersNext and promoting, each as a two-byte count and its eight-byte ids in ascending order, big-endian. Each membership has exactly one encoding, and no other is accepted. Stateless and thread-safe.
+ * Encodes and decodes a {@link Membership}. The first byte is 1 if {@code autoLeave} is set and 0
+ * otherwise. It is followed by the sets voters, outgoing, learners, learnersNext and promoting,
+ * each as a two-byte count and its eight-byte ids in ascending order, big-endian. Each membership
+ * has exactly one encoding, and no other is accepted. Stateless and thread-safe.
+ *
  * @hidden
  */
 @Internal

@@ -7,9 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Writes, reads and validates the fields of messages, in the format of {@link MessageCodec}.
- */
+/** Writes, reads and validates the fields of messages, in the format of {@link MessageCodec}. */
 final class MessageFields {
   /** The size of an {@link Message.Append} without batches. */
   static final int APPEND_BYTES = MessageCodec.BYTES_MIN + 4 * Long.BYTES + Integer.BYTES;
@@ -31,9 +29,7 @@ final class MessageFields {
 
   private MessageFields() {}
 
-  /**
-   * Writes all fields of a message, except for the batches of an {@link Message.Append}.
-   */
+  /** Writes all fields of a message, except for the batches of an {@link Message.Append}. */
   static void put(Message message, ByteBuffer target) {
     switch (message) {
       case Message.PreVote m ->
@@ -75,9 +71,12 @@ final class MessageFields {
         MembershipCodec.encode(m.mark().membership(), target);
       }
       case Message.TimeoutNow m -> putHeader(target, TIMEOUT_NOW, false, m.term());
-      case Message.ReadIndex m -> putHeader(target, READ_INDEX, false, m.term()).putLong(m.request());
+      case Message.ReadIndex m ->
+          putHeader(target, READ_INDEX, false, m.term()).putLong(m.request());
       case Message.ReadIndexReply m ->
-          putHeader(target, READ_INDEX_REPLY, false, m.term()).putLong(m.request()).putLong(m.index());
+          putHeader(target, READ_INDEX_REPLY, false, m.term())
+              .putLong(m.request())
+              .putLong(m.index());
     }
   }
 
@@ -92,6 +91,7 @@ final class MessageFields {
 
   /**
    * Reads a message, including its batches, and advances the position past it.
+   *
    * @throws CodecException if the source does not begin with a valid message
    */
   static Message read(ByteBuffer source) {
@@ -112,7 +112,8 @@ final class MessageFields {
     long term = nonNegative("term", source);
     return switch (kind) {
       case PRE_VOTE ->
-          new Message.PreVote(term, nonNegative("lastIndex", source), nonNegative("lastTerm", source));
+          new Message.PreVote(
+              term, nonNegative("lastIndex", source), nonNegative("lastTerm", source));
       case PRE_VOTE_REPLY -> new Message.PreVoteReply(term, flag);
       case REQUEST_VOTE ->
           new Message.RequestVote(
@@ -141,7 +142,8 @@ final class MessageFields {
       case TIMEOUT_NOW -> new Message.TimeoutNow(term);
       case READ_INDEX -> new Message.ReadIndex(term, readLong("request", source));
       case READ_INDEX_REPLY ->
-          new Message.ReadIndexReply(term, readLong("request", source), nonNegative("index", source));
+          new Message.ReadIndexReply(
+              term, readLong("request", source), nonNegative("index", source));
       default ->
           throw new CodecException("kind", kind, "%d..%d".formatted(PRE_VOTE, READ_INDEX_REPLY));
     };

@@ -5,8 +5,9 @@ import io.quorate.raft.core.StartMessage;
 import java.nio.ByteBuffer;
 
 /**
- * Encodes and decodes a {@link StartMessage} of the start handshake, in the format of {@link MessageCodec}: version, kind, flag and
- * term, then numbers of 8 bytes. Part of version 2 of the wire format.
+ * Encodes and decodes a {@link StartMessage} of the start handshake, in the format of {@link
+ * MessageCodec}: version, kind, flag and term, then numbers of 8 bytes. Part of version 2 of the
+ * wire format.
  *
  * <pre>
  *   kind 15  Started     flag: lost           boot, remembered, since, round
@@ -25,15 +26,14 @@ public final class StartCodec {
   private StartCodec() {}
 
   /**
-   * Returns whether the next message is a {@link StartMessage}, without changing the buffer's position.
+   * Returns whether the next message is a {@link StartMessage}, without changing the buffer's
+   * position.
    */
   public static boolean isNext(ByteBuffer source) {
     return source.remaining() > 1 && source.get(source.position() + 1) >= STARTED;
   }
 
-  /**
-   * Encodes a message into a new buffer.
-   */
+  /** Encodes a message into a new buffer. */
   public static ByteBuffer encode(StartMessage message) {
     return switch (message) {
       case StartMessage.Started m ->

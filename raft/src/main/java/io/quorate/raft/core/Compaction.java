@@ -5,14 +5,14 @@ import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.progress.Progress;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Log compaction: decides which entries to discard once a snapshot covers them.
- */
+/** Log compaction: decides which entries to discard once a snapshot covers them. */
 final class Compaction {
   private Compaction() {}
 
   /**
-   * Records a new snapshot and compacts the log. A tail of one eighth of {@link CoreConfig#retainBytesMax} is retained, or up to the full amount if an active follower still needs the entries, so that a slightly lagging follower does not need a snapshot.
+   * Records a new snapshot and compacts the log. A tail of one eighth of {@link
+   * CoreConfig#retainBytesMax} is retained, or up to the full amount if an active follower still
+   * needs the entries, so that a slightly lagging follower does not need a snapshot.
    */
   static void snapshotTaken(CoreState state, @Nullable Leader leader, SnapshotMark mark) {
     if (mark.index() <= state.snapshot.index() || mark.index() > state.applyIndex) {
@@ -27,7 +27,9 @@ final class Compaction {
   }
 
   /**
-   * Compacts the log up to {@code index}, but never beyond the latest snapshot. Unless its disk is full, a leader also retains the entries that a follower needs after installing a snapshot. Otherwise that follower could need one snapshot after another and never catch up.
+   * Compacts the log up to {@code index}, but never beyond the latest snapshot. Unless its disk is
+   * full, a leader also retains the entries that a follower needs after installing a snapshot.
+   * Otherwise that follower could need one snapshot after another and never catch up.
    */
   static void upTo(CoreState state, @Nullable Leader leader, long index) {
     long compactIndex = Math.min(state.snapshot.index(), index);

@@ -12,13 +12,12 @@ import java.util.random.RandomGenerator;
  */
 final class CoreState {
   /**
-   * The election priority that signals a full disk. Older releases treat it as simply the lowest priority.
+   * The election priority that signals a full disk. Older releases treat it as simply the lowest
+   * priority.
    */
   static final int NO_ROOM = Integer.MIN_VALUE;
 
-  /**
-   * The election priority that signals a lagging state machine; the second lowest.
-   */
+  /** The election priority that signals a lagging state machine; the second lowest. */
   static final int BEHIND = NO_ROOM + 1;
 
   final CoreConfig config;
@@ -33,14 +32,10 @@ final class CoreState {
   @SuppressWarnings("NullAway.Init")
   Effects out;
 
-  /**
-   * The time of the current step in nanoseconds. Never decreases, even if the clock does.
-   */
+  /** The time of the current step in nanoseconds. Never decreases, even if the clock does. */
   long now;
 
-  /**
-   * The current term. Never decreases.
-   */
+  /** The current term. Never decreases. */
   long term;
 
   /** The candidate that this node voted for in {@code term}; 0 for none. */
@@ -55,7 +50,8 @@ final class CoreState {
   long commitIndex;
 
   /**
-   * The last index passed to {@link Effects#apply}. Invariant: {@code snapshot.index() <= applyIndex <= commitIndex}.
+   * The last index passed to {@link Effects#apply}. Invariant: {@code snapshot.index() <=
+   * applyIndex <= commitIndex}.
    */
   long applyIndex;
 
@@ -65,16 +61,15 @@ final class CoreState {
   /** Whether entries that were acknowledged may be missing. */
   boolean inDoubt;
 
-  /**
-   * Whether the disk has space for new commands.
-   */
+  /** Whether the disk has space for new commands. */
   boolean hasRoom = true;
 
   /** Whether the state machine is restoring, or far behind in applying. */
   boolean isMachineBehind;
 
   /**
-   * Whether the state machine has been unresponsive for so long that a leader should transfer leadership.
+   * Whether the state machine has been unresponsive for so long that a leader should transfer
+   * leadership.
    */
   boolean isMachineStuck;
 
@@ -84,14 +79,10 @@ final class CoreState {
   /** Whether a candidate that lacks entries of this node has asked for its vote. */
   boolean isAskedByStaleCandidate;
 
-  /**
-   * When the last message from the leader arrived; initially the start time of this node.
-   */
+  /** When the last message from the leader arrived; initially the start time of this node. */
   long leaderContactNanos;
 
-  /**
-   * When the election timeout expires.
-   */
+  /** When the election timeout expires. */
   long electionDeadline;
 
   /** The highest priority of a voter that could lead next, from the leader's last heartbeat. */
@@ -131,7 +122,9 @@ final class CoreState {
   }
 
   /**
-   * Returns whether to start an election. A node with a lagging state machine waits three more election timeouts so that the others campaign first. Timing affects only liveness, never safety.
+   * Returns whether to start an election. A node with a lagging state machine waits three more
+   * election timeouts so that the others campaign first. Timing affects only liveness, never
+   * safety.
    */
   boolean isElectionDue() {
     boolean yields = isMachineBehind && log.membership().voters().size() > 1;
@@ -145,8 +138,12 @@ final class CoreState {
 
   /**
    * Returns whether the membership allows this node to campaign.
-   * 
-   * <p>Besides a voter, that includes a node whose removal is not committed yet: it may hold entries that the remaining voters lack, and be the only node that can win (thesis §4.2.2). It also includes a non-voter that received a pre-vote request from a candidate with a less up-to-date log. That candidate counts this node as a voter but can never get its vote, so the group could otherwise stay leaderless.
+   *
+   * <p>Besides a voter, that includes a node whose removal is not committed yet: it may hold
+   * entries that the remaining voters lack, and be the only node that can win (thesis §4.2.2). It
+   * also includes a non-voter that received a pre-vote request from a candidate with a less
+   * up-to-date log. That candidate counts this node as a voter but can never get its vote, so the
+   * group could otherwise stay leaderless.
    */
   private boolean isEligible() {
     return isAskedByStaleCandidate
@@ -165,9 +162,7 @@ final class CoreState {
     electionDeadline = now + electionNanos + priorityDelay + random.nextLong(electionNanos);
   }
 
-  /**
-   * Records a message from the current leader, and resets the election timer.
-   */
+  /** Records a message from the current leader, and resets the election timer. */
   void recordLeaderContact() {
     isAskedByStaleCandidate = false;
     leaderContactNanos = now;
@@ -175,7 +170,9 @@ final class CoreState {
   }
 
   /**
-   * Returns whether to ignore candidates because a leader was in contact within the last election timeout. This leader stickiness keeps removed or partitioned nodes from deposing a healthy leader (paper §6, thesis §4.2.3). The safety of a {@link Lease} also depends on it.
+   * Returns whether to ignore candidates because a leader was in contact within the last election
+   * timeout. This leader stickiness keeps removed or partitioned nodes from deposing a healthy
+   * leader (paper §6, thesis §4.2.3). The safety of a {@link Lease} also depends on it.
    */
   boolean isLeaderProtected() {
     boolean recently = now - leaderContactNanos < electionNanos;
@@ -186,8 +183,9 @@ final class CoreState {
 
   /**
    * Changes the role, term, vote and leader, and persists the term and vote if they changed.
-   * 
-   * <p>The term never decreases, and a vote never changes within a term. A second vote could give two candidates a majority in the same term, which violates Election Safety (paper §5.2).
+   *
+   * <p>The term never decreases, and a vote never changes within a term. A second vote could give
+   * two candidates a majority in the same term, which violates Election Safety (paper §5.2).
    */
   void become(Role next, long nextTerm, long nextVote, long nextLeader) {
     Invariant.require(nextTerm >= term, "the term decreases", nextTerm, term);
@@ -208,7 +206,9 @@ final class CoreState {
 
   /** Reports the role, if it has changed since the last report. */
   void reportRole() {
-    if (reportedRole.role() != role || reportedRole.term() != term || reportedRole.leader() != leader) {
+    if (reportedRole.role() != role
+        || reportedRole.term() != term
+        || reportedRole.leader() != leader) {
       reportedRole = new RoleChange(role, term, leader);
       out.role(reportedRole);
     }
@@ -248,9 +248,12 @@ final class CoreState {
   }
 
   /**
-   * Returns whether a candidate's log, which ends with the given entry, is at least as up to date as this node's.
-   * 
-   * <p>This is the election restriction (paper §5.4.1). A committed entry is stored on a majority, and every election quorum overlaps that majority, so a candidate that lacks the entry cannot win and overwrite it (Leader Completeness).
+   * Returns whether a candidate's log, which ends with the given entry, is at least as up to date
+   * as this node's.
+   *
+   * <p>This is the election restriction (paper §5.4.1). A committed entry is stored on a majority,
+   * and every election quorum overlaps that majority, so a candidate that lacks the entry cannot
+   * win and overwrite it (Leader Completeness).
    */
   boolean isUpToDate(long lastIndex, long lastTerm) {
     return lastTerm > log.lastTerm()

@@ -6,8 +6,9 @@ import io.quorate.raft.quorum.VoteResult;
 
 /**
  * Leader election: requests, grants and counts votes (paper §5.2).
- * 
- * <p>A node first runs a pre-vote (thesis §9.6), so that a node that cannot win does not raise the term of the others. A node that is in contact with a leader ignores candidates (thesis §4.2.3).
+ *
+ * <p>A node first runs a pre-vote (thesis §9.6), so that a node that cannot win does not raise the
+ * term of the others. A node that is in contact with a leader ignores candidates (thesis §4.2.3).
  */
 final class Elections {
   private final CoreState state;
@@ -46,13 +47,17 @@ final class Elections {
       campaign(false);
       return;
     }
-    sendToVoters(new Message.PreVote(state.term + 1, state.log.lastIndex(), state.log.lastTerm()), false);
+    sendToVoters(
+        new Message.PreVote(state.term + 1, state.log.lastIndex(), state.log.lastTerm()), false);
   }
 
   /**
    * Starts an election in the next term.
-   * 
-   * <p>The vote for itself is counted, and the vote requests are sent, only once the new term and vote are durable. Otherwise this node could win, crash, and then vote for another candidate in the same term.
+   *
+   * <p>The vote for itself is counted, and the vote requests are sent, only once the new term and
+   * vote are durable. Otherwise this node could win, crash, and then vote for another candidate in
+   * the same term.
+   *
    * @param transfer whether the current leader requested the election to transfer leadership
    */
   void campaign(boolean transfer) {
@@ -95,7 +100,9 @@ final class Elections {
   }
 
   /**
-   * Returns whether this node's log can be trusted for the election restriction. A node that may have lost acknowledged entries must abstain, or it could elect a candidate that lacks a committed entry.
+   * Returns whether this node's log can be trusted for the election restriction. A node that may
+   * have lost acknowledged entries must abstain, or it could elect a candidate that lacks a
+   * committed entry.
    */
   private boolean mayVote() {
     return !state.inDoubt && !handshake.isOutdated();
@@ -112,7 +119,10 @@ final class Elections {
   }
 
   /**
-   * Grants the vote if this node has not voted for another candidate in this term and the candidate's log is up to date (paper §5.2, §5.4.1). The grant is sent only once the vote is durable: a node that forgot its vote in a crash could vote again, and elect a second leader in the same term.
+   * Grants the vote if this node has not voted for another candidate in this term and the
+   * candidate's log is up to date (paper §5.2, §5.4.1). The grant is sent only once the vote is
+   * durable: a node that forgot its vote in a crash could vote again, and elect a second leader in
+   * the same term.
    */
   void onRequestVote(long from, Message.RequestVote request) {
     boolean free = state.vote == from || (state.vote == 0 && state.leader == 0);
@@ -134,9 +144,7 @@ final class Elections {
     return decide();
   }
 
-  /**
-   * Records that a voter abstains because it has lost data; returns whether this node has won.
-   */
+  /** Records that a voter abstains because it has lost data; returns whether this node has won. */
   boolean onLost(long voter) {
     lost = lost.with(voter);
     return decide();

@@ -5,22 +5,24 @@ import io.quorate.raft.log.SnapshotMark;
 import java.util.List;
 
 /**
- * The follower's side of log replication: handles entries and snapshots from the leader (paper §5.3, §7).
- * 
- * <p>A follower is {@linkplain Restored#inDoubt in doubt} if it may have lost entries that it had acknowledged. It does not vote until it has recovered, that is, until its log again holds all committed entries.
+ * The follower's side of log replication: handles entries and snapshots from the leader (paper
+ * §5.3, §7).
+ *
+ * <p>A follower is {@linkplain Restored#inDoubt in doubt} if it may have lost entries that it had
+ * acknowledged. It does not vote until it has recovered, that is, until its log again holds all
+ * committed entries.
  */
 final class Follower {
   private final CoreState state;
   private final IncarnationHandshake handshake;
 
   /**
-   * The index up to which the log must be durable for a node in doubt to recover; 0 if it is not known yet.
+   * The index up to which the log must be durable for a node in doubt to recover; 0 if it is not
+   * known yet.
    */
   private long recoveryIndex;
 
-  /**
-   * The number of the write that clears the in-doubt flag; 0 if there has been none.
-   */
+  /** The number of the write that clears the in-doubt flag; 0 if there has been none. */
   private long doubtOver;
 
   private boolean isRecoveryReported;
@@ -31,9 +33,7 @@ final class Follower {
    */
   private final long startTerm;
 
-  /**
-   * Whether a message from the leader has carried this node's current boot number.
-   */
+  /** Whether a message from the leader has carried this node's current boot number. */
   private boolean isBootConfirmed;
 
   Follower(CoreState state, IncarnationHandshake handshake) {
@@ -44,8 +44,11 @@ final class Follower {
 
   /**
    * Handles an AppendEntries request.
-   * 
-   * <p>Entries are accepted only if the log contains the preceding entry with the same term. By induction, this consistency check maintains the Log Matching property (paper §5.3). The commit index advances no further than the last entry that the request verifies: later entries may be left over from a deposed leader, and must not be applied.
+   *
+   * <p>Entries are accepted only if the log contains the preceding entry with the same term. By
+   * induction, this consistency check maintains the Log Matching property (paper §5.3). The commit
+   * index advances no further than the last entry that the request verifies: later entries may be
+   * left over from a deposed leader, and must not be applied.
    */
   void onAppend(long from, Message.Append append) {
     confirmBoot(append.boot());
@@ -75,7 +78,9 @@ final class Follower {
   }
 
   /**
-   * Appends the new batches, truncating the log at the first conflict. Batches that already match are skipped, so a delayed or duplicated request cannot truncate entries that this node has acknowledged since.
+   * Appends the new batches, truncating the log at the first conflict. Batches that already match
+   * are skipped, so a delayed or duplicated request cannot truncate entries that this node has
+   * acknowledged since.
    */
   private void appendBatches(List<EntryBatch> batches) {
     for (EntryBatch batch : batches) {
@@ -102,12 +107,18 @@ final class Follower {
   }
 
   /**
-   * Reports this node's boot number in response to a heartbeat. Heartbeat responses do not carry it, so the leader of an idle group would otherwise keep counting acknowledgements from before the restart, although those entries may be lost.
-   * 
-   * <p>The report goes to the leader of the term in which this node started, until that leader echoes the boot number, and to any leader while this node is in doubt.
+   * Reports this node's boot number in response to a heartbeat. Heartbeat responses do not carry
+   * it, so the leader of an idle group would otherwise keep counting acknowledgements from before
+   * the restart, although those entries may be lost.
+   *
+   * <p>The report goes to the leader of the term in which this node started, until that leader
+   * echoes the boot number, and to any leader while this node is in doubt.
    */
   void reportRestart(long leader) {
-    if (state.inDoubt || (!isBootConfirmed && state.term == startTerm && !handshake.awaitsNonVoterIndex(leader))) {
+    if (state.inDoubt
+        || (!isBootConfirmed
+            && state.term == startTerm
+            && !handshake.awaitsNonVoterIndex(leader))) {
       state.send(
           leader,
           new Message.AppendReject(
@@ -122,9 +133,13 @@ final class Follower {
   }
 
   /**
-   * Acknowledges the entries up to {@code index} once they are durable. An earlier acknowledgement would let the leader commit an entry that a crash can still lose.
-   * 
-   * <p>The leader takes the commit index in the acknowledgement as proof that a learner is able to vote, and promotes it. This node therefore reports 0 until its recovery is durable and the handshake allows a promotion. Otherwise the quorum could come to depend on a node that cannot vote.
+   * Acknowledges the entries up to {@code index} once they are durable. An earlier acknowledgement
+   * would let the leader commit an entry that a crash can still lose.
+   *
+   * <p>The leader takes the commit index in the acknowledgement as proof that a learner is able to
+   * vote, and promotes it. This node therefore reports 0 until its recovery is durable and the
+   * handshake allows a promotion. Otherwise the quorum could come to depend on a node that cannot
+   * vote.
    */
   private void acknowledge(long to, long index) {
     boolean canVote =
@@ -134,9 +149,13 @@ final class Follower {
   }
 
   /**
-   * Records the leader's commit index as the recovery index, if it covers every committed entry that this node may have lost.
-   * 
-   * <p>Two conditions guarantee that. The request carries the current boot number, so the leader can no longer commit anything with this node's earlier acknowledgements. And the commit index is in the leader's own term, so it includes everything that earlier leaders committed (paper §5.4.2).
+   * Records the leader's commit index as the recovery index, if it covers every committed entry
+   * that this node may have lost.
+   *
+   * <p>Two conditions guarantee that. The request carries the current boot number, so the leader
+   * can no longer commit anything with this node's earlier acknowledgements. And the commit index
+   * is in the leader's own term, so it includes everything that earlier leaders committed (paper
+   * §5.4.2).
    */
   private void updateRecoveryIndex(Message.Append append) {
     long commit = append.commitIndex();
@@ -149,9 +168,7 @@ final class Follower {
     }
   }
 
-  /**
-   * Notifies the leader that this node can vote again, once its recovery is durable.
-   */
+  /** Notifies the leader that this node can vote again, once its recovery is durable. */
   void persisted() {
     if (doubtOver > 0 && !isRecoveryReported && state.writes.persisted() >= doubtOver) {
       isRecoveryReported = true;
@@ -161,9 +178,7 @@ final class Follower {
     }
   }
 
-  /**
-   * Clears the in-doubt flag once the log is durable up to the recovery index.
-   */
+  /** Clears the in-doubt flag once the log is durable up to the recovery index. */
   void maybeFinishRecovery() {
     if (state.inDoubt
         && !handshake.isLost()

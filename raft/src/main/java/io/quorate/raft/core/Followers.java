@@ -55,7 +55,8 @@ final class Followers {
   }
 
   /**
-   * Adopts a member's latest boot number. Its acknowledgements from earlier boots stop counting, because the entries may have been lost in the restart.
+   * Adopts a member's latest boot number. Its acknowledgements from earlier boots stop counting,
+   * because the entries may have been lost in the restart.
    */
   void started(long node) {
     Progress member = of(node);
@@ -92,7 +93,8 @@ final class Followers {
   }
 
   /**
-   * Records a regular Raft response from a member. A voter that has lost data sends none, so the member is no longer counted as lost.
+   * Records a regular Raft response from a member. A voter that has lost data sends none, so the
+   * member is no longer counted as lost.
    */
   void recordResponse(Progress member) {
     member.active(state.now);
@@ -106,15 +108,14 @@ final class Followers {
     return lost.filter(state.log.membership().quorum().voters()::contains);
   }
 
-  /**
-   * Returns the current quorum, adjusted for lost voters; see {@link JointQuorum#without}.
-   */
+  /** Returns the current quorum, adjusted for lost voters; see {@link JointQuorum#without}. */
   JointQuorum quorum() {
     return state.log.membership().quorum().without(lost);
   }
 
   /**
-   * Returns whether all other members support the start handshake. Joining members are exempt, because they may not have started yet.
+   * Returns whether all other members support the start handshake. Joining members are exempt,
+   * because they may not have started yet.
    */
   boolean allSupportHandshake() {
     NodeIds joining = state.log.membership().promoting();
@@ -126,9 +127,7 @@ final class Followers {
     return true;
   }
 
-  /**
-   * Returns whether a member has caught up, and could vote immediately if it were promoted.
-   */
+  /** Returns whether a member has caught up, and could vote immediately if it were promoted. */
   boolean isComplete(long node) {
     Progress member = of(node);
     return member != null && member.isComplete();
@@ -157,7 +156,8 @@ final class Followers {
   }
 
   /**
-   * Returns the last heartbeat round that a member acknowledged. The leader implicitly acknowledges every round.
+   * Returns the last heartbeat round that a member acknowledged. The leader implicitly acknowledges
+   * every round.
    */
   long round(long node) {
     if (node == state.self) {
@@ -183,9 +183,7 @@ final class Followers {
     return best(state.log.membership().voters());
   }
 
-  /**
-   * Returns the best successor among the given voters; null if none is active.
-   */
+  /** Returns the best successor among the given voters; null if none is active. */
   @Nullable Progress best(NodeIds voters) {
     Progress best = null;
     for (Progress each : progress) {
@@ -198,9 +196,7 @@ final class Followers {
     return best;
   }
 
-  /**
-   * Returns whether a member could serve requests promptly if it became leader.
-   */
+  /** Returns whether a member could serve requests promptly if it became leader. */
   static boolean canServe(Progress member) {
     return member.state() == Progress.State.REPLICATE && member.priority() > CoreState.BEHIND;
   }
@@ -223,17 +219,13 @@ final class Followers {
     return highest;
   }
 
-  /**
-   * Returns whether a member has reported a full disk.
-   */
+  /** Returns whether a member has reported a full disk. */
   boolean isFull(long node) {
     Progress of = of(node);
     return of == null ? !state.hasRoom : of.priority() == CoreState.NO_ROOM;
   }
 
-  /**
-   * Returns whether a member is active and has reported that it has disk space for commands.
-   */
+  /** Returns whether a member is active and has reported that it has disk space for commands. */
   boolean acceptsCommands(long node) {
     return isActive(node) && round(node) > 0 && !isFull(node);
   }

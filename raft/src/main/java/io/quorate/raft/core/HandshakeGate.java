@@ -3,7 +3,8 @@ package io.quorate.raft.core;
 import io.quorate.raft.internal.ForwardingEffects;
 
 /**
- * Forwards all effects, but blocks messages to peers that have not yet recorded this node's boot number. This enforces the invariant of the {@link IncarnationHandshake}.
+ * Forwards all effects, but blocks messages to peers that have not yet recorded this node's boot
+ * number. This enforces the invariant of the {@link IncarnationHandshake}.
  */
 final class HandshakeGate implements ForwardingEffects {
   private final IncarnationHandshake handshake;
@@ -34,7 +35,8 @@ final class HandshakeGate implements ForwardingEffects {
   }
 
   /**
-   * Drops the entries if the handshake is incomplete. Snapshots need no such override, because {@link Leader} checks the handshake before it sends one.
+   * Drops the entries if the handshake is incomplete. Snapshots need no such override, because
+   * {@link Leader} checks the handshake before it sends one.
    */
   @Override
   public void sendAppend(

@@ -10,9 +10,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The start handshake, which detects that a node has lost its durable state.
  *
- * <p>Raft assumes that a node never forgets its vote or an entry that it has acknowledged (thesis §3.8). A node whose directory was emptied or restored from a backup breaks that assumption: it could vote twice in one term, which violates Election Safety, or help elect a leader that lacks a committed entry, which violates Leader Completeness. The node cannot detect this from its own disk, so its peers act as witnesses.
+ * <p>Raft assumes that a node never forgets its vote or an entry that it has acknowledged (thesis
+ * §3.8). A node whose directory was emptied or restored from a backup breaks that assumption: it
+ * could vote twice in one term, which violates Election Safety, or help elect a leader that lacks a
+ * committed entry, which violates Leader Completeness. The node cannot detect this from its own
+ * disk, so its peers act as witnesses.
  *
- * <p>Each start of a node is an incarnation, identified by a partly random <em>boot number</em>. The invariant is that a node sends no Raft message to a peer until that peer has durably recorded its current boot number. The peer first replies with the boot number that it recorded previously. If that number is missing from the node's own start history, the node has lost data.
+ * <p>Each start of a node is an incarnation, identified by a partly random <em>boot number</em>.
+ * The invariant is that a node sends no Raft message to a peer until that peer has durably recorded
+ * its current boot number. The peer first replies with the boot number that it recorded previously.
+ * If that number is missing from the node's own start history, the node has lost data.
  *
  * <pre>
  *   node 3, boot 8                             node 1, knows boot 7 of node 3
@@ -22,20 +29,23 @@ import org.jspecify.annotations.Nullable;
  *                                    ◀─────────  StartKnown(8)
  * </pre>
  *
- * <p>A node that has lost data stops voting and acknowledging entries, and reports the loss to the leader. The leader then <em>readmits</em> it: it demotes the node to a learner, and promotes it again once it has caught up. After the demotion is committed, the leader sends the node its <em>non-voter index</em> ({@link Starts#since}), a committed index at which the node was not a voter. Votes, acknowledgements and boot numbers from before that index are obsolete.
+ * <p>A node that has lost data stops voting and acknowledging entries, and reports the loss to the
+ * leader. The leader then <em>readmits</em> it: it demotes the node to a learner, and promotes it
+ * again once it has caught up. After the demotion is committed, the leader sends the node its
+ * <em>non-voter index</em> ({@link Starts#since}), a committed index at which the node was not a
+ * voter. Votes, acknowledgements and boot numbers from before that index are obsolete.
  *
  * <p>The handshake is disabled on a node whose store keeps no start history.
  */
 final class IncarnationHandshake {
 
   /**
-   * The number of election timeouts after which the boot is announced again, even to peers that have confirmed it.
+   * The number of election timeouts after which the boot is announced again, even to peers that
+   * have confirmed it.
    */
   private static final int REANNOUNCE_ROUNDS = 10;
 
-  /**
-   * The state of the handshake with one peer.
-   */
+  /** The state of the handshake with one peer. */
   private static final class Peer {
     final long node;
 
@@ -44,19 +54,13 @@ final class IncarnationHandshake {
      */
     boolean isConfirmed;
 
-    /**
-     * Whether the peer runs an older release without the handshake.
-     */
+    /** Whether the peer runs an older release without the handshake. */
     boolean isOlderRelease;
 
-    /**
-     * Whether the peer, as leader, has reported that this node is not a voter.
-     */
+    /** Whether the peer, as leader, has reported that this node is not a voter. */
     boolean reportsNonVoter;
 
-    /**
-     * The latest message to the peer, held back until the handshake completes.
-     */
+    /** The latest message to the peer, held back until the handshake completes. */
     @Nullable Message held;
 
     boolean announced;
@@ -68,17 +72,13 @@ final class IncarnationHandshake {
     }
   }
 
-  /**
-   * A reply to an announcement, to be sent once {@code write} is durable.
-   */
+  /** A reply to an announcement, to be sent once {@code write} is durable. */
   private record PendingReply(long write, long to, StartMessage message) {}
 
   private final CoreState state;
   private final boolean isEnabled;
 
-  /**
-   * Whether the data directory was written by a different node, which counts as data loss.
-   */
+  /** Whether the data directory was written by a different node, which counts as data loss. */
   private final boolean isForeign;
 
   private final List<Peer> others = new ArrayList<>();
@@ -97,23 +97,21 @@ final class IncarnationHandshake {
     state.inDoubt |= isForeign;
   }
 
-  /**
-   * Returns whether this node has lost data and has not been readmitted yet.
-   */
+  /** Returns whether this node has lost data and has not been readmitted yet. */
   boolean isLost() {
     return starts.lost();
   }
 
   /**
-   * Returns whether this node's log ends before its non-voter index. The latest configuration in such a log may be obsolete, so the node must neither vote nor campaign: together with removed nodes it could form a quorum of that configuration, and elect a second leader.
+   * Returns whether this node's log ends before its non-voter index. The latest configuration in
+   * such a log may be obsolete, so the node must neither vote nor campaign: together with removed
+   * nodes it could form a quorum of that configuration, and elect a second leader.
    */
   boolean isOutdated() {
     return state.log.lastIndex() < starts.since();
   }
 
-  /**
-   * Returns whether a forced recovery allows this node to become leader without other votes.
-   */
+  /** Returns whether a forced recovery allows this node to become leader without other votes. */
   boolean isForcedRecovery() {
     return starts.alone();
   }
@@ -124,9 +122,7 @@ final class IncarnationHandshake {
     return known == null ? 0 : known.boot();
   }
 
-  /**
-   * Returns the log index recorded with a peer's latest boot; see {@link Starts.Known}.
-   */
+  /** Returns the log index recorded with a peer's latest boot; see {@link Starts.Known}. */
   long knownAt(long node) {
     Starts.Known known = starts.others().get(node);
     return known == null ? 0 : known.at();
@@ -144,15 +140,15 @@ final class IncarnationHandshake {
     return !isEnabled || bootOf(node) != 0 || peer(node).isOlderRelease;
   }
 
-  /**
-   * Returns whether a peer has announced a boot, which shows that it supports the handshake.
-   */
+  /** Returns whether a peer has announced a boot, which shows that it supports the handshake. */
   boolean supportsHandshake(long node) {
     return isEnabled && bootOf(node) != 0 && !peer(node).isOlderRelease;
   }
 
   /**
-   * Handles a message with a boot number that the peer has not announced. Either the message was delayed or the peer was downgraded to an older release; repeating the handshake determines which.
+   * Handles a message with a boot number that the peer has not announced. Either the message was
+   * delayed or the peer was downgraded to an older release; repeating the handshake determines
+   * which.
    */
   void onUnannounced(long node) {
     if (isEnabled) {
@@ -179,9 +175,13 @@ final class IncarnationHandshake {
   }
 
   /**
-   * Announces this boot to the members that have not confirmed it, at most once per election timeout. All members are included, because any of them may later be the only reachable witness of a data loss.
-   * 
-   * <p>Peers on an older release are retried in every round, since they may have been upgraded. The announcement is also repeated periodically to all members, because a delayed confirmation may date from before the peer lost its own data.
+   * Announces this boot to the members that have not confirmed it, at most once per election
+   * timeout. All members are included, because any of them may later be the only reachable witness
+   * of a data loss.
+   *
+   * <p>Peers on an older release are retried in every round, since they may have been upgraded. The
+   * announcement is also repeated periodically to all members, because a delayed confirmation may
+   * date from before the peer lost its own data.
    */
   void announceToAll() {
     if (!isEnabled || (announcedToAll && state.now - announcedToAllNanos < state.electionNanos())) {
@@ -193,7 +193,8 @@ final class IncarnationHandshake {
     rounds++;
     for (long member : state.log.membership().members().toArray()) {
       Peer to = peer(member);
-      if (member != state.self && (!to.isConfirmed || to.isOlderRelease || rounds % REANNOUNCE_ROUNDS == 0)) {
+      if (member != state.self
+          && (!to.isConfirmed || to.isOlderRelease || rounds % REANNOUNCE_ROUNDS == 0)) {
         announce(to, 0, 0);
       }
     }
@@ -201,7 +202,9 @@ final class IncarnationHandshake {
 
   /**
    * Returns whether a Raft message may be sent to a peer now, and retries the handshake if not.
-   * @param message the message to hold back until the handshake completes; null if the caller drops it
+   *
+   * @param message the message to hold back until the handshake completes; null if the caller drops
+   *     it
    */
   boolean maySendTo(long node, @Nullable Message message) {
     if (!isEnabled) {
@@ -239,7 +242,8 @@ final class IncarnationHandshake {
   }
 
   /**
-   * Replies once all writes issued so far are durable, so that a crash cannot erase a boot number that this node has confirmed.
+   * Replies once all writes issued so far are durable, so that a crash cannot erase a boot number
+   * that this node has confirmed.
    */
   private void reply(long node, long boot, long at, boolean hasNoVote) {
     pendingReplies.add(
@@ -250,9 +254,7 @@ final class IncarnationHandshake {
     persisted();
   }
 
-  /**
-   * Sends the replies whose writes have become durable.
-   */
+  /** Sends the replies whose writes have become durable. */
   void persisted() {
     while (!pendingReplies.isEmpty() && pendingReplies.peek().write <= state.writes.persisted()) {
       PendingReply due = pendingReplies.remove();
@@ -262,10 +264,15 @@ final class IncarnationHandshake {
 
   /**
    * Handles a peer's announcement of its boot number.
-   * 
-   * <p>The recorded boot of a voter is replaced only if the voter remembers it, or has a later non-voter index that makes it obsolete. Replacing it in any other case would destroy the evidence of a data loss, so this node replies with the recorded boot for the voter to check. The boot of a non-voter is always accepted, since no quorum depends on it.
+   *
+   * <p>The recorded boot of a voter is replaced only if the voter remembers it, or has a later
+   * non-voter index that makes it obsolete. Replacing it in any other case would destroy the
+   * evidence of a data loss, so this node replies with the recorded boot for the voter to check.
+   * The boot of a non-voter is always accepted, since no quorum depends on it.
+   *
    * @param isLeader whether this node is the leader
-   * @param isReady whether it has also committed an entry of its term, so that its committed membership is current
+   * @param isReady whether it has also committed an entry of its term, so that its committed
+   *     membership is current
    */
   void onStarted(long from, StartMessage.Started started, boolean isLeader, boolean isReady) {
     peer(from).isOlderRelease = false;
@@ -311,7 +318,9 @@ final class IncarnationHandshake {
   }
 
   /**
-   * Handles a peer's reply, which carries the boot number that the peer has recorded for this node. The current boot completes the handshake, and a remembered earlier boot is echoed in a new announcement. An unknown boot means that this node has lost data, unless the reply is stale.
+   * Handles a peer's reply, which carries the boot number that the peer has recorded for this node.
+   * The current boot completes the handshake, and a remembered earlier boot is echoed in a new
+   * announcement. An unknown boot means that this node has lost data, unless the reply is stale.
    */
   void onStartKnown(long from, StartMessage.StartKnown reply) {
     Peer to = peer(from);
@@ -344,7 +353,8 @@ final class IncarnationHandshake {
   }
 
   /**
-   * Responds to a heartbeat with an announcement for as long as this node needs the leader to readmit it or to send it a non-voter index.
+   * Responds to a heartbeat with an announcement for as long as this node needs the leader to
+   * readmit it or to send it a non-voter index.
    */
   void reportDataLoss(long leader, long round) {
     if (starts.lost() || needsNonVoterIndex(leader)) {
@@ -353,7 +363,10 @@ final class IncarnationHandshake {
   }
 
   /**
-   * Returns whether this node is not a voter and still needs its non-voter index. Peers may have recorded a boot that it does not remember, from an earlier node with the same id or from before its directory was restored. Without the index, such a record would be mistaken for a new data loss after its promotion.
+   * Returns whether this node is not a voter and still needs its non-voter index. Peers may have
+   * recorded a boot that it does not remember, from an earlier node with the same id or from before
+   * its directory was restored. Without the index, such a record would be mistaken for a new data
+   * loss after its promotion.
    */
   private boolean needsNonVoterIndex(long leader) {
     boolean isVoter = state.log.membership().quorum().voters().contains(state.self);
@@ -361,14 +374,20 @@ final class IncarnationHandshake {
   }
 
   /**
-   * Returns whether this node may store entries from a leader. A prefix of the log can end in an obsolete configuration in which this node is a voter, so a non-voter must first have its non-voter index, which keeps it from acting on that configuration ({@link #isOutdated}). A node in doubt is exempt because it does not vote.
+   * Returns whether this node may store entries from a leader. A prefix of the log can end in an
+   * obsolete configuration in which this node is a voter, so a non-voter must first have its
+   * non-voter index, which keeps it from acting on that configuration ({@link #isOutdated}). A node
+   * in doubt is exempt because it does not vote.
    */
   boolean mayAcceptEntries(long leader) {
-    return state.inDoubt || !isEnabled || (peer(leader).isConfirmed && !awaitsNonVoterIndex(leader));
+    return state.inDoubt
+        || !isEnabled
+        || (peer(leader).isConfirmed && !awaitsNonVoterIndex(leader));
   }
 
   /**
-   * Returns whether the leader has reported that this node is not a voter, but has not sent the non-voter index yet.
+   * Returns whether the leader has reported that this node is not a voter, but has not sent the
+   * non-voter index yet.
    */
   boolean awaitsNonVoterIndex(long leader) {
     return isEnabled && peer(leader).reportsNonVoter && lacksNonVoterIndex();
@@ -378,15 +397,14 @@ final class IncarnationHandshake {
     return starts.since() == 0 || bootOf(state.self) != state.boot;
   }
 
-  /**
-   * Returns whether the handshake allows the leader to promote this node to voter.
-   */
+  /** Returns whether the handshake allows the leader to promote this node to voter. */
   boolean mayBePromoted(long leader) {
     return !needsNonVoterIndex(leader) || peer(leader).isOlderRelease;
   }
 
   /**
-   * Clears the data-loss flag once a committed configuration, at or after the non-voter index, lists this node as a voter or as a learner awaiting promotion.
+   * Clears the data-loss flag once a committed configuration, at or after the non-voter index,
+   * lists this node as a voter or as a learner awaiting promotion.
    */
   void maybeFinishReadmission() {
     if (!starts.lost() || starts.since() == 0 || state.commitIndex < starts.since()) {
@@ -398,9 +416,7 @@ final class IncarnationHandshake {
     }
   }
 
-  /**
-   * Ends a forced recovery, after which this node needs a regular quorum to be elected.
-   */
+  /** Ends a forced recovery, after which this node needs a regular quorum to be elected. */
   void endForcedRecovery() {
     store(starts.alone(false));
   }

@@ -29,13 +29,12 @@ final class Leader {
   private long nextHeartbeat;
 
   /**
-   * The start of the current {@link CoreConfig#commitNoticeDelay}: when the commit index was last sent, or left to be piggybacked on the next entries.
+   * The start of the current {@link CoreConfig#commitNoticeDelay}: when the commit index was last
+   * sent, or left to be piggybacked on the next entries.
    */
   private long commitSentAt;
 
-  /**
-   * The last log index as of the previous turn, and the time at which it last changed.
-   */
+  /** The last log index as of the previous turn, and the time at which it last changed. */
   private long seenIndex;
 
   private long seenAt;
@@ -57,7 +56,9 @@ final class Leader {
   }
 
   /**
-   * Returns whether an entry of this term is committed. Until then the commit index may lag behind that of the previous leader, so a read could be stale (paper §8), and a membership change could compete with an uncommitted one from an earlier term.
+   * Returns whether an entry of this term is committed. Until then the commit index may lag behind
+   * that of the previous leader, so a read could be stale (paper §8), and a membership change could
+   * compete with an uncommitted one from an earlier term.
    */
   boolean isReady() {
     return state.commitIndex >= firstOfTerm;
@@ -126,7 +127,9 @@ final class Leader {
   }
 
   /**
-   * Returns whether an acknowledgement shows that the follower holds all entries up to a commit index of this term. Such a follower is no longer {@linkplain Restored#inDoubt in doubt}, and is able to vote.
+   * Returns whether an acknowledgement shows that the follower holds all entries up to a commit
+   * index of this term. Such a follower is no longer {@linkplain Restored#inDoubt in doubt}, and is
+   * able to vote.
    */
   private boolean isComplete(Message.AppendAck ack) {
     return ack.commitIndex() >= firstOfTerm
@@ -134,14 +137,17 @@ final class Leader {
   }
 
   /**
-   * Returns whether a member that has lost data reports a higher term, in which case this leader must step down. The member sends no Raft message that would reveal its term, and it rejects entries from a lower term, so it could otherwise never be readmitted.
+   * Returns whether a member that has lost data reports a higher term, in which case this leader
+   * must step down. The member sends no Raft message that would reveal its term, and it rejects
+   * entries from a lower term, so it could otherwise never be readmitted.
    */
   boolean isOutdatedBy(long from, StartMessage.Started started) {
     return started.lost() && started.term() > state.term && followers.of(from) != null;
   }
 
   /**
-   * Handles a member's boot announcement: discards its acknowledgements from earlier boots and, if it reports data loss, advances its readmission.
+   * Handles a member's boot announcement: discards its acknowledgements from earlier boots and, if
+   * it reports data loss, advances its readmission.
    */
   void onStarted(long from, StartMessage.Started started) {
     followers.started(from);
@@ -165,9 +171,13 @@ final class Leader {
   }
 
   /**
-   * Returns whether a report of data loss may predate the member's readmission. Acting on such a report would demote a healthy voter, and could let this leader commit without it.
-   * 
-   * <p>Heartbeat rounds order the reports. A voter responds to a heartbeat with either a report or a regular acknowledgement, so a report without a non-voter index is current only if its round is later than both the last acknowledged round and the round in which the member last reported such an index.
+   * Returns whether a report of data loss may predate the member's readmission. Acting on such a
+   * report would demote a healthy voter, and could let this leader commit without it.
+   *
+   * <p>Heartbeat rounds order the reports. A voter responds to a heartbeat with either a report or
+   * a regular acknowledgement, so a report without a non-voter index is current only if its round
+   * is later than both the last acknowledged round and the round in which the member last reported
+   * such an index.
    */
   private boolean isStaleLossReport(StartMessage.Started started, Progress progress) {
     long minimumRound =
@@ -234,9 +244,14 @@ final class Leader {
   }
 
   /**
-   * Advances the commit index to the last entry that is durable on a quorum, provided that the entry is from the current term.
-   * 
-   * <p>An entry from an earlier term must not be committed by counting replicas. Even if a majority stores it, a node whose last entry has a higher term can still win an election and overwrite it (paper §5.4.2, Figure 8). Once an entry of the current term is on a majority, no such node can win, and all preceding entries are committed with it. This is why a new leader appends an empty entry.
+   * Advances the commit index to the last entry that is durable on a quorum, provided that the
+   * entry is from the current term.
+   *
+   * <p>An entry from an earlier term must not be committed by counting replicas. Even if a majority
+   * stores it, a node whose last entry has a higher term can still win an election and overwrite it
+   * (paper §5.4.2, Figure 8). Once an entry of the current term is on a majority, no such node can
+   * win, and all preceding entries are committed with it. This is why a new leader appends an empty
+   * entry.
    */
   void advanceCommit() {
     long quorumIndex = followers.quorum().committed(followers::match);
@@ -317,7 +332,8 @@ final class Leader {
   }
 
   /**
-   * Returns whether this turn appended entries shortly after the previous append. More entries are then likely to follow, and the commit index can be piggybacked on them.
+   * Returns whether this turn appended entries shortly after the previous append. More entries are
+   * then likely to follow, and the commit index can be piggybacked on them.
    */
   private boolean isAppendingSteadily() {
     if (state.log.lastIndex() == seenIndex) {

@@ -4,7 +4,10 @@ import io.quorate.raft.progress.Progress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leadership transfer (thesis §3.10): the leader rejects new proposals, brings the target's log up to date and then sends it {@link Message.TimeoutNow}, which starts an election immediately. A transfer is triggered by a request, a stuck state machine, a stalled or full disk, or a voter of higher priority that has caught up.
+ * Leadership transfer (thesis §3.10): the leader rejects new proposals, brings the target's log up
+ * to date and then sends it {@link Message.TimeoutNow}, which starts an election immediately. A
+ * transfer is triggered by a request, a stuck state machine, a stalled or full disk, or a voter of
+ * higher priority that has caught up.
  */
 final class LeadershipTransfer {
   private final CoreState state;
@@ -18,7 +21,8 @@ final class LeadershipTransfer {
   private long deadline;
 
   /**
-   * The earliest time of the next automatic transfer, which provides a backoff after a failed attempt.
+   * The earliest time of the next automatic transfer, which provides a backoff after a failed
+   * attempt.
    */
   private long nextAttempt;
 
@@ -51,9 +55,7 @@ final class LeadershipTransfer {
     caughtUp(target);
   }
 
-  /**
-   * Sends {@code TimeoutNow} if this follower is the target and its log is up to date.
-   */
+  /** Sends {@code TimeoutNow} if this follower is the target and its log is up to date. */
   void caughtUp(@Nullable Progress progress) {
     if (progress != null && progress.node() == to && progress.match() == state.log.lastIndex()) {
       sendTimeoutNow();
@@ -69,7 +71,8 @@ final class LeadershipTransfer {
   }
 
   /**
-   * Sends {@code TimeoutNow} to the best successor without waiting for it to catch up, because this node cannot stay leader. This spares the group an election timeout.
+   * Sends {@code TimeoutNow} to the best successor without waiting for it to catch up, because this
+   * node cannot stay leader. This spares the group an election timeout.
    */
   void leave() {
     Progress best = followers.best();
@@ -80,7 +83,8 @@ final class LeadershipTransfer {
   }
 
   /**
-   * Aborts a transfer that has timed out, and reacts to a stalled disk; returns whether this node may stay leader.
+   * Aborts a transfer that has timed out, and reacts to a stalled disk; returns whether this node
+   * may stay leader.
    */
   boolean tick() {
     if (to != 0 && state.now - deadline >= 0) {
@@ -102,7 +106,8 @@ final class LeadershipTransfer {
   }
 
   /**
-   * Transfers leadership to a voter whose state machine is keeping up. If a command is slow on every node, there is no such voter, and an election would not help.
+   * Transfers leadership to a voter whose state machine is keeping up. If a command is slow on
+   * every node, there is no such voter, and an election would not help.
    */
   void toVoterThatCanServe() {
     Progress best = followers.best();
@@ -127,7 +132,8 @@ final class LeadershipTransfer {
   }
 
   /**
-   * Transfers leadership away from a full disk, provided that the other voters can commit without this node. Otherwise it stays leader and continues to serve reads.
+   * Transfers leadership away from a full disk, provided that the other voters can commit without
+   * this node. Otherwise it stays leader and continues to serve reads.
    */
   void toVoterWithDiskSpace() {
     Progress best =

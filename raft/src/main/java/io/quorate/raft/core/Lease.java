@@ -11,7 +11,11 @@ import java.util.Deque;
  *   where r is the last heartbeat round that a quorum has acknowledged
  * </pre>
  *
- * <p>A node that acknowledged round r received it after it was sent, and then ignores candidates for one election timeout on its own clock. Every election quorum includes such a node, so no new leader can commit a write that a lease read would miss (thesis §6.4.1). The lease is measured from the time of sending because the response may be delayed arbitrarily. It also expires while this process is paused, since the clock keeps running.
+ * <p>A node that acknowledged round r received it after it was sent, and then ignores candidates
+ * for one election timeout on its own clock. Every election quorum includes such a node, so no new
+ * leader can commit a write that a lease read would miss (thesis §6.4.1). The lease is measured
+ * from the time of sending because the response may be delayed arbitrarily. It also expires while
+ * this process is paused, since the clock keeps running.
  */
 final class Lease {
   private record Sent(long round, long at) {}
@@ -38,7 +42,10 @@ final class Lease {
   }
 
   /**
-   * Revokes the lease for the rest of this term. The target of a leadership transfer bypasses leader stickiness, and its {@code TimeoutNow} may be delayed arbitrarily. It could therefore be elected during any later lease, even after the transfer has timed out, and lease reads would be stale.
+   * Revokes the lease for the rest of this term. The target of a leadership transfer bypasses
+   * leader stickiness, and its {@code TimeoutNow} may be delayed arbitrarily. It could therefore be
+   * elected during any later lease, even after the transfer has timed out, and lease reads would be
+   * stale.
    */
   void revoke() {
     isRevoked = true;

@@ -173,7 +173,9 @@ public final class RaftCore {
   }
 
   /**
-   * Handles a voter's report that it has lost data and abstains. A candidate counts only reports from its own term, because the voter may have been readmitted since an earlier report, and have voted for another node.
+   * Handles a voter's report that it has lost data and abstains. A candidate counts only reports
+   * from its own term, because the voter may have been readmitted since an earlier report, and have
+   * voted for another node.
    */
   private void onLost(long voter, long term) {
     boolean isCandidate = state.role == Role.CANDIDATE || state.role == Role.PRE_CANDIDATE;
@@ -323,7 +325,8 @@ public final class RaftCore {
   }
 
   /**
-   * Records a message from the leader of this term, and checks Election Safety: a term has at most one leader.
+   * Records a message from the leader of this term, and checks Election Safety: a term has at most
+   * one leader.
    */
   private void acceptLeader(long from) {
     Invariant.require(leader == null, "two leaders in one term", from, state.self);
@@ -336,7 +339,9 @@ public final class RaftCore {
   }
 
   /**
-   * Adopts the higher term of a message and becomes a follower (paper §5.1); returns whether to process the message. Pre-vote requests and grants are exempt, because their term has not begun, and so are vote requests that leader stickiness ignores.
+   * Adopts the higher term of a message and becomes a follower (paper §5.1); returns whether to
+   * process the message. Pre-vote requests and grants are exempt, because their term has not begun,
+   * and so are vote requests that leader stickiness ignores.
    */
   private boolean onHigherTerm(long from, Message message) {
     switch (message) {
@@ -365,12 +370,14 @@ public final class RaftCore {
   }
 
   /**
-   * Rejects a request from an older term, replying with the current term so that the sender steps down (paper §5.1).
+   * Rejects a request from an older term, replying with the current term so that the sender steps
+   * down (paper §5.1).
    */
   private void onStaleTerm(long from, Message message) {
     switch (message) {
       case Message.PreVote request -> state.send(from, new Message.PreVoteReply(state.term, false));
-      case Message.RequestVote request -> state.send(from, new Message.VoteReply(state.term, false));
+      case Message.RequestVote request ->
+          state.send(from, new Message.VoteReply(state.term, false));
       case Message.Append append -> state.send(from, new Message.TermIsOver(state.term));
       case Message.Heartbeat heartbeat -> state.send(from, new Message.TermIsOver(state.term));
       case Message.InstallSnapshot install -> state.send(from, new Message.TermIsOver(state.term));

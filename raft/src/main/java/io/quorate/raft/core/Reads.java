@@ -8,12 +8,19 @@ import java.util.List;
 
 /**
  * Linearizable reads without a log entry (ReadIndex, thesis §6.4).
- * 
- * <p>A leader may have been deposed without noticing, and its state would then miss writes committed by its successor. It therefore records its commit index as the read index, and then sends a round of heartbeats. Acknowledgements from a quorum prove that no later leader existed when the read arrived, so any node may serve the read once it has applied the log up to the read index. A round that was sent before the read arrived proves nothing, and is never used.
- * 
- * <p>A read is confirmed only after the leader has committed an entry of its own term, because its commit index may be stale before that. Unconfirmed reads start again when the term or the leader changes.
- * 
- * <p>All reads of a turn share one heartbeat round. On a follower they share one request to the leader, which is retried until a response arrives.
+ *
+ * <p>A leader may have been deposed without noticing, and its state would then miss writes
+ * committed by its successor. It therefore records its commit index as the read index, and then
+ * sends a round of heartbeats. Acknowledgements from a quorum prove that no later leader existed
+ * when the read arrived, so any node may serve the read once it has applied the log up to the read
+ * index. A round that was sent before the read arrived proves nothing, and is never used.
+ *
+ * <p>A read is confirmed only after the leader has committed an entry of its own term, because its
+ * commit index may be stale before that. Unconfirmed reads start again when the term or the leader
+ * changes.
+ *
+ * <p>All reads of a turn share one heartbeat round. On a follower they share one request to the
+ * leader, which is retried until a response arrives.
  */
 final class Reads {
   /** The origin of a read: this node, or a follower. */
@@ -23,6 +30,7 @@ final class Reads {
 
   /**
    * A follower's request for the read index.
+   *
    * @param timeoutNanos how long to wait for a response before resending the request
    */
   private record IndexRequest(long number, long sentAt, long timeoutNanos, List<Long> reads) {}
@@ -38,14 +46,16 @@ final class Reads {
   private final Deque<IndexRequest> indexRequests = new ArrayDeque<>();
 
   /**
-   * The id of the last request. It includes the boot number, so that a delayed response from before a restart cannot confirm a new read with a stale index.
+   * The id of the last request. It includes the boot number, so that a delayed response from before
+   * a restart cannot confirm a new read with a stale index.
    */
   private long lastRequestId;
 
   private int localReads;
 
   /**
-   * Whether a read index was sent to a follower, which then needs the current commit index promptly to serve its reads.
+   * Whether a read index was sent to a follower, which then needs the current commit index promptly
+   * to serve its reads.
    */
   private boolean repliedToFollower;
 
@@ -80,9 +90,7 @@ final class Reads {
     return !waiting.isEmpty();
   }
 
-  /**
-   * Returns whether any heartbeat round with reads is still waiting for a quorum.
-   */
+  /** Returns whether any heartbeat round with reads is still waiting for a quorum. */
   boolean hasRounds() {
     return !rounds.isEmpty();
   }
@@ -93,9 +101,7 @@ final class Reads {
     waiting.clear();
   }
 
-  /**
-   * Confirms all waiting reads without a heartbeat round. The caller must hold a valid lease.
-   */
+  /** Confirms all waiting reads without a heartbeat round. The caller must hold a valid lease. */
   void confirmAll() {
     for (Requester requester : waiting) {
       confirm(requester, state.commitIndex);
@@ -103,9 +109,7 @@ final class Reads {
     waiting.clear();
   }
 
-  /**
-   * Confirms the reads of all rounds up to the given one, which a quorum has acknowledged.
-   */
+  /** Confirms the reads of all rounds up to the given one, which a quorum has acknowledged. */
   void confirmed(long round) {
     while (!rounds.isEmpty() && rounds.peek().number <= round) {
       Round done = rounds.remove();
@@ -125,9 +129,7 @@ final class Reads {
     }
   }
 
-  /**
-   * Returns whether a read index was sent to a follower since the last call.
-   */
+  /** Returns whether a read index was sent to a follower since the last call. */
   boolean takeRepliedToFollower() {
     boolean any = repliedToFollower;
     repliedToFollower = false;
@@ -154,7 +156,9 @@ final class Reads {
   }
 
   /**
-   * Requests the read index from the leader, and resends overdue requests with exponential backoff. A resent request keeps its id, so that on a high-latency link the response to the first attempt still counts.
+   * Requests the read index from the leader, and resends overdue requests with exponential backoff.
+   * A resent request keeps its id, so that on a high-latency link the response to the first attempt
+   * still counts.
    */
   void request() {
     if (state.leader == 0) {

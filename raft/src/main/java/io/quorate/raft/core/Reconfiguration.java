@@ -10,9 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The leader's side of membership changes. Only one change is in progress at a time, and a configuration takes effect as soon as it is appended to the log (thesis §4.1).
- * 
- * <p>Nodes switch configurations at different times, so a direct switch could let disjoint majorities of the old and the new voters elect two leaders in one term. A change of voters therefore goes through joint consensus, in which elections and commits need a majority of both sets (thesis §4.3). Once the joint configuration is committed, the leader appends the final one automatically.
+ * The leader's side of membership changes. Only one change is in progress at a time, and a
+ * configuration takes effect as soon as it is appended to the log (thesis §4.1).
+ *
+ * <p>Nodes switch configurations at different times, so a direct switch could let disjoint
+ * majorities of the old and the new voters elect two leaders in one term. A change of voters
+ * therefore goes through joint consensus, in which elections and commits need a majority of both
+ * sets (thesis §4.3). Once the joint configuration is committed, the leader appends the final one
+ * automatically.
  */
 final class Reconfiguration {
   private final CoreState state;
@@ -41,7 +46,10 @@ final class Reconfiguration {
   }
 
   /**
-   * Starts a requested membership change. New voters that have not caught up join as learners first, and existing voters are removed only after those have been promoted. A mistyped id or a node that was never started therefore cannot cost the group its quorum. The request may be repeated in the meantime.
+   * Starts a requested membership change. New voters that have not caught up join as learners
+   * first, and existing voters are removed only after those have been promoted. A mistyped id or a
+   * node that was never started therefore cannot cost the group its quorum. The request may be
+   * repeated in the meantime.
    */
   void request(List<MembershipChange> requested) {
     if (demoteLostVoter()) {
@@ -71,7 +79,10 @@ final class Reconfiguration {
     }
     boolean isRepeated =
         requested.stream()
-            .anyMatch(change -> addsUnreadyVoter(current, change) && current.promoting().contains(change.node()));
+            .anyMatch(
+                change ->
+                    addsUnreadyVoter(current, change)
+                        && current.promoting().contains(change.node()));
     begin(first, isRepeated);
     deferred = isInProgress() ? later : List.of();
   }
@@ -87,7 +98,8 @@ final class Reconfiguration {
     Membership current = state.log.membership();
     try {
       Membership after = current.enterJoint(true, changes);
-      boolean sameVoters = after.voters().equals(current.voters()) && after.learnersNext().isEmpty();
+      boolean sameVoters =
+          after.voters().equals(current.voters()) && after.learnersNext().isEmpty();
       Membership next = sameVoters ? current.simple(changes) : after;
       if (next.equals(current) && !mayChangeNothing) {
         state.out.refused(Refusal.BAD_CHANGE);
@@ -111,7 +123,9 @@ final class Reconfiguration {
    */
   void committed() {
     Membership current = state.log.membership();
-    if (current.isJoint() && current.autoLeave() && state.log.membershipIndex() <= state.commitIndex) {
+    if (current.isJoint()
+        && current.autoLeave()
+        && state.log.membershipIndex() <= state.commitIndex) {
       try {
         append(current.leaveJoint());
       } catch (MembershipException impossible) {
@@ -125,8 +139,12 @@ final class Reconfiguration {
   }
 
   /**
-   * Performs the next step in readmitting a member that has lost data: demotes it to learner, so that no quorum relies on its forgotten votes and entries, or marks the learner for promotion. Called for each of the member's reports until it is readmitted.
-   * @param since the member's {@linkplain Starts#since non-voter index}; nonzero if it has already been demoted
+   * Performs the next step in readmitting a member that has lost data: demotes it to learner, so
+   * that no quorum relies on its forgotten votes and entries, or marks the learner for promotion.
+   * Called for each of the member's reports until it is readmitted.
+   *
+   * @param since the member's {@linkplain Starts#since non-voter index}; nonzero if it has already
+   *     been demoted
    */
   void readmit(long node, long since) {
     Membership current = state.log.membership();
@@ -156,7 +174,8 @@ final class Reconfiguration {
   }
 
   /**
-   * Starts to demote a voter that has lost data, and returns whether there is one. This takes precedence over other changes, which might need that voter's acknowledgement to commit.
+   * Starts to demote a voter that has lost data, and returns whether there is one. This takes
+   * precedence over other changes, which might need that voter's acknowledgement to commit.
    */
   private boolean demoteLostVoter() {
     NodeIds lost = followers.lostVoters().filter(state.log.membership().voters()::contains);
@@ -168,7 +187,8 @@ final class Reconfiguration {
   }
 
   /**
-   * Makes this node the only voter in a forced recovery. The other voters become learners, and are promoted once they have caught up.
+   * Makes this node the only voter in a forced recovery. The other voters become learners, and are
+   * promoted once they have caught up.
    */
   void beginForcedRecovery() {
     NodeIds others = state.log.membership().members().without(state.self);
@@ -187,7 +207,8 @@ final class Reconfiguration {
   }
 
   /**
-   * Appends the unchanged configuration as a no-op if the group is idle. The learner can be sent its non-voter index only after another entry is committed.
+   * Appends the unchanged configuration as a no-op if the group is idle. The learner can be sent
+   * its non-voter index only after another entry is committed.
    */
   void appendNoOpFor(long node) {
     if (state.log.lastIndex() == state.commitIndex

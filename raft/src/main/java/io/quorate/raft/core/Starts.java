@@ -15,7 +15,8 @@ import java.util.TreeMap;
  *
  * @param node the id of the node that stores this history; 0 if it has not been recorded yet
  * @param lost whether data loss was detected and the leader has not yet readmitted the node
- * @param since the non-voter index, before which any information about this node is obsolete: the node was not a voter at that log index, so its earlier acknowledgements do not count
+ * @param since the non-voter index, before which any information about this node is obsolete: the
+ *     node was not a voter at that log index, so its earlier acknowledgements do not count
  * @param own this node's {@link Restored#boot boot numbers}, oldest first; at most {@link #OWN_MAX}
  * @param others the latest known boot of each other node
  * @param alone whether this node may become leader once without the votes of the others, because an
@@ -91,15 +92,14 @@ public record Starts(
     return new Starts(node, lost, since, own, others, isForcedRecovery);
   }
 
-  /**
-   * Returns a copy that is owned by the given node.
-   */
+  /** Returns a copy that is owned by the given node. */
   Starts of(long self) {
     return new Starts(self, lost, since, own, others, alone);
   }
 
   /**
-   * Returns a copy with the given non-voter index, unless the current one is higher. The boot in which the node received it is recorded under the node's own id.
+   * Returns a copy with the given non-voter index, unless the current one is higher. The boot in
+   * which the node received it is recorded under the node's own id.
    */
   Starts since(long index, long self, long boot) {
     long latest = Math.max(since, index);

@@ -4,18 +4,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Tracks the writes that are not durable yet, and holds back the messages that depend on them. Raft requires the term, the vote and the entries to be on stable storage before a node responds (paper, Figure 2); otherwise a crash could undo a vote or an acknowledgement that a quorum has counted.
- * 
- * <p>Writes are identified by sequence number rather than by index and term, which avoids an ABA problem: if an entry is written, truncated and written again, the completion of the first write must not mark the second as durable.
+ * Tracks the writes that are not durable yet, and holds back the messages that depend on them. Raft
+ * requires the term, the vote and the entries to be on stable storage before a node responds
+ * (paper, Figure 2); otherwise a crash could undo a vote or an acknowledgement that a quorum has
+ * counted.
+ *
+ * <p>Writes are identified by sequence number rather than by index and term, which avoids an ABA
+ * problem: if an entry is written, truncated and written again, the completion of the first write
+ * must not mark the second as durable.
  */
 final class Writes {
 
   /** A message that may be sent once {@code write} is durable. */
   private record Held(long write, long to, Message message) {}
 
-  /**
-   * Marks a write that does not change the last index of the log.
-   */
+  /** Marks a write that does not change the last index of the log. */
   private static final long NO_LOG = -1;
 
   private long issued;
@@ -23,7 +26,8 @@ final class Writes {
   private long lastHardState;
 
   /**
-   * Ring buffers with one slot per pending write, oldest first: the last log index once the write is durable (or {@link #NO_LOG}), and the time at which it was issued.
+   * Ring buffers with one slot per pending write, oldest first: the last log index once the write
+   * is durable (or {@link #NO_LOG}), and the time at which it was issued.
    */
   private long[] logEnds = new long[64];
 
@@ -143,7 +147,8 @@ final class Writes {
   }
 
   /**
-   * Marks all writes up to the given number as durable, and sends the messages that waited for them. Acknowledgements to the same leader are coalesced into the last one.
+   * Marks all writes up to the given number as durable, and sends the messages that waited for
+   * them. Acknowledgements to the same leader are coalesced into the last one.
    */
   void persisted(long write, Effects out) {
     Invariant.require(write <= issued, "a write is durable that was not issued", write, issued);

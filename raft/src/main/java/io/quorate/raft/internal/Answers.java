@@ -6,7 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Encodes the leader's response to a forwarded proposal: one byte for the outcome, then the details.
+ * Encodes the leader's response to a forwarded proposal: one byte for the outcome, then the
+ * details.
  *
  * <pre>
  *   0 result                       applied
@@ -50,6 +51,7 @@ public final class Answers {
 
   /**
    * Decodes a response.
+   *
    * @return the result, if the proposal was applied
    * @throws RaftException if it was not, or the outcome is unknown
    */
@@ -84,7 +86,8 @@ public final class Answers {
   }
 
   /**
-   * Decodes the reason for a rejection. An unknown reason from a newer release maps to the retryable {@link Refusal#NOT_READY}.
+   * Decodes the reason for a rejection. An unknown reason from a newer release maps to the
+   * retryable {@link Refusal#NOT_READY}.
    */
   private static Refusal refusal(ByteBuffer bytes) {
     String name = StandardCharsets.US_ASCII.decode(bytes).toString();

@@ -88,7 +88,8 @@ public final class DurableStore implements StateMachine {
   }
 
   /**
-   * Rejects an in-memory state machine if the log is compacted and there is no snapshot to restore, which happens when the node previously ran a durable state machine.
+   * Rejects an in-memory state machine if the log is compacted and there is no snapshot to restore,
+   * which happens when the node previously ran a durable state machine.
    */
   public static void requireRestorable(StateMachine machine, Restored log, SnapshotVault vault) {
     if (!(machine instanceof DurableStateMachine) && log.snapshot().index() > 0) {
@@ -107,9 +108,7 @@ public final class DurableStore implements StateMachine {
     return openedIndex;
   }
 
-  /**
-   * Returns the term of the entry at {@link #openedIndex}.
-   */
+  /** Returns the term of the entry at {@link #openedIndex}. */
   public long openedTerm() {
     return openedTerm;
   }
@@ -153,9 +152,7 @@ public final class DurableStore implements StateMachine {
         == RESTORING;
   }
 
-  /**
-   * Commits the current batch atomically with the position of its last entry.
-   */
+  /** Commits the current batch atomically with the position of its last entry. */
   public void commit(long index, long term) throws IOException {
     machine.commit(Map.of(POSITION, encode(index, term)));
   }

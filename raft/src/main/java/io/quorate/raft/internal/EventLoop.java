@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #execute} may be called by any thread and never blocks. The queue is not bounded: the
  * callers must limit what they submit.
  *
- * <p>While the loop thread is parked, another thread can run a turn, which saves a context switch: either a caller of {@link #lend}, or the {@code standIn} executor, which is woken instead of the loop thread. Only one thread at a time owns the loop and runs tasks. Ownership changes as follows:
+ * <p>While the loop thread is parked, another thread can run a turn, which saves a context switch:
+ * either a caller of {@link #lend}, or the {@code standIn} executor, which is woken instead of the
+ * loop thread. Only one thread at a time owns the loop and runs tasks. Ownership changes as
+ * follows:
  *
  * <pre>
  *              lend, stand-in          the thread's timer
@@ -37,23 +40,15 @@ public final class EventLoop implements Executor, AutoCloseable {
   /** The most tasks that one turn runs, so that {@code afterTurn} is not delayed for long. */
   private static final int TURN_TASKS_MAX = 4096;
 
-  /**
-   * The current owner of the loop, which alone may run tasks.
-   */
+  /** The current owner of the loop, which alone may run tasks. */
   private enum Owner {
-    /**
-     * The loop thread is parked, and any thread may take ownership.
-     */
+    /** The loop thread is parked, and any thread may take ownership. */
     NOBODY,
-    /**
-     * The loop thread is parked, and a turn has been submitted to the stand-in executor.
-     */
+    /** The loop thread is parked, and a turn has been submitted to the stand-in executor. */
     ASKED,
     THREAD,
     CALLER,
-    /**
-     * A caller is running a turn, and the loop thread is waiting to take over.
-     */
+    /** A caller is running a turn, and the loop thread is waiting to take over. */
     CALLER_THEN_THREAD
   }
 
@@ -67,14 +62,10 @@ public final class EventLoop implements Executor, AutoCloseable {
   private final @Nullable Executor standIn;
   private final Thread thread;
 
-  /**
-   * When the next tick is due; accessed only by the current owner.
-   */
+  /** When the next tick is due; accessed only by the current owner. */
   private long nextTick;
 
-  /**
-   * The thread that is running a turn in {@link #lend}, if any.
-   */
+  /** The thread that is running a turn in {@link #lend}, if any. */
   private volatile @Nullable Thread borrowedThread;
 
   private volatile boolean closed;
@@ -114,9 +105,12 @@ public final class EventLoop implements Executor, AutoCloseable {
 
   /**
    * Starts an event loop with a periodic tick.
+   *
    * @param tickNanos the interval between runs of {@code onTick}
    * @param afterTurn runs after each turn, including turns that only tick
-   * @param standIn an executor that runs turns while the loop thread is parked, or null. Using the thread that handles the tasks' output, such as the transport's sender, saves one wake-up. If it is busy, the tasks run at the next tick
+   * @param standIn an executor that runs turns while the loop thread is parked, or null. Using the
+   *     thread that handles the tasks' output, such as the transport's sender, saves one wake-up.
+   *     If it is busy, the tasks run at the next tick
    */
   public static EventLoop pulsing(
       String name,
@@ -156,15 +150,15 @@ public final class EventLoop implements Executor, AutoCloseable {
     }
   }
 
-  /**
-   * Takes ownership of the loop if it has no owner; returns whether that succeeded.
-   */
+  /** Takes ownership of the loop if it has no owner; returns whether that succeeded. */
   private boolean tryAcquire(Owner next) {
     return owner.compareAndSet(Owner.NOBODY, next) || owner.compareAndSet(Owner.ASKED, next);
   }
 
   /**
-   * Submits tasks and, if the loop thread is parked, runs one turn on the calling thread, because waking a thread takes longer than most turns.
+   * Submits tasks and, if the loop thread is parked, runs one turn on the calling thread, because
+   * waking a thread takes longer than most turns.
+   *
    * @param submitting submits the tasks. The caller must hold no lock that a task could wait for
    */
   public void lend(Runnable submitting) {
@@ -183,7 +177,9 @@ public final class EventLoop implements Executor, AutoCloseable {
   }
 
   /**
-   * Releases ownership after a caller's turn, leaving any remaining tasks to the loop thread. The queue is checked again after the release, because a task submitted just before it wakes no thread.
+   * Releases ownership after a caller's turn, leaving any remaining tasks to the loop thread. The
+   * queue is checked again after the release, because a task submitted just before it wakes no
+   * thread.
    */
   private void releaseFromCaller() {
     if (tasks.isEmpty() && owner.compareAndSet(Owner.CALLER, Owner.NOBODY)) {
@@ -197,7 +193,8 @@ public final class EventLoop implements Executor, AutoCloseable {
   }
 
   /**
-   * Runs the tasks submitted after the loop thread terminated, so that their callers do not wait forever.
+   * Runs the tasks submitted after the loop thread terminated, so that their callers do not wait
+   * forever.
    */
   private void drainAfterShutdown() {
     if (drainLock.isHeldByCurrentThread()) {
@@ -242,9 +239,7 @@ public final class EventLoop implements Executor, AutoCloseable {
     }
   }
 
-  /**
-   * Parks until a task arrives or a tick is due, and then reacquires ownership of the loop.
-   */
+  /** Parks until a task arrives or a tick is due, and then reacquires ownership of the loop. */
   private void sleep() {
     long pause = onTick == null ? Long.MAX_VALUE : Math.max(1, nextTick - ticker.nanos());
     owner.set(Owner.NOBODY);
@@ -281,7 +276,8 @@ public final class EventLoop implements Executor, AutoCloseable {
   }
 
   /**
-   * Closes the loop like {@link #close}, with a timeout; returns false if the thread did not terminate in time.
+   * Closes the loop like {@link #close}, with a timeout; returns false if the thread did not
+   * terminate in time.
    */
   public boolean closeWithin(long nanos) {
     closed = true;
@@ -291,9 +287,7 @@ public final class EventLoop implements Executor, AutoCloseable {
         || Threads.join(thread, nanos);
   }
 
-  /**
-   * Interrupts the loop thread.
-   */
+  /** Interrupts the loop thread. */
   public void interrupt() {
     thread.interrupt();
   }

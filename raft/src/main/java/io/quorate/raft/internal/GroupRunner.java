@@ -46,31 +46,24 @@ public final class GroupRunner {
   private final AtomicLong inboxBytes = new AtomicLong();
   private volatile RoleChange role = INITIAL_ROLE;
 
-  /**
-   * Confined to the event loop.
-   */
+  /** Confined to the event loop. */
   private final List<Consumer<RoleChange>> listeners = new ArrayList<>();
 
-  /**
-   * Confined to the event loop.
-   */
+  /** Confined to the event loop. */
   private final ProposalBatcher batcher = new ProposalBatcher();
 
-  /**
-   * When the last message from each peer arrived. Confined to the event loop.
-   */
+  /** When the last message from each peer arrived. Confined to the event loop. */
   private final Map<Long, long[]> lastContactNanos = new HashMap<>();
 
   private long tickNanos;
 
   /**
-   * Whether proposals are held back until the in-flight batch completes. Confined to the event loop.
+   * Whether proposals are held back until the in-flight batch completes. Confined to the event
+   * loop.
    */
   private boolean isHoldingProposals;
 
-  /**
-   * Whether the replica received any input in this turn. Confined to the event loop.
-   */
+  /** Whether the replica received any input in this turn. Confined to the event loop. */
   private boolean hadInput;
 
   private volatile @Nullable Replica replica;
@@ -90,7 +83,8 @@ public final class GroupRunner {
   }
 
   /**
-   * Returns an executor that runs tasks on the event loop, and ensures that {@link Replica#endTurn} is called after them.
+   * Returns an executor that runs tasks on the event loop, and ensures that {@link Replica#endTurn}
+   * is called after them.
    */
   public Executor lane() {
     return task ->
@@ -127,46 +121,37 @@ public final class GroupRunner {
     }
   }
 
-  /**
-   * Sets the replica. Must be called on the event loop.
-   */
+  /** Sets the replica. Must be called on the event loop. */
   public void start(Replica newReplica) {
     replica = newReplica;
     tickNanos = ticker.nanos();
     hadInput = true;
   }
 
-  /**
-   * Returns the size of the queued proposals in bytes. Thread-safe.
-   */
+  /** Returns the size of the queued proposals in bytes. Thread-safe. */
   public long proposalBytes() {
     return proposalBytes.get();
   }
 
-  /**
-   * Returns the size of the queued messages in bytes. Thread-safe.
-   */
+  /** Returns the size of the queued messages in bytes. Thread-safe. */
   public long inboxBytes() {
     return inboxBytes.get();
   }
 
-  /**
-   * Returns the node's current role. Thread-safe.
-   */
+  /** Returns the node's current role. Thread-safe. */
   public RoleChange role() {
     return role;
   }
 
-  /**
-   * Publishes a role change. Called by the replica on the event loop.
-   */
+  /** Publishes a role change. Called by the replica on the event loop. */
   public void roleChanged(RoleChange change) {
     role = change;
     listeners.forEach(listener -> listener.accept(change));
   }
 
   /**
-   * Registers a listener that receives the current role and every later change on the event loop. Thread-safe.
+   * Registers a listener that receives the current role and every later change on the event loop.
+   * Thread-safe.
    */
   public void listen(Consumer<RoleChange> listener) {
     run(
@@ -176,9 +161,7 @@ public final class GroupRunner {
         });
   }
 
-  /**
-   * Queues a proposal, or rejects it if the queue is full. Thread-safe.
-   */
+  /** Queues a proposal, or rejects it if the queue is full. Thread-safe. */
   public CompletableFuture<byte[]> propose(Proposal proposal) {
     int bytes = proposal.command().remaining() + EntryBatch.OVERHEAD_BYTES;
     if (proposalBytes.get() > 0 && proposalBytes.get() + bytes > proposalBytesMax) {
@@ -229,9 +212,7 @@ public final class GroupRunner {
     proposeAll();
   }
 
-  /**
-   * Queues a message; returns false if the inbox is full. Thread-safe.
-   */
+  /** Queues a message; returns false if the inbox is full. Thread-safe. */
   public boolean receive(long from, Message message, long stamp) {
     long bytes = bytes(message);
     if (inboxBytes.get() > 0 && inboxBytes.get() + bytes > inboxBytesMax) {
@@ -258,22 +239,19 @@ public final class GroupRunner {
     return bytes;
   }
 
-  /**
-   * Queues a read. Thread-safe.
-   */
+  /** Queues a read. Thread-safe. */
   public void read(ReadTask<?> task) {
     run(r -> r.read(task));
   }
 
-  /**
-   * Submits a task that accesses the replica on the event loop. Thread-safe.
-   */
+  /** Submits a task that accesses the replica on the event loop. Thread-safe. */
   public void run(Consumer<Replica> task) {
     lane().execute(() -> task.accept(replica()));
   }
 
   /**
-   * Returns the time since the last message from each peer that has sent one. Must be called on the event loop.
+   * Returns the time since the last message from each peer that has sent one. Must be called on the
+   * event loop.
    */
   public Map<Long, Duration> silences() {
     Map<Long, Duration> silences = new HashMap<>();
@@ -281,9 +259,7 @@ public final class GroupRunner {
     return silences;
   }
 
-  /**
-   * Fires the replica's timers. Must be called on the event loop.
-   */
+  /** Fires the replica's timers. Must be called on the event loop. */
   public void tick() {
     if (replica != null) {
       hadInput = true;
@@ -295,9 +271,7 @@ public final class GroupRunner {
     }
   }
 
-  /**
-   * Ends the replica's turn if it received any input. Must be called on the event loop.
-   */
+  /** Ends the replica's turn if it received any input. Must be called on the event loop. */
   public void endTurn() {
     if (isHoldingProposals) {
       proposeAll();
@@ -312,9 +286,7 @@ public final class GroupRunner {
     return requireNonNull(replica, "replica");
   }
 
-  /**
-   * Returns the {@link IdentityStamp} for outgoing messages. Thread-safe.
-   */
+  /** Returns the {@link IdentityStamp} for outgoing messages. Thread-safe. */
   public long stamp() {
     return replica().stamp();
   }

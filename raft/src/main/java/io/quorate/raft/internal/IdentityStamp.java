@@ -3,7 +3,9 @@ package io.quorate.raft.internal;
 import java.util.HexFormat;
 
 /**
- * Encodes a group's identity, the equivalent of a cluster id, as one number: the <em>stamp</em>. A node attaches it to its messages and stores it with its snapshots. The upper 62 bits are the identity, the next bit is {@link #MIXED}, and the lowest is set once the identity is final.
+ * Encodes a group's identity, the equivalent of a cluster id, as one number: the <em>stamp</em>. A
+ * node attaches it to its messages and stores it with its snapshots. The upper 62 bits are the
+ * identity, the next bit is {@link #MIXED}, and the lowest is set once the identity is final.
  */
 public final class IdentityStamp {
   /** The sender runs an earlier release, or its transport carries no stamps. */
@@ -58,9 +60,7 @@ public final class IdentityStamp {
     return provisional(stamp) | 1;
   }
 
-  /**
-   * Returns whether both stamps contain an identity and the identities differ.
-   */
+  /** Returns whether both stamps contain an identity and the identities differ. */
   public static boolean conflict(long one, long other) {
     return isPresent(one) && isPresent(other) && provisional(one) != provisional(other);
   }

@@ -6,7 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes each snapshot of a group on its own daemon thread, which can be abandoned if it blocks at shutdown.
+ * Writes each snapshot of a group on its own daemon thread, which can be abandoned if it blocks at
+ * shutdown.
  */
 public final class SnapshotExecutor implements Executor {
   private final String name;
@@ -16,6 +17,7 @@ public final class SnapshotExecutor implements Executor {
 
   /**
    * Creates an executor without starting a thread.
+   *
    * @param slots limits the concurrent snapshot writes across all groups of a server
    */
   public SnapshotExecutor(String name, Semaphore slots) {
@@ -47,17 +49,13 @@ public final class SnapshotExecutor implements Executor {
     }
   }
 
-  /**
-   * Waits for the current snapshot write to finish; returns false on timeout.
-   */
+  /** Waits for the current snapshot write to finish; returns false on timeout. */
   public boolean await(long nanos) {
     Thread thread = latest;
     return thread == null || Threads.join(thread, nanos);
   }
 
-  /**
-   * Interrupts the writer and releases its permit, even if the thread does not terminate.
-   */
+  /** Interrupts the writer and releases its permit, even if the thread does not terminate. */
   public void abandon() {
     Thread thread = latest;
     if (thread != null) {

@@ -7,9 +7,7 @@ import java.util.concurrent.TimeUnit;
 final class Threads {
   private Threads() {}
 
-  /**
-   * Joins a thread uninterruptibly, preserving the interrupt flag; returns false on timeout.
-   */
+  /** Joins a thread uninterruptibly, preserving the interrupt flag; returns false on timeout. */
   static boolean join(Thread thread, long nanos) {
     long began = Ticker.system().nanos();
     boolean interrupted = false;

@@ -1,5 +1,7 @@
 /**
- * The runtime of a server: single-threaded {@link io.quorate.raft.internal.EventLoop event loops}, a {@link io.quorate.raft.internal.GroupRunner} for each group, and the encoding of responses to forwarded proposals.
+ * The runtime of a server: single-threaded {@link io.quorate.raft.internal.EventLoop event loops},
+ * a {@link io.quorate.raft.internal.GroupRunner} for each group, and the encoding of responses to
+ * forwarded proposals.
  */
 @NullMarked
 package io.quorate.raft.internal;

@@ -8,7 +8,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The in-memory metadata of a log: the first index, term and size of each batch, and the configurations that the log contains. The payloads are held by the store.
+ * The in-memory metadata of a log: the first index, term and size of each batch, and the
+ * configurations that the log contains. The payloads are held by the store.
  *
  * <pre>
  *   1 ...... baseIndex | baseIndex+1 ............ lastIndex
@@ -27,7 +28,8 @@ public final class LogIndex {
   private IndexedMembership baseMembership;
 
   /**
-   * Parallel arrays that hold, for batch i at {@code from + i}, its first index, its term and the cumulative size up to its end.
+   * Parallel arrays that hold, for batch i at {@code from + i}, its first index, its term and the
+   * cumulative size up to its end.
    */
   private long[] firsts = new long[16];
 
@@ -36,9 +38,7 @@ public final class LogIndex {
   private int from;
   private int count;
 
-  /**
-   * The configurations after the base index, in ascending order.
-   */
+  /** The configurations after the base index, in ascending order. */
   private final List<IndexedMembership> memberships = new ArrayList<>();
 
   private long lastIndex;
@@ -92,9 +92,7 @@ public final class LogIndex {
     return count;
   }
 
-  /**
-   * Returns the latest configuration in the log, whether or not it is committed.
-   */
+  /** Returns the latest configuration in the log, whether or not it is committed. */
   public Membership membership() {
     return latest().membership;
   }
@@ -136,9 +134,7 @@ public final class LogIndex {
     return index == baseIndex ? baseTerm : terms[slot(index)];
   }
 
-  /**
-   * Returns whether the entry at {@code index} is known and has the given term.
-   */
+  /** Returns whether the entry at {@code index} is known and has the given term. */
   public boolean matches(long index, long term) {
     return knows(index) && term(index) == term;
   }
@@ -149,7 +145,8 @@ public final class LogIndex {
   }
 
   /**
-   * Returns the last index of the batch that holds {@code index}, or the base index if that entry is compacted.
+   * Returns the last index of the batch that holds {@code index}, or the base index if that entry
+   * is compacted.
    */
   public long batchLast(long index) {
     if (index <= baseIndex) {
@@ -181,7 +178,8 @@ public final class LogIndex {
   }
 
   /**
-   * Returns the first index of the longest suffix of whole batches that fits into {@code bytesMax}, or {@code lastIndex() + 1} if not even the last batch fits.
+   * Returns the first index of the longest suffix of whole batches that fits into {@code bytesMax},
+   * or {@code lastIndex() + 1} if not even the last batch fits.
    */
   public long firstOfTail(long bytesMax) {
     long limit = compactedBytes + bytes() - bytesMax;

@@ -21,7 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The peer addresses that this node has learned at runtime, persisted in {@code addresses.json}. An address set by an operator overrides the configured one. An address from another node's configuration is used only if none is configured locally. Thread-safe.
+ * The peer addresses that this node has learned at runtime, persisted in {@code addresses.json}. An
+ * address set by an operator overrides the configured one. An address from another node's
+ * configuration is used only if none is configured locally. Thread-safe.
  */
 final class AddressBook {
   private static final Logger LOG = LoggerFactory.getLogger(OperatorService.class);
@@ -31,6 +33,7 @@ final class AddressBook {
 
   /**
    * The address of a node.
+   *
    * @param version 0 for a configured address; increases with each address that an operator sets
    */
   record Entry(String node, String address, long version) {
@@ -44,7 +47,8 @@ final class AddressBook {
     }
 
     /**
-     * Returns the entry with the higher version. Concurrent updates are ordered by address, so that all nodes converge on the same one.
+     * Returns the entry with the higher version. Concurrent updates are ordered by address, so that
+     * all nodes converge on the same one.
      */
     Entry newer(Entry other) {
       return other.version > version
@@ -90,7 +94,8 @@ final class AddressBook {
   }
 
   /**
-   * Merges entries into the address book. They take effect even if they cannot be persisted; the next merge retries the write.
+   * Merges entries into the address book. They take effect even if they cannot be persisted; the
+   * next merge retries the write.
    */
   void merge(Collection<Entry> more) {
     lock.lock();
@@ -134,16 +139,15 @@ final class AddressBook {
     return all;
   }
 
-  /**
-   * Sets a node's address on behalf of an operator, overriding all known versions.
-   */
+  /** Sets a node's address on behalf of an operator, overriding all known versions. */
   void put(long node, PeerAddress address) {
     long latest = learnt.values().stream().mapToLong(Entry::version).max().orElse(0);
     merge(List.of(new Entry(NodeReport.text(node), address.toString(), latest + 1)));
   }
 
   /**
-   * Returns the effective addresses. For this node, an address learned from its peers takes precedence over the advertised one.
+   * Returns the effective addresses. For this node, an address learned from its peers takes
+   * precedence over the advertised one.
    */
   Map<Long, PeerAddress> all() {
     Map<Long, PeerAddress> all = overlayOn(port.peers());
@@ -151,9 +155,7 @@ final class AddressBook {
     return all;
   }
 
-  /**
-   * Returns the effective addresses with their versions, for sending to other nodes.
-   */
+  /** Returns the effective addresses with their versions, for sending to other nodes. */
   List<Entry> entries() {
     Map<Long, Entry> entries = new TreeMap<>();
     all()

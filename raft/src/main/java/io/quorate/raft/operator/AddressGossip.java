@@ -16,7 +16,8 @@ final class AddressGossip implements Runnable {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   /**
-   * The number of rounds after which the addresses are resent to all members, in case one has lost its directory.
+   * The number of rounds after which the addresses are resent to all members, in case one has lost
+   * its directory.
    */
   private static final int RESEND_ROUNDS = 10;
 
@@ -35,7 +36,8 @@ final class AddressGossip implements Runnable {
         delivered.clear();
       }
       List<AddressBook.Entry> entries = nodes.addresses().entries();
-      List<String> due = members().stream().filter(id -> !entries.equals(delivered.get(id))).toList();
+      List<String> due =
+          members().stream().filter(id -> !entries.equals(delivered.get(id))).toList();
       Set<String> failed = nodes.sendAddresses(due);
       due.stream().filter(id -> !failed.contains(id)).forEach(id -> delivered.put(id, entries));
       LockSupport.parkNanos(INTERVAL.toNanos());

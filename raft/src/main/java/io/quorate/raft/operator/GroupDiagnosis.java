@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Derives the health of a group from the reports of its nodes. Performs no I/O.
+ *
  * @param self the node that collected the reports, which include its own
  * @param answers the report of each node that responded, by id
  * @param failures the error for each node that did not respond, by id
@@ -32,7 +33,8 @@ record GroupDiagnosis(
   private static final long FREE_BYTES_MIN = 256 << 20;
 
   /**
-   * Returns the most authoritative report, preferring a leader, then the highest term, then the longest log.
+   * Returns the most authoritative report, preferring a leader, then the highest term, then the
+   * longest log.
    */
   NodeReport best() {
     return Collections.max(
@@ -43,7 +45,8 @@ record GroupDiagnosis(
   }
 
   /**
-   * Returns whether a node responded or is in contact with the leader. The latter covers nodes without an operator service.
+   * Returns whether a node responded or is in contact with the leader. The latter covers nodes
+   * without an operator service.
    */
   private boolean isReachable(String id) {
     return answers.containsKey(id) || (best().leads() && !isSilent(id));
@@ -57,16 +60,15 @@ record GroupDiagnosis(
   }
 
   /**
-   * Returns whether a member responded although the leader still considers it inactive, as happens just after a restart.
+   * Returns whether a member responded although the leader still considers it inactive, as happens
+   * just after a restart.
    */
   boolean isAnyReturning() {
     return best().members().keySet().stream()
         .anyMatch(id -> answers.containsKey(id) && isSilent(id));
   }
 
-  /**
-   * Returns whether a node is known to be able to acknowledge new commands.
-   */
+  /** Returns whether a node is known to be able to acknowledge new commands. */
   boolean isHealthy(String id) {
     NodeReport node = answers.get(id);
     return node != null
@@ -78,7 +80,8 @@ record GroupDiagnosis(
   }
 
   /**
-   * Returns how many more of these voters may fail; negative if the healthy ones are not a majority.
+   * Returns how many more of these voters may fail; negative if the healthy ones are not a
+   * majority.
    */
   int failuresTolerated(Set<String> voters) {
     return (int) voters.stream().filter(this::isHealthy).count() - (voters.size() / 2 + 1);
@@ -89,7 +92,9 @@ record GroupDiagnosis(
     int failuresTolerated =
         Math.min(
             failuresTolerated(best.voters()),
-            best.formerVoters().isEmpty() ? Integer.MAX_VALUE : failuresTolerated(best.formerVoters()));
+            best.formerVoters().isEmpty()
+                ? Integer.MAX_VALUE
+                : failuresTolerated(best.formerVoters()));
     List<String> problems = groupProblems(best, failuresTolerated);
     List<GroupReport.Member> members = new ArrayList<>();
     best.members()
@@ -112,7 +117,11 @@ record GroupDiagnosis(
             });
     members.sort(Comparator.comparing(member -> new BigInteger(member.id())));
     return new GroupReport(
-        group, best.leads() ? best.id() : null, failuresTolerated, List.copyOf(members), List.copyOf(problems));
+        group,
+        best.leads() ? best.id() : null,
+        failuresTolerated,
+        List.copyOf(members),
+        List.copyOf(problems));
   }
 
   private Optional<Long> silence(String id) {
@@ -142,7 +151,8 @@ record GroupDiagnosis(
                       .map(millis -> " for " + ReportText.time(millis))
                       .orElse("");
       problems.add(
-          "%s of %s voters %s: %s".formatted(unhealthy.size(), voters.size(), how, consequence(failuresTolerated)));
+          "%s of %s voters %s: %s"
+              .formatted(unhealthy.size(), voters.size(), how, consequence(failuresTolerated)));
     }
     if (!best.leads() && !voters.isEmpty()) {
       problems.add(
@@ -166,7 +176,9 @@ record GroupDiagnosis(
     if (failuresTolerated < 0) {
       return "the others do not form a majority";
     }
-    return failuresTolerated == 0 ? "the next failure stops this group" : failuresTolerated + " more may fail";
+    return failuresTolerated == 0
+        ? "the next failure stops this group"
+        : failuresTolerated + " more may fail";
   }
 
   private HealthNote note(String id) {

@@ -21,18 +21,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operator commands that change the membership or transfer leadership. They are forwarded to the leader, which validates and executes them.
+ * The operator commands that change the membership or transfer leadership. They are forwarded to
+ * the leader, which validates and executes them.
  */
 final class LeaderCommands {
   /**
-   * How long to retry while there is no leader. It outlasts an election, but lets a command fail before its full timeout if the quorum is lost.
+   * How long to retry while there is no leader. It outlasts an election, but lets a command fail
+   * before its full timeout if the quorum is lost.
    */
   private static final Duration LEADER_WAIT = Duration.ofSeconds(15);
 
   private final Nodes nodes;
 
   /**
-   * The groups with a removal in progress. Removals are serialized, because two that each pass the quorum check could together lose the quorum.
+   * The groups with a removal in progress. Removals are serialized, because two that each pass the
+   * quorum check could together lose the quorum.
    */
   private final Set<Integer> removing = ConcurrentHashMap.newKeySet();
 
@@ -48,7 +51,9 @@ final class LeaderCommands {
 
   /**
    * Retries an attempt that had no effect because the leader or the membership was changing.
-   * @param leaderWait supplies the retry deadline. It starts at the first failure, because the first attempt may itself have waited for slow nodes
+   *
+   * @param leaderWait supplies the retry deadline. It starts at the first failure, because the
+   *     first attempt may itself have waited for slow nodes
    */
   static String repeat(Supplier<String> attempt, TimeLimit time, Supplier<TimeLimit> leaderWait) {
     TimeLimit retryDeadline = null;
@@ -135,7 +140,9 @@ final class LeaderCommands {
   }
 
   /**
-   * Probes the node at an address, and rejects the command if the wrong node responds or adding it would be unsafe.
+   * Probes the node at an address, and rejects the command if the wrong node responds or adding it
+   * would be unsafe.
+   *
    * @return the error if the node is unreachable; {@code null} if it responds
    */
   private @Nullable String probeFailure(Request request, PeerAddress address, boolean isMember) {
@@ -217,7 +224,9 @@ final class LeaderCommands {
     String id = id(request);
     GroupDiagnosis survey =
         nodes.survey(
-            request.group(), time, now -> request.acceptsRisk() || now.failuresTolerated(others(now, id)) >= 0);
+            request.group(),
+            time,
+            now -> request.acceptsRisk() || now.failuresTolerated(others(now, id)) >= 0);
     if (kind(survey, id).equals(NodeReport.VOTER)) {
       Set<String> rest = others(survey, id);
       if (rest.isEmpty()) {
@@ -278,7 +287,8 @@ final class LeaderCommands {
   }
 
   /**
-   * Waits for the id of the new leader, which a node that has stepped down learns only from that leader's first message.
+   * Waits for the id of the new leader, which a node that has stepped down learns only from that
+   * leader's first message.
    */
   static long awaitLeader(LongSupplier known, TimeLimit time) {
     AtomicLong leader = new AtomicLong();

@@ -20,18 +20,15 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Queries the local node and the operator services of its peers. Thread-safe; methods block.
- */
+/** Queries the local node and the operator services of its peers. Thread-safe; methods block. */
 record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook addresses) {
   /**
-   * The timeout for a query to a consensus thread. Remote calls add the same amount for the network.
+   * The timeout for a query to a consensus thread. Remote calls add the same amount for the
+   * network.
    */
   static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
-  /**
-   * How long slow nodes are retried before a command is rejected.
-   */
+  /** How long slow nodes are retried before a command is rejected. */
   private static final Duration SLOW_NODE_WAIT = Duration.ofSeconds(20);
 
   long self() {
@@ -96,7 +93,8 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
   }
 
   /**
-   * Fetches a node's report. A report from a node with a different group identity is rejected, because its term and membership would distort the diagnosis.
+   * Fetches a node's report. A report from a node with a different group identity is rejected,
+   * because its term and membership would distort the diagnosis.
    */
   private NodeReport report(
       int group, long node, @Nullable PeerAddress address, Map<String, HealthNote> notes) {
@@ -117,7 +115,8 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
   }
 
   /**
-   * Collects reports from all members concurrently, and then from any further members that the most authoritative report lists.
+   * Collects reports from all members concurrently, and then from any further members that the most
+   * authoritative report lists.
    */
   GroupDiagnosis survey(int group) {
     NodeReport own = own(group);
@@ -148,7 +147,9 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
   }
 
   /**
-   * Collects reports for the safety check of a change. Retries while the check fails and some node is slow, so that a briefly busy node, such as one that has just started, does not cause a rejection.
+   * Collects reports for the safety check of a change. Retries while the check fails and some node
+   * is slow, so that a briefly busy node, such as one that has just started, does not cause a
+   * rejection.
    */
   GroupDiagnosis survey(int group, TimeLimit time, Predicate<GroupDiagnosis> allows) {
     TimeLimit retryDeadline = TimeLimit.of(SLOW_NODE_WAIT);
@@ -165,9 +166,7 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
     }
   }
 
-  /**
-   * Sends the address book to the given nodes; returns those for which the call failed.
-   */
+  /** Sends the address book to the given nodes; returns those for which the call failed. */
   Set<String> sendAddresses(Collection<String> to) {
     Request request =
         new Request(Request.Command.ADDRESSES, 0, 0, null, false, 1, null, addresses.entries());
@@ -181,9 +180,7 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
         .keySet();
   }
 
-  /**
-   * Runs a task for each node concurrently; returns the error messages by node id.
-   */
+  /** Runs a task for each node concurrently; returns the error messages by node id. */
   private static Map<String, String> runConcurrently(Collection<String> ids, LongConsumer task) {
     Map<String, String> failures = new ConcurrentHashMap<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -128,7 +128,8 @@ public final class OperatorService implements AutoCloseable {
   }
 
   /**
-   * Checks readiness with a linearizable read. The read is skipped while there is no leader, because the reads of repeated probes would accumulate.
+   * Checks readiness with a linearizable read. The read is skipped while there is no leader,
+   * because the reads of repeated probes would accumulate.
    */
   private static CompletableFuture<Boolean> isReady(RaftNode node) {
     return node.status()
@@ -203,7 +204,8 @@ public final class OperatorService implements AutoCloseable {
   }
 
   /**
-   * Takes a snapshot and returns its path. If there is a leader, a linearizable read comes first, so that the snapshot includes every acknowledged write.
+   * Takes a snapshot and returns its path. If there is a leader, a linearizable read comes first,
+   * so that the snapshot includes every acknowledged write.
    */
   private String snapshot(int group, TimeLimit time) {
     RaftNode node = nodes.node(group);

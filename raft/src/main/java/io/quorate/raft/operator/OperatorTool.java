@@ -65,7 +65,8 @@ public final class OperatorTool {
   }
 
   /**
-   * Runs the tool. Exits with 0 on success, 1 if the command failed or the group is unhealthy, and 2 for invalid arguments.
+   * Runs the tool. Exits with 0 on success, 1 if the command failed or the group is unhealthy, and
+   * 2 for invalid arguments.
    */
   public static void main(String[] arguments) {
     System.exit(
@@ -115,9 +116,7 @@ public final class OperatorTool {
     return arguments.isOn(option);
   }
 
-  /**
-   * Parses {@code --node} as an unsigned, nonzero id.
-   */
+  /** Parses {@code --node} as an unsigned, nonzero id. */
   private long node() {
     String value = arguments.required("--node");
     try {

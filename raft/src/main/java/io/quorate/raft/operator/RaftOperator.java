@@ -24,7 +24,8 @@ public final class RaftOperator {
   private static final Duration POLL = Duration.ofMillis(250);
 
   /**
-   * Added to the call's deadline, so that the node's more specific timeout error arrives before the client gives up.
+   * Added to the call's deadline, so that the node's more specific timeout error arrives before the
+   * client gives up.
    */
   private static final Duration MARGIN = Duration.ofSeconds(10);
 
@@ -90,7 +91,8 @@ public final class RaftOperator {
     return Reply.of(
         () ->
             service.apply(
-                request, MARGIN.plus(command == Command.STATUS ? Nodes.RESPONSE_TIMEOUT : timeout)));
+                request,
+                MARGIN.plus(command == Command.STATUS ? Nodes.RESPONSE_TIMEOUT : timeout)));
   }
 
   /**

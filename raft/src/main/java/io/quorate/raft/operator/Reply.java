@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The response to a {@link Request}.
+ *
  * @param failure the kind of failure; {@code null} on success
  * @param text a description of the result or the error
  */
@@ -26,6 +27,7 @@ record Reply(
 
   /**
    * Makes a call and decodes the reply.
+   *
    * @throws OperatorException if the transport, the decoding or the remote command failed
    */
   static Reply of(Supplier<byte[]> call) {

@@ -9,9 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/**
- * Formats group reports as human-readable text.
- */
+/** Formats group reports as human-readable text. */
 final class ReportText {
   private static final String UNKNOWN = "-";
 
@@ -50,7 +48,8 @@ final class ReportText {
   }
 
   /**
-   * Replaces control characters, so that text from other nodes or from exceptions cannot inject terminal escape sequences.
+   * Replaces control characters, so that text from other nodes or from exceptions cannot inject
+   * terminal escape sequences.
    */
   static String line(String text) {
     return text.replaceAll("\\p{Cc}+", " ");

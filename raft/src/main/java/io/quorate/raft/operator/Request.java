@@ -8,9 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request to an operator service, encoded as JSON.
+ *
  * @param node the node to which the command applies; 0 for none
  * @param acceptsRisk whether to execute the command even if it is unsafe
- * @param recipient the intended receiver as {@code CLUSTER/ID}, set only on requests between nodes. Such a request is never forwarded
+ * @param recipient the intended receiver as {@code CLUSTER/ID}, set only on requests between nodes.
+ *     Such a request is never forwarded
  * @param addresses the payload of {@link Command#ADDRESSES}
  */
 record Request(
@@ -25,9 +27,7 @@ record Request(
   static final Codec<Request> JSON = Codec.json(Request.class);
   static final Duration TIMEOUT_MAX = Duration.ofDays(1);
 
-  /**
-   * The kind of request. {@code REPORT} and {@code ADDRESSES} are used only between nodes.
-   */
+  /** The kind of request. {@code REPORT} and {@code ADDRESSES} are used only between nodes. */
   enum Command {
     STATUS,
     ADD,

@@ -11,9 +11,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/**
- * The deadline of an operator command, on the monotonic clock.
- */
+/** The deadline of an operator command, on the monotonic clock. */
 record TimeLimit(long endNanos) {
   private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
@@ -21,9 +19,7 @@ record TimeLimit(long endNanos) {
     return new TimeLimit(Ticker.system().nanos() + time.toNanos());
   }
 
-  /**
-   * Returns the remaining time, but at least one millisecond.
-   */
+  /** Returns the remaining time, but at least one millisecond. */
   Duration left() {
     return Duration.ofNanos(Math.max(1_000_000, endNanos - Ticker.system().nanos()));
   }
@@ -33,16 +29,15 @@ record TimeLimit(long endNanos) {
   }
 
   /**
-   * Sleeps before a retry; returns false if the deadline is too close or the thread was interrupted.
+   * Sleeps before a retry; returns false if the deadline is too close or the thread was
+   * interrupted.
    */
   boolean pause() {
     LockSupport.parkNanos(RETRY_DELAY.toNanos());
     return left().compareTo(RETRY_DELAY) > 0 && !Thread.currentThread().isInterrupted();
   }
 
-  /**
-   * Polls until a condition holds, and fails with the given message if the deadline expires.
-   */
+  /** Polls until a condition holds, and fails with the given message if the deadline expires. */
   void until(BooleanSupplier condition, String timeoutMessage) {
     while (!condition.getAsBoolean()) {
       if (!pause()) {
@@ -51,9 +46,7 @@ record TimeLimit(long endNanos) {
     }
   }
 
-  /**
-   * Waits for a result, and fails with the given message if the deadline expires.
-   */
+  /** Waits for a result, and fails with the given message if the deadline expires. */
   <T> T await(CompletableFuture<T> result, String timeoutMessage) {
     try {
       return result.get(left().toNanos(), TimeUnit.NANOSECONDS);

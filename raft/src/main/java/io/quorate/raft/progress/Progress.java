@@ -57,9 +57,7 @@ public final class Progress {
   /** SNAPSHOT: the last entry of the snapshot that is being sent. */
   private long pendingSnapshot;
 
-  /**
-   * Whether the follower is receiving a snapshot or the entries that follow it.
-   */
+  /** Whether the follower is receiving a snapshot or the entries that follow it. */
   private boolean catchingUp;
 
   /** The last commit index that was sent, and the last one that the follower has acknowledged. */
@@ -70,33 +68,32 @@ public final class Progress {
   /** When the last message came from the follower. */
   private long lastActiveNanos;
 
-  /**
-   * The last heartbeat round that the follower acknowledged.
-   */
+  /** The last heartbeat round that the follower acknowledged. */
   private long round;
 
   /** The boot of the follower that {@code match} belongs to. */
   private long boot;
 
   /**
-   * Whether the follower announced this boot in the start handshake. If so, messages with any other boot number are ignored.
+   * Whether the follower announced this boot in the start handshake. If so, messages with any other
+   * boot number are ignored.
    */
   private boolean announced;
 
-  /**
-   * Whether the follower has held all committed entries at some point since its last restart.
-   */
+  /** Whether the follower has held all committed entries at some point since its last restart. */
   private boolean complete;
 
   /**
-   * Whether the follower has lost data and awaits readmission. {@code lostSince} is the highest non-voter index that it may have reported before the loss.
+   * Whether the follower has lost data and awaits readmission. {@code lostSince} is the highest
+   * non-voter index that it may have reported before the loss.
    */
   private boolean lost;
 
   private long lostSince;
 
   /**
-   * The latest heartbeat round that had been sent when the follower last reported a non-voter index.
+   * The latest heartbeat round that had been sent when the follower last reported a non-voter
+   * index.
    */
   private long tookInRound;
 
@@ -336,7 +333,8 @@ public final class Progress {
    * Records a heartbeat response. Messages that were sent before that heartbeat and are still
    * unacknowledged may have been lost.
    */
-  public void heartbeatAnswered(long answered, int followerPriority, long lastIndex, long commitIndex) {
+  public void heartbeatAnswered(
+      long answered, int followerPriority, long lastIndex, long commitIndex) {
     round = Math.max(round, answered);
     priority = followerPriority;
     if (answered > probeRound) {
@@ -376,7 +374,9 @@ public final class Progress {
   }
 
   /**
-   * Records the follower's {@linkplain io.quorate.raft.core.Starts#since non-voter index}, or 0 if it has none. An index from after its data loss shows that it is being readmitted, so its acknowledgements count again.
+   * Records the follower's {@linkplain io.quorate.raft.core.Starts#since non-voter index}, or 0 if
+   * it has none. An index from after its data loss shows that it is being readmitted, so its
+   * acknowledgements count again.
    */
   public void tookIn(long since) {
     lost &= since <= lostSince;

@@ -9,12 +9,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admission control: rejects input that the disk or the state machine cannot handle. This must happen before the input reaches the core, which cannot undo an append.
+ * Admission control: rejects input that the disk or the state machine cannot handle. This must
+ * happen before the input reaches the core, which cannot undo an append.
  */
 record Admission(ReplicaConfig config, RaftCore core, ReplicaStore store, SnapshotVault vault) {
-  /**
-   * Returns the part of a message that may be passed to the core, or {@code null} to drop it.
-   */
+  /** Returns the part of a message that may be passed to the core, or {@code null} to drop it. */
   @Nullable Message of(Message message) {
     return switch (message) {
       case Message.Append append when !append.batches().isEmpty() && !store.hasRoom() ->
@@ -25,7 +24,8 @@ record Admission(ReplicaConfig config, RaftCore core, ReplicaStore store, Snapsh
   }
 
   /**
-   * Trims a request to the batches before its first command. No-op and configuration entries fit into the reserved disk space, so reads and membership changes keep working on a full disk.
+   * Trims a request to the batches before its first command. No-op and configuration entries fit
+   * into the reserved disk space, so reads and membership changes keep working on a full disk.
    */
   private static @Nullable Message beforeCommands(Message.Append append) {
     List<EntryBatch> small =
@@ -44,7 +44,8 @@ record Admission(ReplicaConfig config, RaftCore core, ReplicaStore store, Snapsh
   }
 
   /**
-   * Returns the reason to reject proposals, given the size of the apply backlog, or {@code null} to pass them to the core.
+   * Returns the reason to reject proposals, given the size of the apply backlog, or {@code null} to
+   * pass them to the core.
    */
   @Nullable Refusal refusal(long backlogBytes) {
     if (!core.isLeader()) {

@@ -43,17 +43,13 @@ final class Applier {
 
   private final StateMachine machine;
 
-  /**
-   * The state machine if it is durable; otherwise null.
-   */
+  /** The state machine if it is durable; otherwise null. */
   private final @Nullable DurableStore durable;
 
   /** The results that wait for the durable machine's commit. Used on its executor only. */
   private final List<Runnable> uncommitted = new ArrayList<>();
 
-  /**
-   * A counter of completed work on the state machine's thread, used to detect stalls.
-   */
+  /** A counter of completed work on the state machine's thread, used to detect stalls. */
   private final AtomicLong progress = new AtomicLong();
 
   private final AtomicInteger queuedReads = new AtomicInteger();
@@ -93,7 +89,11 @@ final class Applier {
   private final List<ReadTask<?>> held = new ArrayList<>();
 
   Applier(
-      StateMachine machine, Lanes lanes, long bytesMax, Runnable pump, Consumer<Throwable> onFailure) {
+      StateMachine machine,
+      Lanes lanes,
+      long bytesMax,
+      Runnable pump,
+      Consumer<Throwable> onFailure) {
     this.machine = machine;
     durable = machine instanceof DurableStore store ? store : null;
     this.lanes = lanes;
@@ -104,7 +104,8 @@ final class Applier {
   }
 
   /**
-   * Returns whether the apply queue has capacity for more entries. If not, {@code pump} is called once it has.
+   * Returns whether the apply queue has capacity for more entries. If not, {@code pump} is called
+   * once it has.
    */
   boolean hasRoom() {
     if (outstandingBytes.get() < bytesMax) {
@@ -115,9 +116,7 @@ final class Applier {
     return outstandingBytes.get() < bytesMax && isPumpRequested.compareAndSet(true, false);
   }
 
-  /**
-   * Returns the index of the last applied entry. Thread-safe.
-   */
+  /** Returns the index of the last applied entry. Thread-safe. */
   long appliedIndex() {
     return appliedIndex;
   }
@@ -319,7 +318,8 @@ final class Applier {
   }
 
   /**
-   * Syncs a durable state machine and then runs {@code next}. The sync must precede log compaction: otherwise a crash could lose applied entries that can no longer be replayed from the log.
+   * Syncs a durable state machine and then runs {@code next}. The sync must precede log compaction:
+   * otherwise a crash could lose applied entries that can no longer be replayed from the log.
    */
   private void afterSync(Consumer<Boolean> done, Runnable next) {
     Body task =

@@ -12,11 +12,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks a membership change from its first configuration entry until the caller's future is completed.
+ * Tracks a membership change from its first configuration entry until the caller's future is
+ * completed.
  */
 final class AwaitedChange {
   /**
-   * How long to wait for new voters to catch up before completing the future with a membership in which they are not voters yet.
+   * How long to wait for new voters to catch up before completing the future with a membership in
+   * which they are not voters yet.
    */
   private static final long PROMOTION_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -25,14 +27,10 @@ final class AwaitedChange {
   private final long term;
   private final long index;
 
-  /**
-   * Whether the first configuration entry of the change is committed.
-   */
+  /** Whether the first configuration entry of the change is committed. */
   private boolean isCommitted;
 
-  /**
-   * The latest committed membership, while it reflects only part of the requested change.
-   */
+  /** The latest committed membership, while it reflects only part of the requested change. */
   private @Nullable Membership partial;
 
   private long partialSince;
@@ -45,9 +43,7 @@ final class AwaitedChange {
     this.index = begin.firstIndex();
   }
 
-  /**
-   * Handles a committed batch; returns whether the future is now complete.
-   */
+  /** Handles a committed batch; returns whether the future is now complete. */
   boolean committed(EntryBatch batch, long nowNanos) {
     if (!isCommitted) {
       if (batch.firstIndex() == index && batch.term() == term) {
@@ -62,9 +58,7 @@ final class AwaitedChange {
         && completeIfDone(members, nowNanos);
   }
 
-  /**
-   * Handles an installed snapshot; returns whether the future is now complete.
-   */
+  /** Handles an installed snapshot; returns whether the future is now complete. */
   boolean restored(SnapshotMark mark, long nowNanos) {
     if (completeIfDone(mark.membership(), nowNanos)) {
       return true;
@@ -104,7 +98,8 @@ final class AwaitedChange {
   }
 
   /**
-   * Completes the future with the partial membership if the wait for new voters has timed out; returns whether it did.
+   * Completes the future with the partial membership if the wait for new voters has timed out;
+   * returns whether it did.
    */
   boolean completeIfOverdue(long nowNanos) {
     Membership known = partial;

@@ -7,9 +7,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.function.LongConsumer;
 
-/**
- * Stream wrappers that report the number of bytes read or written.
- */
+/** Stream wrappers that report the number of bytes read or written. */
 final class Counting {
   private Counting() {}
 

@@ -9,7 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads committed entries and passes them to the state machine, subject to backpressure from the {@link Applier}. Confined to the event loop.
+ * Loads committed entries and passes them to the state machine, subject to backpressure from the
+ * {@link Applier}. Confined to the event loop.
  */
 final class EntryFeed {
   private final Replica replica;
@@ -65,7 +66,9 @@ final class EntryFeed {
   }
 
   /**
-   * Advances the core's commit index to the last entry in a durable state machine. A new leader could otherwise deadlock: it may need a follower in order to commit anything, while that follower needs a snapshot, which can only be taken of committed state.
+   * Advances the core's commit index to the last entry in a durable state machine. A new leader
+   * could otherwise deadlock: it may need a follower in order to commit anything, while that
+   * follower needs a snapshot, which can only be taken of committed state.
    */
   void confirm(long stamp, long now) {
     if (unconfirmed != null && unconfirmed.mayBelongTo(stamp)) {
@@ -105,12 +108,14 @@ final class EntryFeed {
       long first = handedIndex + 1;
       long last = core.lastWithin(first, wantedIndex, bytesMax);
       loading = true;
-      effects.load(first, last, batches -> loaded(first, batches), failure -> notLoaded(first, failure));
+      effects.load(
+          first, last, batches -> loaded(first, batches), failure -> notLoaded(first, failure));
     }
   }
 
   /**
-   * Handles a failed read of entries, which is fatal unless a snapshot has replaced them in the meantime.
+   * Handles a failed read of entries, which is fatal unless a snapshot has replaced them in the
+   * meantime.
    */
   private void notLoaded(long first, IOException why) {
     loading = false;

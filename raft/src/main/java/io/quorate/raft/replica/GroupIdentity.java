@@ -18,7 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Establishes a random identity for the group, like a cluster id, and rejects messages from nodes with a different one. The consistency check (paper §5.3) compares only terms and indexes, which two unrelated groups can share, so their logs could otherwise be mixed undetected. Each message carries its sender's identity as a {@linkplain IdentityStamp stamp}. Confined to the event loop.
+ * Establishes a random identity for the group, like a cluster id, and rejects messages from nodes
+ * with a different one. The consistency check (paper §5.3) compares only terms and indexes, which
+ * two unrelated groups can share, so their logs could otherwise be mixed undetected. Each message
+ * carries its sender's identity as a {@linkplain IdentityStamp stamp}. Confined to the event loop.
  *
  * <p>The first leader creates the identity, and followers take it from their leader. It becomes
  * final when an entry that was sent with it is committed: every later leader has that entry (§5.4),
@@ -26,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * upgrade, waits for the stamps of all members, and reuses a final identity that it finds among
  * them. Two nodes of one group therefore never have different final identities.
  *
- * <p>A node upgraded from an older release has entries but no identity. A group that has had such a member is flagged {@link IdentityStamp#MIXED}, and only such a group accepts one.
+ * <p>A node upgraded from an older release has entries but no identity. A group that has had such a
+ * member is flagged {@link IdentityStamp#MIXED}, and only such a group accepts one.
  */
 final class GroupIdentity {
   private static final Logger LOG = LoggerFactory.getLogger(GroupIdentity.class);
@@ -88,7 +92,8 @@ final class GroupIdentity {
   }
 
   /**
-   * Returns whether a snapshot from the node may be stored. This needs its own check because a snapshot is stored before its message reaches the core. Thread-safe.
+   * Returns whether a snapshot from the node may be stored. This needs its own check because a
+   * snapshot is stored before its message reaches the core. Thread-safe.
    */
   boolean acceptsSnapshotFrom(long node) {
     return snapshotSenders.contains(node);
@@ -118,7 +123,8 @@ final class GroupIdentity {
   }
 
   /**
-   * Returns whether a message may be passed to the core, and updates this node's identity from the sender's stamp.
+   * Returns whether a message may be passed to the core, and updates this node's identity from the
+   * sender's stamp.
    */
   boolean admits(long from, long theirs, Message message) {
     if (!admits(from, theirs)) {

@@ -8,18 +8,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A watchdog that detects a lagging or blocked state machine. It periodically queues an empty probe task on the state machine's executor, so it detects blocking from any cause: a command, a read, a listener or a continuation. Confined to the event loop.
+ * A watchdog that detects a lagging or blocked state machine. It periodically queues an empty probe
+ * task on the state machine's executor, so it detects blocking from any cause: a command, a read, a
+ * listener or a continuation. Confined to the event loop.
  */
 final class MachineWatch {
   private static final Logger LOG = LoggerFactory.getLogger(MachineWatch.class);
 
   /**
-   * The lag, in election timeouts, at which a leader transfers leadership. Followers report lag after one timeout, so a delay that affects all nodes rules them out as successors well before this.
+   * The lag, in election timeouts, at which a leader transfers leadership. Followers report lag
+   * after one timeout, so a delay that affects all nodes rules them out as successors well before
+   * this.
    */
   private static final int STUCK_TIMEOUTS = 5;
 
   /**
-   * The number of election timeouts without a leadership transfer after which the lag threshold is reset.
+   * The number of election timeouts without a leadership transfer after which the lag threshold is
+   * reset.
    */
   private static final int RESET_TIMEOUTS = 3_600;
 
@@ -30,7 +35,8 @@ final class MachineWatch {
   private final long electionNanos;
 
   /**
-   * A clock that advances by a bounded amount per tick, so that a pause of the whole process does not count as state machine lag.
+   * A clock that advances by a bounded amount per tick, so that a pause of the whole process does
+   * not count as state machine lag.
    */
   private long clock;
 
@@ -94,7 +100,9 @@ final class MachineWatch {
   }
 
   /**
-   * Returns whether this leader should transfer leadership because of its lag. The threshold doubles with each transfer; otherwise work that blocks only leaders would rotate leadership forever.
+   * Returns whether this leader should transfer leadership because of its lag. The threshold
+   * doubles with each transfer; otherwise work that blocks only leaders would rotate leadership
+   * forever.
    */
   private boolean isStuck(long lag) {
     if (wasStuckLeader && !core.isLeader()) {
@@ -124,9 +132,7 @@ final class MachineWatch {
     isReported = isStalled;
   }
 
-  /**
-   * Returns whether the state machine is restoring or lagging. Thread-safe.
-   */
+  /** Returns whether the state machine is restoring or lagging. Thread-safe. */
   boolean isBehind() {
     return isBehind;
   }

@@ -22,25 +22,23 @@ import org.jspecify.annotations.Nullable;
 final class Operations {
   /**
    * A pending leadership transfer.
+   *
    * @param refused receives the reason if the transfer fails
    */
   private record Transfer(CompletableFuture<Void> result, Consumer<Refusal> refused) {}
 
-  /**
-   * The callbacks of the request in the current step; cleared when the step ends.
-   */
+  /** The callbacks of the request in the current step; cleared when the step ends. */
   private @Nullable Consumer<EntryBatch> onAppend;
 
   private @Nullable Consumer<Refusal> onRefused;
 
   /**
-   * The pending membership changes. Further changes can start while one waits for its new voters to catch up.
+   * The pending membership changes. Further changes can start while one waits for its new voters to
+   * catch up.
    */
   private final List<AwaitedChange> changes = new ArrayList<>();
 
-  /**
-   * The pending transfer requests, which all complete together.
-   */
+  /** The pending transfer requests, which all complete together. */
   private final List<Transfer> transfers = new ArrayList<>();
 
   void proposing(Consumer<EntryBatch> appended, Consumer<Refusal> refused) {
@@ -111,25 +109,19 @@ final class Operations {
     }
   }
 
-  /**
-   * Passes a committed batch to the pending membership changes.
-   */
+  /** Passes a committed batch to the pending membership changes. */
   void committed(EntryBatch batch, long nowNanos) {
     if (!changes.isEmpty()) {
       changes.removeIf(each -> each.committed(batch, nowNanos));
     }
   }
 
-  /**
-   * Passes an installed snapshot to the pending membership changes.
-   */
+  /** Passes an installed snapshot to the pending membership changes. */
   void restored(SnapshotMark mark, long nowNanos) {
     changes.removeIf(each -> each.restored(mark, nowNanos));
   }
 
-  /**
-   * Completes the membership changes whose new voters have not caught up in time.
-   */
+  /** Completes the membership changes whose new voters have not caught up in time. */
   void tick(long nowNanos) {
     if (!changes.isEmpty()) {
       changes.removeIf(each -> each.completeIfOverdue(nowNanos));

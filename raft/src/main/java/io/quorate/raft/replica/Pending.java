@@ -26,7 +26,8 @@ final class Pending {
   }
 
   /**
-   * Removes and returns the proposals of a committed batch, and fails those that can no longer be committed.
+   * Removes and returns the proposals of a committed batch, and fails those that can no longer be
+   * committed.
    */
   @Nullable List<Proposal> take(EntryBatch committed) {
     for (Batch first = batches.peek(); first != null; first = batches.peek()) {
@@ -46,7 +47,8 @@ final class Pending {
   }
 
   /**
-   * Fails the proposals that an installed snapshot may cover, because this node cannot determine their outcome.
+   * Fails the proposals that an installed snapshot may cover, because this node cannot determine
+   * their outcome.
    */
   void skip(SnapshotMark mark) {
     while (!batches.isEmpty() && batches.peek().term <= mark.term()) {

@@ -21,7 +21,8 @@ public record Proposal(ByteBuffer command, CompletableFuture<byte[]> result) {
   }
 
   /**
-   * Splits proposals into batches of at most {@code bytesMax}. A larger proposal forms its own batch.
+   * Splits proposals into batches of at most {@code bytesMax}. A larger proposal forms its own
+   * batch.
    */
   static List<List<Proposal>> batches(List<Proposal> proposals, long bytesMax) {
     List<List<Proposal>> batches = new ArrayList<>(1);

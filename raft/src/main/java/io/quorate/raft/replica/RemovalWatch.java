@@ -6,18 +6,21 @@ import io.quorate.raft.core.Status;
 import java.time.Duration;
 
 /**
- * Detects that this node was removed from its group. Raft has no removal notification: the leader simply stops sending to the node.
- * 
- * <p>A node without leader contact therefore probes the other members with a ReadIndex request. A leader sends heartbeats to all members, so repeated responses without any heartbeat imply that this node is no longer one. A false positive does not affect safety: it only fails client calls, and the next heartbeat or append clears it.
+ * Detects that this node was removed from its group. Raft has no removal notification: the leader
+ * simply stops sending to the node.
+ *
+ * <p>A node without leader contact therefore probes the other members with a ReadIndex request. A
+ * leader sends heartbeats to all members, so repeated responses without any heartbeat imply that
+ * this node is no longer one. A false positive does not affect safety: it only fails client calls,
+ * and the next heartbeat or append clears it.
  */
 final class RemovalWatch {
-  /**
-   * The request id that is reserved for probes.
-   */
+  /** The request id that is reserved for probes. */
   private static final long PROBE = 0;
 
   /**
-   * The number of probe responses that imply removal. More than one, because a heartbeat can be lost or reordered.
+   * The number of probe responses that imply removal. More than one, because a heartbeat can be
+   * lost or reordered.
    */
   private static final int RESPONSES_MIN = 3;
 
@@ -53,9 +56,7 @@ final class RemovalWatch {
     probeNanos = nowNanos + electionNanos;
   }
 
-  /**
-   * Advances the probe timer; returns whether to send a probe now.
-   */
+  /** Advances the probe timer; returns whether to send a probe now. */
   boolean isProbeDue(long nowNanos) {
     if (core.isLeader()) {
       confirmMembership(nowNanos);

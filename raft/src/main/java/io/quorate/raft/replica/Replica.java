@@ -87,9 +87,7 @@ public final class Replica {
   private boolean wasRemoved;
   private @Nullable Throwable stopped;
 
-  /**
-   * The last role change that was reported.
-   */
+  /** The last role change that was reported. */
   private @Nullable RoleChange role;
 
   private @Nullable Tracer tracer;
@@ -176,9 +174,7 @@ public final class Replica {
     receive(from, message, IdentityStamp.ABSENT);
   }
 
-  /**
-   * Handles a message, unless its {@link IdentityStamp} belongs to another group.
-   */
+  /** Handles a message, unless its {@link IdentityStamp} belongs to another group. */
   public void receive(long from, Message message, long stamp) {
     if (!identity.admits(from, stamp, message)) {
       return;
@@ -279,9 +275,7 @@ public final class Replica {
     }
   }
 
-  /**
-   * Fails the calls of a step that stopped this node, which the core may have left pending.
-   */
+  /** Fails the calls of a step that stopped this node, which the core may have left pending. */
   private void failIfStopped(List<? extends CompletableFuture<?>> calls) {
     if (stopped != null) {
       RaftException why = new RaftException.Unknown("this node stopped: " + stopped, stopped);
@@ -546,9 +540,7 @@ public final class Replica {
     reads.refused(read, new RaftException.Refused(why, core.leader()));
   }
 
-  /**
-   * Applies entries immediately on a leader, where callers wait; otherwise when the turn ends.
-   */
+  /** Applies entries immediately on a leader, where callers wait; otherwise when the turn ends. */
   void applyTo(long index) {
     identity
         .afterStep(); // A store of another group must be detected before anything is applied to it.

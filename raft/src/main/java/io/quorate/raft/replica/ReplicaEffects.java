@@ -98,7 +98,8 @@ final class ReplicaEffects implements Effects {
   }
 
   /**
-   * Loads entries, synchronously if they are cached and otherwise from disk in the background. Both callbacks run on the event loop.
+   * Loads entries, synchronously if they are cached and otherwise from disk in the background. Both
+   * callbacks run on the event loop.
    */
   void load(
       long first, long last, Consumer<List<EntryBatch>> loaded, Consumer<IOException> failed) {

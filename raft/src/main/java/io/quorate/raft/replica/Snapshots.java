@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Schedules snapshots so that the log can be compacted. A durable state machine takes a checkpoint instead, which only syncs its store and records the position; it writes a full snapshot only on request. Confined to the event loop.
+ * Schedules snapshots so that the log can be compacted. A durable state machine takes a checkpoint
+ * instead, which only syncs its store and records the position; it writes a full snapshot only on
+ * request. Confined to the event loop.
  */
 final class Snapshots {
   /** A checkpoint copies nothing, and frequent ones shorten the log that a restart reads. */
@@ -44,9 +46,7 @@ final class Snapshots {
   /** The last snapshot that a durable machine has restored, until a checkpoint has replaced it. */
   private long restoredIndex;
 
-  /**
-   * The index up to which compaction was requested, overriding the usual retention.
-   */
+  /** The index up to which compaction was requested, overriding the usual retention. */
   private long compactIndex;
 
   Snapshots(
@@ -101,7 +101,8 @@ final class Snapshots {
   }
 
   /**
-   * Returns the number of applied bytes that triggers a snapshot or checkpoint. The automatic threshold grows with the last snapshot, which bounds write amplification for a large state.
+   * Returns the number of applied bytes that triggers a snapshot or checkpoint. The automatic
+   * threshold grows with the last snapshot, which bounds write amplification for a large state.
    */
   private long thresholdBytes() {
     if (everyBytes != ReplicaConfig.SNAPSHOT_BYTES_AUTOMATIC) {
@@ -117,7 +118,8 @@ final class Snapshots {
   }
 
   /**
-   * Records that more bytes were passed to the state machine, and starts a snapshot or checkpoint if one is due.
+   * Records that more bytes were passed to the state machine, and starts a snapshot or checkpoint
+   * if one is due.
    */
   void applied(long more) {
     bytes += more;

@@ -41,9 +41,7 @@ public final class SessionClient {
   private final long session;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /**
-   * The sequence numbers of the outstanding calls.
-   */
+  /** The sequence numbers of the outstanding calls. */
   private final TreeSet<Long> open = new TreeSet<>();
 
   private long last;
@@ -188,6 +186,7 @@ public final class SessionClient {
 
   /**
    * The final outcome of a call.
+   *
    * @param repeated whether an earlier attempt may also have been applied
    */
   private record Outcome(byte[] reply, boolean repeated) {}

@@ -27,6 +27,7 @@ sealed interface SessionCommand {
 
   /**
    * A command within a session.
+   *
    * @param number the command's sequence number in the session, starting at 1
    * @param known the sequence number up to which the client has received all results
    */
@@ -57,7 +58,8 @@ sealed interface SessionCommand {
   }
 
   /**
-   * Decodes a command, or returns null if it is malformed. The result is deterministic, so all nodes reject the same commands.
+   * Decodes a command, or returns null if it is malformed. The result is deterministic, so all
+   * nodes reject the same commands.
    */
   static @Nullable SessionCommand decode(ByteBuffer bytes) {
     ByteBuffer in = bytes.slice();

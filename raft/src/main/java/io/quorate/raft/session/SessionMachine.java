@@ -41,7 +41,8 @@ public final class SessionMachine implements StateMachine {
 
   static final class Session {
     /**
-     * The cached results by sequence number. Those up to {@code known}, which the client has acknowledged, are discarded.
+     * The cached results by sequence number. Those up to {@code known}, which the client has
+     * acknowledged, are discarded.
      */
     final TreeMap<Long, byte[]> results = new TreeMap<>();
 
@@ -61,9 +62,7 @@ public final class SessionMachine implements StateMachine {
   /** Receives each session that is used, or null for one that ends. */
   private final BiConsumer<Long, @Nullable Session> onChange;
 
-  /**
-   * The sessions in LRU order, least recently used first.
-   */
+  /** The sessions in LRU order, least recently used first. */
   final LinkedHashMap<Long, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
   /**

@@ -47,7 +47,8 @@ enum SessionReply {
   }
 
   /**
-   * Decodes a reply. An unknown code from a newer release maps to {@link #SENSELESS}, which means invalid.
+   * Decodes a reply. An unknown code from a newer release maps to {@link #SENSELESS}, which means
+   * invalid.
    */
   static SessionReply of(byte[] reply) {
     if (reply.length > 0) {

@@ -30,9 +30,7 @@ final class Background implements AutoCloseable {
                 task -> Thread.ofPlatform().daemon().name("quorate-raft-store").unstarted(task));
   }
 
-  /**
-   * Queues a task. The queue needs no limit, because each caller has at most one task waiting.
-   */
+  /** Queues a task. The queue needs no limit, because each caller has at most one task waiting. */
   void execute(Runnable task) {
     if (thread == null) {
       tasks.add(task);
@@ -45,9 +43,7 @@ final class Background implements AutoCloseable {
     }
   }
 
-  /**
-   * Blocks until all previously submitted tasks have run.
-   */
+  /** Blocks until all previously submitted tasks have run. */
   void drain() {
     if (thread == null) {
       pump();
@@ -62,9 +58,7 @@ final class Background implements AutoCloseable {
     }
   }
 
-  /**
-   * Runs the queued tasks, then shuts down the thread.
-   */
+  /** Runs the queued tasks, then shuts down the thread. */
   @Override
   public void close() {
     if (thread == null) {

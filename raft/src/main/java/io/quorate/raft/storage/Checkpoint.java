@@ -4,14 +4,20 @@ import io.quorate.raft.log.SnapshotMark;
 import java.util.List;
 
 /**
- * A log record with the complete state of a group, except for its batches. The group's records before {@code neededFrom} are obsolete, so they may be deleted, and corruption among them is harmless.
+ * A log record with the complete state of a group, except for its batches. The group's records
+ * before {@code neededFrom} are obsolete, so they may be deleted, and corruption among them is
+ * harmless.
+ *
  * @param baseIndex the index of the last compacted entry
  * @param baseTerm the term of that entry
  * @param state the term, vote, boot number and flags
- * @param neededFrom the position of the oldest batch that is still needed, or of this record if there is none
+ * @param neededFrom the position of the oldest batch that is still needed, or of this record if
+ *     there is none
  * @param snapshot the snapshot from which the group's state is restored
- * @param lastIndex the last index of the group's log at this point; recovery discards entries beyond it that it found in earlier records
- * @param repaired the unreadable ranges of the log whose effects this checkpoint already reflects, and which later recoveries can therefore ignore
+ * @param lastIndex the last index of the group's log at this point; recovery discards entries
+ *     beyond it that it found in earlier records
+ * @param repaired the unreadable ranges of the log whose effects this checkpoint already reflects,
+ *     and which later recoveries can therefore ignore
  */
 record Checkpoint(
     long baseIndex,
@@ -22,9 +28,7 @@ record Checkpoint(
     long lastIndex,
     List<CorruptRange> repaired) {
 
-  /**
-   * The maximum number of repaired ranges in one checkpoint.
-   */
+  /** The maximum number of repaired ranges in one checkpoint. */
   static final int REPAIRED_RANGES_MAX = 64;
 
   /** An unreadable range of log positions, from {@code start} to {@code end}. */

@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * A disk that rejects all modifications after {@link #close}, including writes to files that are still open. This keeps a snapshot task that outlives its group from changing the directory.
+ * A disk that rejects all modifications after {@link #close}, including writes to files that are
+ * still open. This keeps a snapshot task that outlives its group from changing the directory.
  */
 final class ClosableDisk implements ForwardingDisk {
   private static final int WRITE_WAIT_SECONDS = 2;
@@ -69,9 +70,7 @@ final class ClosableDisk implements ForwardingDisk {
     change(() -> disk.delete(name));
   }
 
-  /**
-   * Rejects further modifications, and waits briefly for those in progress to finish.
-   */
+  /** Rejects further modifications, and waits briefly for those in progress to finish. */
   void close() {
     closed = true;
     try {

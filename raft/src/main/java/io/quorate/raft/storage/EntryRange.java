@@ -28,9 +28,7 @@ public final class EntryRange {
    */
   private static final long SKIP_BYTES_MAX = 64 << 10;
 
-  /**
-   * The position of a batch in the shared log, and the batch itself if it is cached.
-   */
+  /** The position of a batch in the shared log, and the batch itself if it is cached. */
   record Part(long firstIndex, long term, long start, @Nullable EntryBatch batch) {}
 
   private final WriteAheadLog wal;
@@ -104,7 +102,8 @@ public final class EntryRange {
   }
 
   /**
-   * Reads, in one sequential scan, the batches from {@code begin} on that are close together on disk. Returns the index of the first part that was not read.
+   * Reads, in one sequential scan, the batches from {@code begin} on that are close together on
+   * disk. Returns the index of the first part that was not read.
    */
   private int readRun(int begin, List<EntryBatch> batches) {
     int[] next = {begin};

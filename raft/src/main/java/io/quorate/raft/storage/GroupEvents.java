@@ -12,7 +12,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the records of one group, in log order, while the shared log is replayed during recovery. It tracks the latest term and vote, and builds the events from which {@link LogFold} reconstructs the group's log.
+ * Collects the records of one group, in log order, while the shared log is replayed during
+ * recovery. It tracks the latest term and vote, and builds the events from which {@link LogFold}
+ * reconstructs the group's log.
  */
 final class GroupEvents {
   private final UnaryOperator<EntryBatch> withoutBytes;
@@ -23,7 +25,8 @@ final class GroupEvents {
   private boolean known;
 
   /**
-   * The position of a {@link Rewrite} whose checkpoint has not been read yet, or -1 if there is none.
+   * The position of a {@link Rewrite} whose checkpoint has not been read yet, or -1 if there is
+   * none.
    */
   private long rewriteStart = -1;
 

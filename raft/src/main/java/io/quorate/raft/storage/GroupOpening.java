@@ -14,7 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovers a group from the shared log, its {@link HardStateSlots} and its snapshots, and makes the recovered state durable.
+ * Recovers a group from the shared log, its {@link HardStateSlots} and its snapshots, and makes the
+ * recovered state durable.
  */
 final class GroupOpening {
   private static final Logger LOG = LoggerFactory.getLogger(GroupOpening.class);
@@ -55,7 +56,8 @@ final class GroupOpening {
     SnapshotMark snapshot = snapshot(log);
     LogFold.RecoveredLog recovered = new LogFold(log.events()).on(snapshot);
     if (recovered.unrepaired().size() > Checkpoint.REPAIRED_RANGES_MAX) {
-      recovered = new LogFold.RecoveredLog(snapshot.index(), snapshot.term(), List.of(), true, List.of());
+      recovered =
+          new LogFold.RecoveredLog(snapshot.index(), snapshot.term(), List.of(), true, List.of());
     }
     boolean joins = !log.isKnown() && slots.isAbsent() && hasNoMembership(snapshot);
     GroupState state =
@@ -64,7 +66,8 @@ final class GroupOpening {
             .logInDoubt(before.logInDoubt() || recovered.inDoubt() || joins);
     if (state.term() < recovered.lastTerm()) {
       state =
-          new GroupState(recovered.lastTerm(), 0, state.boot(), state.logInDoubt(), state.voteInDoubt());
+          new GroupState(
+              recovered.lastTerm(), 0, state.boot(), state.logInDoubt(), state.voteInDoubt());
     }
     if (!joins) {
       warnIfInDoubt(state, recovered, snapshot);
@@ -76,7 +79,9 @@ final class GroupOpening {
   }
 
   /**
-   * Returns whether the node starts without a membership, as one that joins an existing group does. Such a node must not vote until a leader has replicated all committed entries to it, because the first configuration that it receives may be obsolete.
+   * Returns whether the node starts without a membership, as one that joins an existing group does.
+   * Such a node must not vote until a leader has replicated all committed entries to it, because
+   * the first configuration that it receives may be obsolete.
    */
   private static boolean hasNoMembership(SnapshotMark snapshot) {
     return snapshot.index() == 0 && snapshot.membership().members().isEmpty();
@@ -124,7 +129,8 @@ final class GroupOpening {
       Starts starts) {
     LogIndex index = new LogIndex(recovered.baseIndex(), recovered.baseTerm(), snapshot);
     LogPositions positions =
-        new LogPositions(recovered.baseIndex(), recovered.baseTerm(), store.config().cacheBytesMax());
+        new LogPositions(
+            recovered.baseIndex(), recovered.baseTerm(), store.config().cacheBytesMax());
     for (LogEvent.Batch each : recovered.batches()) {
       index.append(each.batch());
       positions.restore(
@@ -135,7 +141,8 @@ final class GroupOpening {
     return new GroupStore(store, group, restored, state, positions, snapshots, slots, changed);
   }
 
-  private void warnIfInDoubt(GroupState state, LogFold.RecoveredLog recovered, SnapshotMark snapshot) {
+  private void warnIfInDoubt(
+      GroupState state, LogFold.RecoveredLog recovered, SnapshotMark snapshot) {
     if (state.logInDoubt() || state.voteInDoubt()) {
       LOG.warn(
           "raft.group.in-doubt group={} voteInDoubt={} snapshot={} base={} last={} boot={}",

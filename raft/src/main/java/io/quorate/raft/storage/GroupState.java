@@ -3,11 +3,14 @@ package io.quorate.raft.storage;
 import io.quorate.raft.core.HardState;
 
 /**
- * The hard state of a group, together with its boot number and recovery flags. It is always written as a whole, both to the log and to the group's {@link HardStateSlots}.
+ * The hard state of a group, together with its boot number and recovery flags. It is always written
+ * as a whole, both to the log and to the group's {@link HardStateSlots}.
+ *
  * @param term the latest term that the node has seen
  * @param vote the candidate that the node voted for in that term; 0 for none
  * @param boot the number that identifies this start of the node; see {@link #nextBoot}
- * @param logInDoubt whether acknowledged entries may be missing; see {@link io.quorate.raft.core.Restored#inDoubt}
+ * @param logInDoubt whether acknowledged entries may be missing; see {@link
+ *     io.quorate.raft.core.Restored#inDoubt}
  * @param voteInDoubt whether a later term or vote may have been lost; never reset
  */
 record GroupState(long term, long vote, long boot, boolean logInDoubt, boolean voteInDoubt) {
@@ -17,13 +20,13 @@ record GroupState(long term, long vote, long boot, boolean logInDoubt, boolean v
   private static final int VOTE_IN_DOUBT = 2;
   static final int FLAGS_MAX = LOG_IN_DOUBT | VOTE_IN_DOUBT;
 
-  /**
-   * The unit of the counter in the high bits of a boot number. The bits below it are random.
-   */
+  /** The unit of the counter in the high bits of a boot number. The bits below it are random. */
   static final long BOOT_STEP = 1L << 24;
 
   /**
-   * Returns the next boot number, which has an incremented counter and new random bits. With a counter alone, a node that is restored from an old copy of its directory would reuse a boot number, and its peers could not detect the rollback.
+   * Returns the next boot number, which has an incremented counter and new random bits. With a
+   * counter alone, a node that is restored from an old copy of its directory would reuse a boot
+   * number, and its peers could not detect the rollback.
    */
   long nextBoot(long random) {
     return (boot / BOOT_STEP + 1) * BOOT_STEP + (random & (BOOT_STEP - 1));

@@ -74,9 +74,7 @@ public final class GroupStore {
   /** The log position of the last checkpoint. */
   private long checkpointPosition;
 
-  /**
-   * Whether data loss was detected and the leader has not yet readmitted this node.
-   */
+  /** Whether data loss was detected and the leader has not yet readmitted this node. */
   private boolean lost;
 
   private ByteBuffer scratch = ByteBuffer.allocate(4 << 10);
@@ -111,7 +109,8 @@ public final class GroupStore {
   }
 
   /**
-   * Durably records the recovered state, and the unreadable ranges of the log that recovery has accounted for.
+   * Durably records the recovered state, and the unreadable ranges of the log that recovery has
+   * accounted for.
    */
   void begin(List<CorruptRange> repaired) {
     writtenTo = checkpoint(repaired);
@@ -367,16 +366,12 @@ public final class GroupStore {
     return end;
   }
 
-  /**
-   * Returns the oldest log position that this group needs. Thread-safe.
-   */
+  /** Returns the oldest log position that this group needs. Thread-safe. */
   long neededFrom() {
     return locked(positions::neededFrom);
   }
 
-  /**
-   * Returns the index of the last entry that is stored before a log position. Thread-safe.
-   */
+  /** Returns the index of the last entry that is stored before a log position. Thread-safe. */
   long lastBefore(long position) {
     return locked(() -> positions.lastBefore(position));
   }
@@ -412,7 +407,8 @@ public final class GroupStore {
   }
 
   /**
-   * Writes a new checkpoint if the last one is before {@code position}, so that the group's state survives when the log is deleted up to there. Thread-safe.
+   * Writes a new checkpoint if the last one is before {@code position}, so that the group's state
+   * survives when the log is deleted up to there. Thread-safe.
    */
   void carryForward(long position) {
     lock.lock();

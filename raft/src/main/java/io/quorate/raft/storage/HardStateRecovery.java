@@ -3,9 +3,20 @@ package io.quorate.raft.storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recovers a group's term and vote from their two copies, the log and the {@link HardStateSlots}. Performs no I/O.
- * 
- * <p>A node must never forget its term or vote: it could otherwise vote twice in one term and help to elect two leaders (Election Safety; Raft paper, §5.2). A state takes effect only after it is durable in the log <em>and</em> in a slot, so one intact copy is enough to recover it. The log is intact if no later state can be missing from it, and the slots are intact if both are readable. <ul> <li>If one or both slots are corrupt, the state is read from the log. <li>If the log is corrupt, the state is read from the slots. <li>If both the log and a slot are corrupt, the term and vote are read from the header of the log record. If that is unreadable too, the vote is lost ({@link VoteLostException}). </ul>
+ * Recovers a group's term and vote from their two copies, the log and the {@link HardStateSlots}.
+ * Performs no I/O.
+ *
+ * <p>A node must never forget its term or vote: it could otherwise vote twice in one term and help
+ * to elect two leaders (Election Safety; Raft paper, §5.2). A state takes effect only after it is
+ * durable in the log <em>and</em> in a slot, so one intact copy is enough to recover it. The log is
+ * intact if no later state can be missing from it, and the slots are intact if both are readable.
+ *
+ * <ul>
+ *   <li>If one or both slots are corrupt, the state is read from the log.
+ *   <li>If the log is corrupt, the state is read from the slots.
+ *   <li>If both the log and a slot are corrupt, the term and vote are read from the header of the
+ *       log record. If that is unreadable too, the vote is lost ({@link VoteLostException}).
+ * </ul>
  */
 final class HardStateRecovery {
   /**

@@ -51,9 +51,7 @@ final class HardStateSlots {
     starts = new StartsFile(disk, group);
   }
 
-  /**
-   * Returns the group's start history, which is stored in separate files.
-   */
+  /** Returns the group's start history, which is stored in separate files. */
   StartsFile starts() {
     return starts;
   }
@@ -115,9 +113,7 @@ final class HardStateSlots {
     return !exists[0] && !exists[1];
   }
 
-  /**
-   * Returns whether both slots are readable, in which case one of them has the latest state.
-   */
+  /** Returns whether both slots are readable, in which case one of them has the latest state. */
   boolean isComplete() {
     return slots[0] != null && slots[1] != null;
   }

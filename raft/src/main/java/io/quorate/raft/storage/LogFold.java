@@ -9,12 +9,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reconstructs a group's Raft log by applying its {@link LogEvent}s in order. Performs no I/O.
- * 
- * <p><b>A batch whose payload is corrupt</b> leaves a gap at its index. The gap is harmless if a later truncation, batch, snapshot or compaction would have removed the batch anyway; otherwise the log ends before the gap.
- * 
- * <p><b>An unreadable range</b> may have held a truncation, and entries that replaced those before it. The entries before the range form a log that this node once had, but joining them with the entries after it could produce a log that no leader ever had, which would violate the Log Matching Property (Raft paper, §5.3). Later entries are therefore ignored until a snapshot replaces the log or a checkpoint marks the range as repaired.
- * 
- * <p>In both cases the node may have lost entries that it acknowledged, so the result is marked as in doubt. Voting on the basis of the shorter log could elect a leader that lacks a committed entry (§5.4.1).
+ *
+ * <p><b>A batch whose payload is corrupt</b> leaves a gap at its index. The gap is harmless if a
+ * later truncation, batch, snapshot or compaction would have removed the batch anyway; otherwise
+ * the log ends before the gap.
+ *
+ * <p><b>An unreadable range</b> may have held a truncation, and entries that replaced those before
+ * it. The entries before the range form a log that this node once had, but joining them with the
+ * entries after it could produce a log that no leader ever had, which would violate the Log
+ * Matching Property (Raft paper, §5.3). Later entries are therefore ignored until a snapshot
+ * replaces the log or a checkpoint marks the range as repaired.
+ *
+ * <p>In both cases the node may have lost entries that it acknowledged, so the result is marked as
+ * in doubt. Voting on the basis of the shorter log could elect a leader that lacks a committed
+ * entry (§5.4.1).
  */
 final class LogFold {
 
@@ -23,6 +31,7 @@ final class LogFold {
 
   /**
    * The reconstructed log.
+   *
    * @param baseIndex the index of the last compacted entry
    * @param baseTerm the term of that entry
    * @param batches the batches that follow that entry, without gaps
@@ -143,7 +152,8 @@ final class LogFold {
    */
   RecoveredLog on(SnapshotMark snapshot) {
     if (snapshot.index() < baseIndex) {
-      return new RecoveredLog(snapshot.index(), snapshot.term(), List.of(), true, List.copyOf(unreadable));
+      return new RecoveredLog(
+          snapshot.index(), snapshot.term(), List.of(), true, List.copyOf(unreadable));
     }
     int covering = covering(snapshot.index());
     if (snapshot.index() > baseIndex) {

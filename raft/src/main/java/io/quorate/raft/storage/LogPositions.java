@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogPositions {
   /**
-   * Batches up to {@link #settledIndex} are evicted once the cache exceeds its limit divided by this number. The remainder is enough for a follower to catch up after a short outage.
+   * Batches up to {@link #settledIndex} are evicted once the cache exceeds its limit divided by
+   * this number. The remainder is enough for a follower to catch up after a short outage.
    */
   private static final int SETTLED_CACHE_DIVISOR = 16;
 
@@ -22,7 +23,8 @@ final class LogPositions {
   private long lastIndex;
 
   /**
-   * Parallel arrays that hold, at {@code from + i}, the first index, the term and the log position of batch i.
+   * Parallel arrays that hold, at {@code from + i}, the first index, the term and the log position
+   * of batch i.
    */
   private long[] firstIndexes = new long[16];
 
@@ -40,9 +42,7 @@ final class LogPositions {
 
   private long cachedBytes;
 
-  /**
-   * The index up to which batches are applied and replicated, and therefore rarely read again.
-   */
+  /** The index up to which batches are applied and replicated, and therefore rarely read again. */
   private long settledIndex;
 
   LogPositions(long baseIndex, long baseTerm, long cacheBytesMax) {
@@ -94,7 +94,8 @@ final class LogPositions {
   }
 
   /**
-   * Records that the batches up to {@code index} are applied and that every responsive node has them, so that they can be evicted early.
+   * Records that the batches up to {@code index} are applied and that every responsive node has
+   * them, so that they can be evicted early.
    */
   void settled(long index, long durablePosition) {
     if (index > settledIndex) {
@@ -186,9 +187,7 @@ final class LogPositions {
     return count == 0 ? new EntryRange.Part[0] : parts(baseIndex + 1, lastIndex);
   }
 
-  /**
-   * Updates the positions of all batches after a {@link Rewrite}.
-   */
+  /** Updates the positions of all batches after a {@link Rewrite}. */
   void moveTo(long[] positions) {
     System.arraycopy(positions, 0, starts, from, count);
   }

@@ -91,7 +91,8 @@ public record NodeIdentity(String cluster, long node, long directory) {
   }
 
   private boolean belongsTo(String expectedCluster, long expectedNode) {
-    boolean sameCluster = cluster.isEmpty() || expectedCluster.isEmpty() || cluster.equals(expectedCluster);
+    boolean sameCluster =
+        cluster.isEmpty() || expectedCluster.isEmpty() || cluster.equals(expectedCluster);
     return sameCluster && node == expectedNode;
   }
 

@@ -77,7 +77,11 @@ public final class RaftStore implements AutoCloseable {
   private long storePosition;
 
   private RaftStore(
-      Disk disk, RaftStoreConfig config, WriteAheadLog wal, StoreReplay replayed, WalRuntime runtime) {
+      Disk disk,
+      RaftStoreConfig config,
+      WriteAheadLog wal,
+      StoreReplay replayed,
+      WalRuntime runtime) {
     this.disk = disk;
     this.config = config;
     this.wal = wal;
@@ -367,7 +371,8 @@ public final class RaftStore implements AutoCloseable {
   }
 
   /**
-   * Durably rewrites the format record and the checkpoints that lie before {@code position}, so that the log can be deleted up to there.
+   * Durably rewrites the format record and the checkpoints that lie before {@code position}, so
+   * that the log can be deleted up to there.
    */
   private void carryForward(long position) {
     if (storePosition < position) {

@@ -9,22 +9,27 @@ import java.util.Arrays;
 import java.util.function.LongSupplier;
 
 /**
- * Copies a group's batches to the end of the shared log, so that an idle group does not prevent old segments from being deleted. A rewrite appends these records:
+ * Copies a group's batches to the end of the shared log, so that an idle group does not prevent old
+ * segments from being deleted. A rewrite appends these records:
  *
  * <pre>
  *   TRUNCATE after the last entry, word0 REWRITE | STATE in doubt | BATCH ... | CHECKPOINT
  * </pre>
  *
- * <p>The checkpoint is the commit point. Recovery uses the copies only if the checkpoint names the first of them as the oldest record that the group needs. Otherwise it ignores the records of the rewrite and uses the original batches, so a crash during a rewrite loses no entries. A release that does not support rewrites reads a finished one correctly, but interprets an unfinished one as a truncated log. The STATE record marks that log as in doubt, which prevents the node from voting for a candidate that lacks committed entries.
+ * <p>The checkpoint is the commit point. Recovery uses the copies only if the checkpoint names the
+ * first of them as the oldest record that the group needs. Otherwise it ignores the records of the
+ * rewrite and uses the original batches, so a crash during a rewrite loses no entries. A release
+ * that does not support rewrites reads a finished one correctly, but interprets an unfinished one
+ * as a truncated log. The STATE record marks that log as in doubt, which prevents the node from
+ * voting for a candidate that lacks committed entries.
  */
 record Rewrite(RaftStore store, int group, LogPositions positions, Room room) {
-  /**
-   * Batches that start within this many bytes of log are read together.
-   */
+  /** Batches that start within this many bytes of log are read together. */
   private static final int READ_BYTES = 1 << 20;
 
   /**
    * Performs the rewrite. The caller must hold the group's lock.
+   *
    * @param checkpoint writes a checkpoint and returns the position after it
    */
   void run(GroupState state, LongSupplier checkpoint) {
@@ -50,7 +55,9 @@ record Rewrite(RaftStore store, int group, LogPositions positions, Room room) {
   }
 
   /**
-   * Ends the rewrite with a durable checkpoint, even if copying failed. Without the checkpoint, recovery would mistake the group's later writes for copies and discard them, so the store must stop accepting writes if the checkpoint cannot be written.
+   * Ends the rewrite with a durable checkpoint, even if copying failed. Without the checkpoint,
+   * recovery would mistake the group's later writes for copies and discard them, so the store must
+   * stop accepting writes if the checkpoint cannot be written.
    */
   private void end(LongSupplier checkpoint) {
     try {
@@ -80,9 +87,7 @@ record Rewrite(RaftStore store, int group, LogPositions positions, Room room) {
     return starts;
   }
 
-  /**
-   * Appends a record and returns its start position.
-   */
+  /** Appends a record and returns its start position. */
   private long append(int type, long word0, long word1, ByteBuffer payload) {
     return store.append(type, group, word0, word1, payload, room)
         - WriteAheadLog.encodedBytes(payload.remaining());

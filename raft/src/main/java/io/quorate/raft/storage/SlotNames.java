@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Names the slot files, a pair of files that a group overwrites alternately. Earlier releases formatted the group id with the digits of the JVM's default locale, so files with non-ASCII digits are also recognized, and keep their names.
+ * Names the slot files, a pair of files that a group overwrites alternately. Earlier releases
+ * formatted the group id with the digits of the JVM's default locale, so files with non-ASCII
+ * digits are also recognized, and keep their names.
  */
 final class SlotNames {
   private SlotNames() {}
@@ -17,7 +19,8 @@ final class SlotNames {
   }
 
   /**
-   * Maps each name to that of the existing file, which may have localized digits. The name of a missing file is returned unchanged.
+   * Maps each name to that of the existing file, which may have localized digits. The name of a
+   * missing file is returned unchanged.
    */
   static List<String> present(Disk disk, List<String> names) throws IOException {
     List<String> all = disk.list();

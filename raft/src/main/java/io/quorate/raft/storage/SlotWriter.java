@@ -8,7 +8,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a group's state to its {@link HardStateSlots} in the background. Updates are coalesced: if several arrive during a write, only the latest is written next.
+ * Writes a group's state to its {@link HardStateSlots} in the background. Updates are coalesced: if
+ * several arrive during a write, only the latest is written next.
  */
 final class SlotWriter {
   private record Pending(long sequence, GroupState state, @Nullable Starts starts) {}
@@ -59,6 +60,7 @@ final class SlotWriter {
 
   /**
    * Schedules a write of the state.
+   *
    * @param starts the start history, which is written before the state; null if it is unchanged
    */
   void write(GroupState state, @Nullable Starts starts) {
@@ -94,9 +96,7 @@ final class SlotWriter {
     return requested;
   }
 
-  /**
-   * Returns the sequence number up to which all requested states are durable. Thread-safe.
-   */
+  /** Returns the sequence number up to which all requested states are durable. Thread-safe. */
   long durable() {
     return durable;
   }

@@ -45,9 +45,7 @@ final class SnapshotFile {
   /** The content of a header. */
   record Header(SnapshotMark mark, int chunkBytes, int bytes) {}
 
-  /**
-   * Returns the file name of a snapshot. Names sort lexicographically by index.
-   */
+  /** Returns the file name of a snapshot. Names sort lexicographically by index. */
   static String name(SnapshotMark mark) {
     return "%016x-%016x%s".formatted(mark.index(), mark.term(), COMPLETE);
   }
@@ -108,9 +106,7 @@ final class SnapshotFile {
     return bytes.putInt(crc(bytes.slice(0, bytes.position()))).flip();
   }
 
-  /**
-   * Verifies a footer against the length and SHA-256 digest of the preceding chunks.
-   */
+  /** Verifies a footer against the length and SHA-256 digest of the preceding chunks. */
   static void requireFooter(String file, ByteBuffer footer, long length, byte[] sha) {
     ByteBuffer expected = footer(length, sha);
     require(file, "footer", "another one", footer.equals(expected), "that of its contents");

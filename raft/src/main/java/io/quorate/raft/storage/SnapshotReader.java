@@ -22,9 +22,7 @@ public final class SnapshotReader implements AutoCloseable {
   private long length;
   private boolean ended;
 
-  /**
-   * Reads the header and takes ownership of the file.
-   */
+  /** Reads the header and takes ownership of the file. */
   SnapshotReader(String name, DiskFile file) throws IOException {
     this.name = name;
     this.file = file;
@@ -70,16 +68,18 @@ public final class SnapshotReader implements AutoCloseable {
     ByteBuffer contents = readFully(bytes, position + SnapshotFile.CHUNK_HEADER_BYTES);
     int crc = SnapshotFile.crc(contents);
     SnapshotFile.require(
-        name, "checksum of the chunk at " + position, head.getInt(4), head.getInt(4) == crc, "" + crc);
+        name,
+        "checksum of the chunk at " + position,
+        head.getInt(4),
+        head.getInt(4) == crc,
+        "" + crc);
     digest.update(contents.duplicate());
     length += bytes;
     position += SnapshotFile.CHUNK_HEADER_BYTES + bytes;
     return contents;
   }
 
-  /**
-   * Reads the remaining chunks in order to verify all checksums.
-   */
+  /** Reads the remaining chunks in order to verify all checksums. */
   void verify() {
     ByteBuffer piece = nextChunk();
     while (piece != null) {

@@ -24,13 +24,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the snapshots of one group in a dedicated directory. It keeps the newest snapshot, and the previous one as a fallback in case of corruption. A snapshot received from a leader can be older than both, if an earlier leader sent more recent ones; it is then kept as well, until the state machine has been restored from it.
- * 
- * <p><b>Durability.</b> A snapshot is written under a temporary name, fsynced and renamed, and then the directory is fsynced. After a crash it is either complete and durable, or absent.
- * 
- * <p><b>Corruption.</b> Opening the store verifies the snapshots and deletes corrupt ones. Reading verifies each chunk before it is returned, and the whole snapshot at the end.
- * 
- * <p><b>Threads.</b> Thread-safe; each writer, reader and receiver is used by one thread. There may be one writer and one receiver at a time.
+ * Stores the snapshots of one group in a dedicated directory. It keeps the newest snapshot, and the
+ * previous one as a fallback in case of corruption. A snapshot received from a leader can be older
+ * than both, if an earlier leader sent more recent ones; it is then kept as well, until the state
+ * machine has been restored from it.
+ *
+ * <p><b>Durability.</b> A snapshot is written under a temporary name, fsynced and renamed, and then
+ * the directory is fsynced. After a crash it is either complete and durable, or absent.
+ *
+ * <p><b>Corruption.</b> Opening the store verifies the snapshots and deletes corrupt ones. Reading
+ * verifies each chunk before it is returned, and the whole snapshot at the end.
+ *
+ * <p><b>Threads.</b> Thread-safe; each writer, reader and receiver is used by one thread. There may
+ * be one writer and one receiver at a time.
  */
 public final class SnapshotStore {
   /** The default size of a chunk in bytes. */
@@ -46,7 +52,8 @@ public final class SnapshotStore {
   private static final String CHECKPOINT = "checkpoint";
 
   /**
-   * The last entry that a durable state machine has persisted itself, so that the log up to it is not needed for recovery. Stored in the format of a snapshot header.
+   * The last entry that a durable state machine has persisted itself, so that the log up to it is
+   * not needed for recovery. Stored in the format of a snapshot header.
    */
   private volatile @Nullable SnapshotMark checkpoint;
 
@@ -57,14 +64,10 @@ public final class SnapshotStore {
   /** Guards the names of complete snapshots. */
   private final ReentrantLock lock = new ReentrantLock();
 
-  /**
-   * The stored snapshots, in ascending order of index.
-   */
+  /** The stored snapshots, in ascending order of index. */
   private volatile List<SnapshotMark> marks = List.of();
 
-  /**
-   * The snapshot named by the latest {@code InstallSnapshot} message. Guarded by the lock.
-   */
+  /** The snapshot named by the latest {@code InstallSnapshot} message. Guarded by the lock. */
   private @Nullable SnapshotMark announced;
 
   /** The snapshot that replaced the log, and may not be restored yet. Guarded by the lock. */
@@ -317,7 +320,8 @@ public final class SnapshotStore {
       if (!names.contains(name)) {
         return new SnapshotReceiver(this, mark, name, disk.create(name), 0);
       }
-      return new SnapshotReceiver(this, mark, name, disk.open(name), intactPrefixLength(name, mark));
+      return new SnapshotReceiver(
+          this, mark, name, disk.open(name), intactPrefixLength(name, mark));
     } catch (IOException e) {
       throw new SnapshotStorageException(disk.describe(), "receive a snapshot", e);
     }
@@ -410,9 +414,7 @@ public final class SnapshotStore {
     }
   }
 
-  /**
-   * Closes the store, after which no file can be written, renamed or deleted.
-   */
+  /** Closes the store, after which no file can be written, renamed or deleted. */
   void close() {
     disk.close();
   }

@@ -13,8 +13,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores a node's start history ({@link Starts}), which is used to detect data loss, in two files that are written alternately, so that a failed write
- * leaves the other one intact. An older release ignores them. All numbers are big-endian:
+ * Stores a node's start history ({@link Starts}), which is used to detect data loss, in two files
+ * that are written alternately, so that a failed write leaves the other one intact. An older
+ * release ignores them. All numbers are big-endian:
  *
  * <pre>
  *   magic 4 | version 1 | flags 1 | group 2 | sequence 8 | node 8 | since 8
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *   own boots 8 each | other nodes: id 8, boot 8, at 8 each | CRC32C 4
  * </pre>
  *
- * <p>Flag 1 is {@link Starts#lost} and flag 2 is {@link Starts#alone}. Used by one thread at a time.
+ * <p>Flag 1 is {@link Starts#lost} and flag 2 is {@link Starts#alone}. Used by one thread at a
+ * time.
  */
 final class StartsFile {
   private static final int MAGIC = 0x71737461;
@@ -32,9 +34,7 @@ final class StartsFile {
   private static final int HEAD_BYTES = 40;
   private static final int OTHER_BYTES = 3 * Long.BYTES;
 
-  /**
-   * A sanity limit on the number of peers in a file, far above the size of any group.
-   */
+  /** A sanity limit on the number of peers in a file, far above the size of any group. */
   private static final int OTHERS_MAX = 1 << 16;
 
   private record Slot(long sequence, Starts starts) {}

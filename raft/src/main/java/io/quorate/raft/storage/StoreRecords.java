@@ -10,7 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes and decodes the store's records in the write-ahead log. The stream number of a record is the id of its group. Version 1:
+ * Encodes and decodes the store's records in the write-ahead log. The stream number of a record is
+ * the id of its group. Version 1:
  *
  * <pre>
  *   type           word0       word1         payload
@@ -42,9 +43,7 @@ final class StoreRecords {
   static final int SNAPSHOT = 5;
   static final int CHECKPOINT = 6;
 
-  /**
-   * The value of word0 that marks a TRUNCATE record as the start of a {@link Rewrite}.
-   */
+  /** The value of word0 that marks a TRUNCATE record as the start of a {@link Rewrite}. */
   static final long REWRITE = 1;
 
   /** The size of the smallest record in the log. */

@@ -118,9 +118,7 @@ final class StoreReplay implements Consumer<WalContents> {
     return tombstones;
   }
 
-  /**
-   * Returns the groups that have not yet been opened or dropped.
-   */
+  /** Returns the groups that have not yet been opened or dropped. */
   Map<Integer, GroupEvents> groups() {
     return groups;
   }

@@ -37,7 +37,8 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
   private volatile @Nullable Runnable listener;
 
   /**
-   * The last snapshot that was sent completely. If it is requested again, the receiver may have rejected it as corrupt, so it is verified before it is resent.
+   * The last snapshot that was sent completely. If it is requested again, the receiver may have
+   * rejected it as corrupt, so it is verified before it is resent.
    */
   private volatile @Nullable SnapshotMark sent;
 
@@ -65,7 +66,8 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
   }
 
   /**
-   * Derives the group's identity from the header of a backup snapshot, so that all nodes that are restored from the same backup get the same identity without communicating.
+   * Derives the group's identity from the header of a backup snapshot, so that all nodes that are
+   * restored from the same backup get the same identity without communicating.
    */
   private static long identityOfBackup(SnapshotMark backup) {
     var digest = SnapshotStore.sha256();
@@ -343,9 +345,7 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
     }
   }
 
-  /**
-   * The raw bytes of a snapshot file, for sending to another node.
-   */
+  /** The raw bytes of a snapshot file, for sending to another node. */
   private record FileBytes(SnapshotReader reader, long size, Runnable onEnd)
       implements SnapshotBytes {
     @Override

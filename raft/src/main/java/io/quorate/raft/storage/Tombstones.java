@@ -12,7 +12,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Tracks the dropped groups that still have records in the shared log, so that recovery does not resurrect them. A tombstone is a file whose name carries all of its data: {@code dropping-GROUP-POSITION} until the group's other files are deleted, then {@code dropped-GROUP-POSITION}. Recovery ignores the group's records before that position. Guarded by the store's lock.
+ * Tracks the dropped groups that still have records in the shared log, so that recovery does not
+ * resurrect them. A tombstone is a file whose name carries all of its data: {@code
+ * dropping-GROUP-POSITION} until the group's other files are deleted, then {@code
+ * dropped-GROUP-POSITION}. Recovery ignores the group's records before that position. Guarded by
+ * the store's lock.
  */
 final class Tombstones {
   private static final Pattern NAME = Pattern.compile("(dropping|dropped)-(\\d{1,5})-(\\d{1,18})");
@@ -52,15 +56,14 @@ final class Tombstones {
     return tombstone != null && position < tombstone.position;
   }
 
-  /**
-   * Returns the groups whose drop has not finished, and which may still have files.
-   */
+  /** Returns the groups whose drop has not finished, and which may still have files. */
   List<Integer> unfinished() {
     return all.values().stream().filter(each -> !each.isFinished).map(Tombstone::group).toList();
   }
 
   /**
-   * Commits the drop by creating the tombstone, then deletes the group's slot files. If possible, the tombstone is created by renaming an existing file, which works even when the disk is full.
+   * Commits the drop by creating the tombstone, then deletes the group's slot files. If possible,
+   * the tombstone is created by renaming an existing file, which works even when the disk is full.
    */
   void begin(int group, long position) throws IOException {
     Tombstone next = new Tombstone(group, position, false);
@@ -97,7 +100,10 @@ final class Tombstones {
   }
 
   /**
-   * Reconciles the tombstones with the recovered log at startup. A finished tombstone is deleted once the records that it hides have been reclaimed. If the log has lost its tail, a tombstone beyond the end is moved back, because it would otherwise hide records that are written from now on.
+   * Reconciles the tombstones with the recovered log at startup. A finished tombstone is deleted
+   * once the records that it hides have been reclaimed. If the log has lost its tail, a tombstone
+   * beyond the end is moved back, because it would otherwise hide records that are written from now
+   * on.
    */
   void reconcile(long firstPosition, long nextPosition) throws IOException {
     for (Tombstone each : List.copyOf(all.values())) {

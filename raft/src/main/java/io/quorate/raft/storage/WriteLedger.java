@@ -3,8 +3,9 @@ package io.quorate.raft.storage;
 import java.util.Arrays;
 
 /**
- * Tracks the writes that are not yet durable, each with the log position and the slot sequence number that it depends on. Implemented as a ring buffer and used only by the group's thread.
- * 
+ * Tracks the writes that are not yet durable, each with the log position and the slot sequence
+ * number that it depends on. Implemented as a ring buffer and used only by the group's thread.
+ *
  * <p>Invariant: write numbers strictly increase, and positions and sequence numbers never decrease.
  */
 final class WriteLedger {

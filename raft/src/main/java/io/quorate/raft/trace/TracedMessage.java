@@ -98,9 +98,7 @@ public record TracedMessage(
     return new TracedMessage(type, term, from, to, entries, logTerm, index, commit, rejects, hint);
   }
 
-  /**
-   * Returns whether this is a request rather than a response.
-   */
+  /** Returns whether this is a request rather than a response. */
   boolean isRequest() {
     return !type.endsWith("Resp");
   }

@@ -21,7 +21,8 @@ public interface Receiver {
   boolean receive(int group, long from, Message message);
 
   /**
-   * Accepts a message together with the identity stamp of the sender's group, which is 0 if none was sent; see {@link Transport#send(int, long, Message, long)}.
+   * Accepts a message together with the identity stamp of the sender's group, which is 0 if none
+   * was sent; see {@link Transport#send(int, long, Message, long)}.
    */
   default boolean receive(int group, long from, Message message, long stamp) {
     return receive(group, from, message);
@@ -63,9 +64,7 @@ public interface Receiver {
    */
   CompletableFuture<ByteBuffer> answer(int group, long from, ByteBuffer question);
 
-  /**
-   * Handles a call that carries the identity stamp of the sender's group.
-   */
+  /** Handles a call that carries the identity stamp of the sender's group. */
   default CompletableFuture<ByteBuffer> answer(
       int group, long from, ByteBuffer question, long stamp) {
     return answer(group, from, question);

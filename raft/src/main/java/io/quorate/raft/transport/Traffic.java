@@ -12,12 +12,11 @@ import io.quorate.raft.core.Message;
 @Internal
 public enum Traffic {
   /**
-   * Heartbeats, votes, reads and their responses. They are small, and delaying them can trigger elections.
+   * Heartbeats, votes, reads and their responses. They are small, and delaying them can trigger
+   * elections.
    */
   CONTROL,
-  /**
-   * Log replication messages and their responses.
-   */
+  /** Log replication messages and their responses. */
   ENTRIES;
 
   /** The class of a message. */

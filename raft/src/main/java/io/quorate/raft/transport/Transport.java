@@ -58,7 +58,9 @@ public interface Transport extends AutoCloseable {
   void send(int group, long to, Message message);
 
   /**
-   * Sends a message with an opaque identity stamp, which distinguishes the sender's group from groups with the same id but an unrelated log. If a transport does not pass the stamp to the {@link Receiver}, nodes cannot reject messages from such groups.
+   * Sends a message with an opaque identity stamp, which distinguishes the sender's group from
+   * groups with the same id but an unrelated log. If a transport does not pass the stamp to the
+   * {@link Receiver}, nodes cannot reject messages from such groups.
    */
   default void send(int group, long to, Message message, long stamp) {
     send(group, to, message);

@@ -10,16 +10,16 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
 /**
- * A sliding window over the calls of a client session. To deduplicate retries, the state machine caches at most {@link SessionMachine#ANSWERS_MAX} responses per session, so a call waits while it would be that far ahead of the oldest call in flight.
+ * A sliding window over the calls of a client session. To deduplicate retries, the state machine
+ * caches at most {@link SessionMachine#ANSWERS_MAX} responses per session, so a call waits while it
+ * would be that far ahead of the oldest call in flight.
  */
 final class CallWindow {
   private final SessionClient client;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition notFull = lock.newCondition();
 
-  /**
-   * The sequence numbers of the calls in flight.
-   */
+  /** The sequence numbers of the calls in flight. */
   private final TreeSet<Long> inFlight = new TreeSet<>();
 
   private long last;
@@ -33,8 +33,11 @@ final class CallWindow {
   }
 
   /**
-   * Starts a call as soon as it fits into the window. Waits uninterruptibly and preserves the interrupt flag.
-   * @param shouldRetry whether to keep retrying; see {@link SessionClient#call(byte[], BooleanSupplier)}
+   * Starts a call as soon as it fits into the window. Waits uninterruptibly and preserves the
+   * interrupt flag.
+   *
+   * @param shouldRetry whether to keep retrying; see {@link SessionClient#call(byte[],
+   *     BooleanSupplier)}
    * @return empty if the window stayed full until the deadline, in which case nothing was sent
    */
   Optional<CompletableFuture<byte[]>> begin(

@@ -31,7 +31,8 @@ final class CommandCodec {
   static long size(TableCommand of) {
     return HEADER_BYTES
         + switch (of) {
-          case Acquire acquire -> (long) Bytes.TIME_BYTES + LIMITS_BYTES + Bytes.size(acquire.owner());
+          case Acquire acquire ->
+              (long) Bytes.TIME_BYTES + LIMITS_BYTES + Bytes.size(acquire.owner());
           case Renew renew -> Long.BYTES;
           case Release release -> Long.BYTES;
           case Append append -> size(append);

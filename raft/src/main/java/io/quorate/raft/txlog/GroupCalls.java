@@ -19,10 +19,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes blocking calls to a Raft group, each with a timeout. Commands go through a client session, which deduplicates retries so that a command is applied at most once (Raft dissertation, §6.3). An expired session is replaced.
- * 
- * <p>If the outcome of a command is unknown when its call times out, it is retried in the background until the outcome is known, and reads wait until then. Otherwise a coordinator could read the log, conclude that its append had failed, and act on that before the append is applied after all.
- * 
+ * Makes blocking calls to a Raft group, each with a timeout. Commands go through a client session,
+ * which deduplicates retries so that a command is applied at most once (Raft dissertation, §6.3).
+ * An expired session is replaced.
+ *
+ * <p>If the outcome of a command is unknown when its call times out, it is retried in the
+ * background until the outcome is known, and reads wait until then. Otherwise a coordinator could
+ * read the log, conclude that its append had failed, and act on that before the append is applied
+ * after all.
+ *
  * <p>All waits are uninterruptible and preserve the interrupt flag.
  */
 final class GroupCalls {
@@ -63,7 +68,8 @@ final class GroupCalls {
       } catch (TimeoutException timedOut) {
         trackUnresolved(call);
         throw new OutcomeUnknownException(
-            "no answer in %s; it is retried in the background".formatted(config.patience()), timedOut);
+            "no answer in %s; it is retried in the background".formatted(config.patience()),
+            timedOut);
       } catch (CompletionException failed) {
         if (isSafeToRetry(failed.getCause())) {
           replace(window);
@@ -89,8 +95,7 @@ final class GroupCalls {
    * Whether a command was not applied because its session had expired, so that it is safe to send
    * it again.
    */
-  private static boolean isSafeToRetry(@Nullable Throwable failure)
-      throws OutcomeUnknownException {
+  private static boolean isSafeToRetry(@Nullable Throwable failure) throws OutcomeUnknownException {
     return switch (failure) {
       case SessionExpiredException expired when !expired.mayHaveBeenApplied() -> true;
       case SessionExpiredException expired ->
@@ -203,9 +208,7 @@ final class GroupCalls {
     }
   }
 
-  /**
-   * Waits for a future uninterruptibly, preserving the interrupt flag.
-   */
+  /** Waits for a future uninterruptibly, preserving the interrupt flag. */
   private static <T> T get(CompletableFuture<T> future, Deadline deadline) throws TimeoutException {
     long left = Math.max(1, deadline.leftNanos());
     try {

@@ -11,16 +11,23 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's clock for the time of the transaction log. It starts from the wall clock, then advances only with the monotonic ticker, and jumps forward to the group's time if that is later.
- * 
- * <p>The log's time must not go backwards after a crash or a failover, even if the next node's wall clock is behind. Committing every timestamp would be too slow, so time is reserved in advance: once a clock reading {@code t} is committed, a node may return times up to {@code t + AHEAD}, and a node that opens the log or takes it over starts no earlier than that. Each append commits a reading, so a busy log needs no extra commands, and an idle one commits at most one reading per {@link #AHEAD}.
+ * One node's clock for the time of the transaction log. It starts from the wall clock, then
+ * advances only with the monotonic ticker, and jumps forward to the group's time if that is later.
+ *
+ * <p>The log's time must not go backwards after a crash or a failover, even if the next node's wall
+ * clock is behind. Committing every timestamp would be too slow, so time is reserved in advance:
+ * once a clock reading {@code t} is committed, a node may return times up to {@code t + AHEAD}, and
+ * a node that opens the log or takes it over starts no earlier than that. Each append commits a
+ * reading, so a busy log needs no extra commands, and an idle one commits at most one reading per
+ * {@link #AHEAD}.
  */
 final class LogClock {
   /** How far a returned time may be ahead of the last committed reading. */
   static final Duration AHEAD = Duration.ofSeconds(1);
 
   /**
-   * How long {@link #now} waits for a reading to be committed before it returns the ceiling instead.
+   * How long {@link #now} waits for a reading to be committed before it returns the ceiling
+   * instead.
    */
   private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(2);
 
@@ -34,9 +41,7 @@ final class LogClock {
 
   private Instant lastReturned = Instant.MIN;
 
-  /**
-   * Completes when the latest attempt to commit a reading has succeeded or failed.
-   */
+  /** Completes when the latest attempt to commit a reading has succeeded or failed. */
   private @Nullable CompletableFuture<@Nullable Void> pendingCommit;
 
   /** Whether the last wait for a reading has timed out. */
@@ -94,9 +99,7 @@ final class LogClock {
     advanceTo(committed.equals(Instant.MIN) ? committed : plus(committed, AHEAD));
   }
 
-  /**
-   * Raises the ceiling after a reading was committed.
-   */
+  /** Raises the ceiling after a reading was committed. */
   void committed(Instant time) {
     Instant allowed = plus(time, AHEAD);
     lock.lock();
@@ -166,12 +169,13 @@ final class LogClock {
     var unused = begun.whenComplete((done, failed) -> finished.complete(null));
   }
 
-  /**
-   * Waits for the commit uninterruptibly, preserving the interrupt flag.
-   */
+  /** Waits for the commit uninterruptibly, preserving the interrupt flag. */
   private static void await(CompletableFuture<@Nullable Void> pendingCommit) {
     Void unused =
-        pendingCommit.copy().completeOnTimeout(null, COMMIT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).join();
+        pendingCommit
+            .copy()
+            .completeOnTimeout(null, COMMIT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+            .join();
   }
 
   private Instant nextTime() {

@@ -169,7 +169,10 @@ public final class RaftTransactionLog implements TransactionLog {
       Outcome unused = call(new TableCommand.Release(clock.reading(), epoch.number()));
     } catch (LogUnavailableException unavailable) {
       LOG.warn(
-          "epoch not released: group={} epoch={} cause={}", node.group(), epoch, unavailable.getMessage());
+          "epoch not released: group={} epoch={} cause={}",
+          node.group(),
+          epoch,
+          unavailable.getMessage());
     }
   }
 
@@ -264,7 +267,8 @@ public final class RaftTransactionLog implements TransactionLog {
     requireLimit(limit);
     requireOpen();
     Instant reading = clock.reading();
-    ReadResult<Optional<List<TxHead>>> seen = linearizableRead(() -> table.due(epoch.number(), reading, limit));
+    ReadResult<Optional<List<TxHead>>> seen =
+        linearizableRead(() -> table.due(epoch.number(), reading, limit));
     if (seen.value().isEmpty()) {
       throw new FencedException(epoch, seen.newest());
     }

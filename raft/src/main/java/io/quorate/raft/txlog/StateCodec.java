@@ -167,7 +167,8 @@ final class StateCodec {
     }
 
     /**
-     * Reads exactly {@code count} bytes. Memory is allocated as they arrive, so a corrupt length cannot exhaust the heap.
+     * Reads exactly {@code count} bytes. Memory is allocated as they arrive, so a corrupt length
+     * cannot exhaust the heap.
      */
     private byte[] raw(int count) throws IOException {
       byte[] bytes = in.readNBytes(count);

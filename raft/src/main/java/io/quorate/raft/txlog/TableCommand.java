@@ -6,13 +6,12 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The commands of a {@link TransactionTable}. Each carries a timestamp from the proposer's {@link LogClock}, because a deterministic state machine cannot read a clock itself.
+ * The commands of a {@link TransactionTable}. Each carries a timestamp from the proposer's {@link
+ * LogClock}, because a deterministic state machine cannot read a clock itself.
  */
 sealed interface TableCommand {
 
-  /**
-   * Returns the proposer's timestamp. The table's time is the highest timestamp applied so far.
-   */
+  /** Returns the proposer's timestamp. The table's time is the highest timestamp applied so far. */
   Instant reading();
 
   /** Acquires the next epoch. */

@@ -25,7 +25,8 @@ final class TableIndex {
   }
 
   /**
-   * The open transactions that have a due time, and those left by an older epoch, which are due immediately.
+   * The open transactions that have a due time, and those left by an older epoch, which are due
+   * immediately.
    */
   private final TreeSet<Key> due = new TreeSet<>();
 
@@ -76,16 +77,15 @@ final class TableIndex {
   }
 
   /**
-   * Makes the transactions that the previous epoch was working on due, so that the new epoch's holder recovers them.
+   * Makes the transactions that the previous epoch was working on due, so that the new epoch's
+   * holder recovers them.
    */
   void onNewEpoch() {
     due.addAll(inProgress);
     inProgress.clear();
   }
 
-  /**
-   * Returns the due transactions, the most overdue first.
-   */
+  /** Returns the due transactions, the most overdue first. */
   List<TxId> due(Instant now, int limit) {
     List<TxId> found = new ArrayList<>();
     for (Key key : due) {

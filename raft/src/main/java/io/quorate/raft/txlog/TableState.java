@@ -31,9 +31,7 @@ import org.jspecify.annotations.Nullable;
  * depends on the earlier commands only, and no collection is iterated in hash order.
  */
 final class TableState {
-  /**
-   * The maximum number of ended transactions that one command purges, which bounds its latency.
-   */
+  /** The maximum number of ended transactions that one command purges, which bounds its latency. */
   static final int PURGE_MAX = 64;
 
   /** The holder of the log's epoch; an empty owner if there is none. */
@@ -45,9 +43,7 @@ final class TableState {
   private final Map<String, TxId> locks = new HashMap<>();
   private final TableIndex index = new TableIndex();
 
-  /**
-   * The highest timestamp of any command applied so far. No record has a later time.
-   */
+  /** The highest timestamp of any command applied so far. No record has a later time. */
   private Instant latest = Instant.MIN;
 
   private Holder holder = Holder.NONE;
@@ -104,7 +100,8 @@ final class TableState {
       return new Held(holder.owner, Duration.between(latest, holder.expires));
     }
     long epoch = holder.epoch + 1;
-    holder = new Holder(epoch, request.owner(), request.lease(), LogClock.plus(latest, request.lease()));
+    holder =
+        new Holder(epoch, request.owner(), request.lease(), LogClock.plus(latest, request.lease()));
     limits = request.limits();
     index.onNewEpoch();
     return new Acquired(epoch);
@@ -133,8 +130,10 @@ final class TableState {
 
   /**
    * Appends records if the epoch, the sequence number, the size limit and the locks allow it.
-   * 
-   * <p>The epoch is a fencing token. It is checked here, in Raft log order, rather than when the command is proposed. An append by a former coordinator that is delayed past a takeover is therefore rejected on every node, and cannot contradict the decisions of the new coordinator.
+   *
+   * <p>The epoch is a fencing token. It is checked here, in Raft log order, rather than when the
+   * command is proposed. An append by a former coordinator that is delayed past a takeover is
+   * therefore rejected on every node, and cannot contradict the decisions of the new coordinator.
    */
   private Outcome append(long epoch, List<LogRecord> records) {
     if (!isNewest(epoch)) {

@@ -21,9 +21,7 @@ final class Tx {
   /** The approximate memory of a record besides its encoded bytes, in bytes. */
   static final int RECORD_BYTES_FIXED = 96;
 
-  /**
-   * A persistent linked list of appends, so that adding records does not copy the earlier ones.
-   */
+  /** A persistent linked list of appends, so that adding records does not copy the earlier ones. */
   private record Appended(@Nullable Appended before, List<LogRecord> records) {}
 
   private final Appended appended;

@@ -13,7 +13,10 @@
  *
  * <h2>Format, version 1</h2>
  *
- * Numbers are big-endian, and the sizes below are in bytes. A time is 8 bytes of seconds and 4 bytes of nanoseconds. A name is a one-byte length followed by ASCII characters, and a lock is a one-byte length followed by UTF-16 code units. Trailing bytes are invalid. {@code SENSELESS} is the reply to a command that cannot be decoded.
+ * Numbers are big-endian, and the sizes below are in bytes. A time is 8 bytes of seconds and 4
+ * bytes of nanoseconds. A name is a one-byte length followed by ASCII characters, and a lock is a
+ * one-byte length followed by UTF-16 code units. Trailing bytes are invalid. {@code SENSELESS} is
+ * the reply to a command that cannot be decoded.
  *
  * <pre>
  *   command: 1 format version, 1

@@ -11,18 +11,14 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Generates random, valid Raft messages for property tests.
- */
+/** Generates random, valid Raft messages for property tests. */
 public final class RandomMessages {
   private static final int KINDS = 14;
   private static final int COMMAND_BYTES_MAX = 40;
 
   private RandomMessages() {}
 
-  /**
-   * Returns a message of a random type.
-   */
+  /** Returns a message of a random type. */
   public static Message any(SeededRandom random) {
     long term = number(random);
     return switch (random.below(KINDS)) {
@@ -45,9 +41,7 @@ public final class RandomMessages {
     };
   }
 
-  /**
-   * Returns an append with zero to four batches at a random log position.
-   */
+  /** Returns an append with zero to four batches at a random log position. */
   public static Message.Append append(SeededRandom random) {
     long previousIndex = number(random) >>> 1;
     long previousTerm = number(random) >>> 1;
@@ -64,9 +58,7 @@ public final class RandomMessages {
         term, previousIndex, previousTerm, batches, number(random), number(random));
   }
 
-  /**
-   * Returns an {@code InstallSnapshot} message with a random membership.
-   */
+  /** Returns an {@code InstallSnapshot} message with a random membership. */
   public static Message.InstallSnapshot install(SeededRandom random) {
     SnapshotMark mark = new SnapshotMark(number(random) | 1, number(random) | 1, members(random));
     return new Message.InstallSnapshot(number(random), mark, number(random));
@@ -107,9 +99,7 @@ public final class RandomMessages {
             random.chance(0.5));
   }
 
-  /**
-   * Returns a non-negative number of random magnitude.
-   */
+  /** Returns a non-negative number of random magnitude. */
   private static long number(SeededRandom random) {
     return random.nextLong() >>> random.between(1, Long.SIZE - 1);
   }

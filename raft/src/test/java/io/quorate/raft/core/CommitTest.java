@@ -7,9 +7,7 @@ import io.quorate.raft.quorum.NodeIds;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the rules for advancing the commit index.
- */
+/** Tests the rules for advancing the commit index. */
 class CommitTest {
 
   @Test

@@ -16,19 +16,17 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A deterministic cluster of consensus cores with in-memory disks, a simulated network and a manual clock. Messages and writes complete only when the test requests it, for example with {@link #settle}.
- * 
+ * A deterministic cluster of consensus cores with in-memory disks, a simulated network and a manual
+ * clock. Messages and writes complete only when the test requests it, for example with {@link
+ * #settle}.
+ *
  * <p>Continuously checks Election Safety and State Machine Safety.
  */
 final class CoreCluster {
-  /**
-   * The iteration limit of {@link #settle}, which detects a livelock.
-   */
+  /** The iteration limit of {@link #settle}, which detects a livelock. */
   private static final int STEPS_MAX = 200_000;
 
-  /**
-   * An in-flight {@link Message} or {@link StartMessage}.
-   */
+  /** An in-flight {@link Message} or {@link StartMessage}. */
   record Envelope(long from, long to, Object message) {
     @Override
     public String toString() {
@@ -74,9 +72,7 @@ final class CoreCluster {
     return new CoreCluster(Membership.of(ids), options);
   }
 
-  /**
-   * Adds and starts a node. For a joining node, pass a snapshot with {@link Membership#NONE}.
-   */
+  /** Adds and starts a node. For a joining node, pass a snapshot with {@link Membership#NONE}. */
   CoreNode add(long id, SnapshotMark start) {
     CoreNode node = new CoreNode(this, options.apply(OneCore.plain(id)).build(), start);
     nodes.put(id, node);
@@ -92,9 +88,7 @@ final class CoreCluster {
     return node;
   }
 
-  /**
-   * Returns the leader of the highest term, or null if there is no leader.
-   */
+  /** Returns the leader of the highest term, or null if there is no leader. */
   @Nullable CoreNode leader() {
     return nodes.values().stream()
         .filter(node -> node.isUp() && node.core().isLeader())
@@ -102,9 +96,7 @@ final class CoreCluster {
         .orElse(null);
   }
 
-  /**
-   * Returns the leader, and fails the test if there is none.
-   */
+  /** Returns the leader, and fails the test if there is none. */
   CoreNode requireLeader() {
     CoreNode leader = leader();
     if (leader == null) {
@@ -117,9 +109,7 @@ final class CoreCluster {
     network.add(new Envelope(from, to, message));
   }
 
-  /**
-   * Records the leader of a term, and checks that the term has no other leader.
-   */
+  /** Records the leader of a term, and checks that the term has no other leader. */
   void leads(long term, long node) {
     Long other = leaders.putIfAbsent(term, node);
     if (other != null && other != node) {
@@ -127,9 +117,7 @@ final class CoreCluster {
     }
   }
 
-  /**
-   * Records an applied batch, and checks that no node applied a different one at that index.
-   */
+  /** Records an applied batch, and checks that no node applied a different one at that index. */
   void applies(long node, long index, String batch) {
     String other = applied.putIfAbsent(index, batch);
     if (other != null && !other.equals(batch)) {
@@ -137,16 +125,12 @@ final class CoreCluster {
     }
   }
 
-  /**
-   * Drops all matching messages from now on, replacing any earlier filter.
-   */
+  /** Drops all matching messages from now on, replacing any earlier filter. */
   void cut(Predicate<Envelope> lost) {
     cut = lost;
   }
 
-  /**
-   * Partitions a node from all others.
-   */
+  /** Partitions a node from all others. */
   void isolate(long node) {
     cut(envelope -> envelope.from() == node || envelope.to() == node);
   }
@@ -155,27 +139,21 @@ final class CoreCluster {
     cut = envelope -> false;
   }
 
-  /**
-   * Drops the matching in-flight messages, and returns their number.
-   */
+  /** Drops the matching in-flight messages, and returns their number. */
   int drop(Predicate<Envelope> lost) {
     int before = network.size();
     network.removeIf(lost);
     return before - network.size();
   }
 
-  /**
-   * Delivers the matching in-flight messages in order.
-   */
+  /** Delivers the matching in-flight messages in order. */
   void deliver(Predicate<Envelope> wanted) {
     List<Envelope> due = network.stream().filter(wanted).toList();
     network.removeAll(due);
     due.forEach(this::deliver);
   }
 
-  /**
-   * Delivers any message, which lets a test duplicate, delay or reorder messages.
-   */
+  /** Delivers any message, which lets a test duplicate, delay or reorder messages. */
   void deliver(Envelope envelope) {
     CoreNode to = nodes.get(envelope.to());
     if (to != null && to.isUp() && !cut.test(envelope)) {
@@ -187,9 +165,7 @@ final class CoreCluster {
     }
   }
 
-  /**
-   * Persists writes, ends turns and delivers messages until the cluster is quiescent.
-   */
+  /** Persists writes, ends turns and delivers messages until the cluster is quiescent. */
   CoreCluster settle() {
     for (int i = 0; i < STEPS_MAX; i++) {
       boolean quiet = network.isEmpty();
@@ -208,9 +184,7 @@ final class CoreCluster {
     throw new AssertionError("never quiet: " + network);
   }
 
-  /**
-   * Advances the clock in steps of half a heartbeat interval, settling after each step.
-   */
+  /** Advances the clock in steps of half a heartbeat interval, settling after each step. */
   CoreCluster advance(Duration time) {
     long step = Duration.ofMillis(50).toNanos();
     for (long end = now + time.toNanos(); now < end; ) {
@@ -225,9 +199,7 @@ final class CoreCluster {
     return this;
   }
 
-  /**
-   * Makes a node campaign, and settles the cluster.
-   */
+  /** Makes a node campaign, and settles the cluster. */
   CoreCluster elect(long node) {
     node(node).step(new Input.Campaign());
     return settle();

@@ -12,13 +12,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of a {@link CoreCluster}: a core with a simulated disk. Writes stay pending until the test persists them, and a crash loses pending writes.
+ * A node of a {@link CoreCluster}: a core with a simulated disk. Writes stay pending until the test
+ * persists them, and a crash loses pending writes.
  */
 final class CoreNode implements Effects {
 
-  /**
-   * The contents of a simulated disk.
-   */
+  /** The contents of a simulated disk. */
   private record Disk(
       HardState hardState,
       List<EntryBatch> log,
@@ -52,9 +51,7 @@ final class CoreNode implements Effects {
 
   private final Disk beginning;
 
-  /**
-   * The durable state.
-   */
+  /** The durable state. */
   private Disk disk;
 
   /** A copy of the disk that was made earlier. */
@@ -62,9 +59,7 @@ final class CoreNode implements Effects {
 
   private boolean keepsStarts;
 
-  /**
-   * The state including pending writes, from which outgoing entries are read.
-   */
+  /** The state including pending writes, from which outgoing entries are read. */
   private Disk memory;
 
   private final Deque<Change> pending = new ArrayDeque<>();
@@ -73,14 +68,10 @@ final class CoreNode implements Effects {
   private long boot;
   private long applied;
 
-  /**
-   * The read results, rejections and recoveries that the core reported, in order.
-   */
+  /** The read results, rejections and recoveries that the core reported, in order. */
   final List<String> events = new ArrayList<>();
 
-  /**
-   * The applied batches, as text.
-   */
+  /** The applied batches, as text. */
   final List<String> appliedBatches = new ArrayList<>();
 
   CoreNode(CoreCluster cluster, CoreConfig config, SnapshotMark start) {
@@ -111,9 +102,7 @@ final class CoreNode implements Effects {
     return status().hardState().term();
   }
 
-  /**
-   * Starts the node from its durable state.
-   */
+  /** Starts the node from its durable state. */
   void start(boolean inDoubt) {
     LogIndex log = new LogIndex(disk.base.index(), disk.base.term(), disk.snapshot);
     disk.log.forEach(log::append);
@@ -132,17 +121,13 @@ final class CoreNode implements Effects {
     core = new RaftCore(config, restored, () -> 2 * id() * 100_000_000L, cluster.now);
   }
 
-  /**
-   * Crashes the node, losing its pending writes and held-back messages.
-   */
+  /** Crashes the node, losing its pending writes and held-back messages. */
   void crash() {
     core = null;
     pending.clear();
   }
 
-  /**
-   * Restarts the node with a start history, which enables the start handshake.
-   */
+  /** Restarts the node with a start history, which enables the start handshake. */
   CoreNode withStartHistory() {
     keepsStarts = true;
     restart();
@@ -155,6 +140,7 @@ final class CoreNode implements Effects {
 
   /**
    * Restarts from the backup of the disk, or from an empty disk if there is none.
+   *
    * @param nextBoot the new boot number, which must be unique but may be lower than earlier ones
    */
   void restartFromCopy(long nextBoot) {
@@ -164,9 +150,7 @@ final class CoreNode implements Effects {
     start(false);
   }
 
-  /**
-   * Crashes the node and also loses its last durable batches.
-   */
+  /** Crashes the node and also loses its last durable batches. */
   void crashLosing(int batches) {
     crash();
     for (int i = 0; i < batches; i++) {
@@ -204,9 +188,7 @@ final class CoreNode implements Effects {
     return pending.size();
   }
 
-  /**
-   * Makes the oldest {@code writes} durable, and notifies the core once.
-   */
+  /** Makes the oldest {@code writes} durable, and notifies the core once. */
   void persist(int writes) {
     for (int i = 0; i < writes; i++) {
       disk = pending.remove().on(disk);
@@ -221,9 +203,7 @@ final class CoreNode implements Effects {
     }
   }
 
-  /**
-   * Takes a durable snapshot of the applied entries.
-   */
+  /** Takes a durable snapshot of the applied entries. */
   void takeSnapshot() {
     long index = status().applyIndex();
     SnapshotMark snapshot =
@@ -233,16 +213,12 @@ final class CoreNode implements Effects {
     step(new Input.SnapshotTaken(snapshot));
   }
 
-  /**
-   * Returns the batches of the log as text, including pending writes.
-   */
+  /** Returns the batches of the log as text, including pending writes. */
   List<String> log() {
     return memory.log.stream().map(RecordingEffects::text).toList();
   }
 
-  /**
-   * Returns the batches of the log, including pending writes.
-   */
+  /** Returns the batches of the log, including pending writes. */
   List<EntryBatch> batches() {
     return List.copyOf(memory.log);
   }

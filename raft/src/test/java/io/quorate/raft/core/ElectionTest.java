@@ -11,9 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests leader election: pre-vote, durable votes, leader stickiness and priorities.
- */
+/** Tests leader election: pre-vote, durable votes, leader stickiness and priorities. */
 class ElectionTest {
   private static final Duration ELECTION = OneCore.ELECTION;
 

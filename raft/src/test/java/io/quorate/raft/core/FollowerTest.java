@@ -8,9 +8,7 @@ import io.quorate.raft.membership.Membership;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests how a follower handles entries and heartbeats.
- */
+/** Tests how a follower handles entries and heartbeats. */
 class FollowerTest {
   private static final HardState TERM_3 = new HardState(3, 0);
 

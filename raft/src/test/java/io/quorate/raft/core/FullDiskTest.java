@@ -6,14 +6,13 @@ import io.quorate.raft.membership.Membership;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests leadership and proposals when disks are full.
- */
+/** Tests leadership and proposals when disks are full. */
 class FullDiskTest {
   private static final int FULL = CoreState.NO_ROOM;
 
   /**
-   * Runs two seconds of heartbeats to which nodes 2 and 3 respond with the given priorities; returns the {@code TimeoutNow} messages sent.
+   * Runs two seconds of heartbeats to which nodes 2 and 3 respond with the given priorities;
+   * returns the {@code TimeoutNow} messages sent.
    */
   private static List<String> transfersSent(OneCore leader, int second, int third) {
     for (int round = 2; round < 22; round++) {

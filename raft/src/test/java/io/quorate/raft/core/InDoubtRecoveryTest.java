@@ -10,7 +10,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the recovery of a node that is in doubt, meaning that it may have lost acknowledged entries.
+ * Tests the recovery of a node that is in doubt, meaning that it may have lost acknowledged
+ * entries.
  */
 class InDoubtRecoveryTest {
 

@@ -13,14 +13,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests the start handshake with nodes that restart with lost data or reuse the id of a removed node.
+ * Tests the start handshake with nodes that restart with lost data or reuse the id of a removed
+ * node.
  */
 class IncarnationHandshakeTest {
   private static final Duration LONG = Duration.ofSeconds(5);
 
-  /**
-   * Returns three nodes with the handshake enabled, led by node 1.
-   */
+  /** Returns three nodes with the handshake enabled, led by node 1. */
   private static CoreCluster group() {
     CoreCluster group = CoreCluster.of(3);
     group.nodes.values().forEach(CoreNode::withStartHistory);
@@ -28,7 +27,8 @@ class IncarnationHandshakeTest {
   }
 
   /**
-   * If the flag were cleared earlier, a crash could lose the new configuration and leave the node unable to win an election.
+   * If the flag were cleared earlier, a crash could lose the new configuration and leave the node
+   * unable to win an election.
    */
   @Test
   void forced_recovery_lasts_until_the_new_membership_is_committed() {
@@ -66,9 +66,7 @@ class IncarnationHandshakeTest {
     assertThat(changes(group)).isZero();
   }
 
-  /**
-   * The new boot number may be lower or higher than the previous one.
-   */
+  /** The new boot number may be lower or higher than the previous one. */
   @ParameterizedTest
   @ValueSource(longs = {1, 50, 1_000})
   void a_voter_with_a_wiped_disk_is_readmitted(long boot) {
@@ -193,9 +191,7 @@ class IncarnationHandshakeTest {
     assertThat(changes(group)).as("no false alarm").isEqualTo(11);
   }
 
-  /**
-   * Returns node 1 of three with boot number 7, which has recorded boot 100 for node 2.
-   */
+  /** Returns node 1 of three with boot number 7, which has recorded boot 100 for node 2. */
   private static OneCore withStartHistory() {
     SnapshotMark start = SnapshotMark.beginning(Membership.of(1, 2, 3));
     Starts starts = Starts.NONE.started(7).with(2, new Starts.Known(100, 0));

@@ -7,14 +7,10 @@ import io.quorate.raft.quorum.NodeIds;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests requested and automatic leadership transfers (thesis §3.10).
- */
+/** Tests requested and automatic leadership transfers (thesis §3.10). */
 class LeadershipTransferTest {
 
-  /**
-   * Advances the clock while nodes 2 and 3 acknowledge every heartbeat.
-   */
+  /** Advances the clock while nodes 2 and 3 acknowledge every heartbeat. */
   private static OneCore runHeartbeats(OneCore leader, Duration time) {
     for (long left = time.toMillis(); left > 0; left -= 100) {
       leader.tick(OneCore.HEARTBEAT);

@@ -16,7 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests the races between a node's data loss and its readmission: delayed messages, partitions and repeated disk loss. {@link IncarnationHandshake} explains the protocol and its terms.
+ * Tests the races between a node's data loss and its readmission: delayed messages, partitions and
+ * repeated disk loss. {@link IncarnationHandshake} explains the protocol and its terms.
  */
 class LostDataTest {
   private static final Duration LONG = Duration.ofSeconds(5);
@@ -27,9 +28,7 @@ class LostDataTest {
     return group.settle().elect(1);
   }
 
-  /**
-   * Returns the data-loss report of a voter that has not been demoted yet.
-   */
+  /** Returns the data-loss report of a voter that has not been demoted yet. */
   private static StartMessage lost(long term, long round) {
     return new StartMessage.Started(term, 20, 0, 0, true, round);
   }
@@ -70,7 +69,8 @@ class LostDataTest {
   }
 
   /**
-   * The node was removed and wiped. The candidate was removed too, and has an obsolete configuration.
+   * The node was removed and wiped. The candidate was removed too, and has an obsolete
+   * configuration.
    */
   @Test
   void a_node_whose_log_ends_before_its_non_voter_index_does_not_vote() {
@@ -127,9 +127,7 @@ class LostDataTest {
     assertThat(core(starts.of(2)).status().inDoubt()).isTrue();
   }
 
-  /**
-   * The second loss occurs just after the leader has demoted the node.
-   */
+  /** The second loss occurs just after the leader has demoted the node. */
   @Test
   void a_node_that_loses_its_disk_twice_becomes_a_voter_again() {
     CoreCluster group = group();
@@ -156,9 +154,7 @@ class LostDataTest {
     assertThat(one.status().commitIndex()).isEqualTo(one.status().lastIndex());
   }
 
-  /**
-   * After an earlier report, the other voter may have been readmitted and have voted.
-   */
+  /** After an earlier report, the other voter may have been readmitted and have voted. */
   @Test
   void one_of_two_voters_wins_alone_only_with_a_current_data_loss_report() {
     OneCore one = core(Starts.NONE.started(7), 1, 2);
@@ -179,9 +175,7 @@ class LostDataTest {
     assertThat(one.term()).isEqualTo(9);
   }
 
-  /**
-   * A wiped node can raise its term in a leadership transfer before it detects its data loss.
-   */
+  /** A wiped node can raise its term in a leadership transfer before it detects its data loss. */
   @Test
   void a_leader_adopts_the_term_of_a_member_that_has_lost_data() {
     OneCore one = core(Starts.NONE.started(7)).elected();
@@ -193,7 +187,8 @@ class LostDataTest {
   }
 
   /**
-   * The reply to a delayed announcement carries the latest boot number and the index recorded with it.
+   * The reply to a delayed announcement carries the latest boot number and the index recorded with
+   * it.
    */
   @Test
   void a_voter_does_not_mistake_a_stale_handshake_reply_for_a_demotion() {
@@ -204,7 +199,8 @@ class LostDataTest {
   }
 
   /**
-   * Otherwise it would mistake its peers' records of an earlier node with the same id for a data loss.
+   * Otherwise it would mistake its peers' records of an earlier node with the same id for a data
+   * loss.
    */
   @Test
   void a_new_node_requests_its_non_voter_index_from_the_leader() {
@@ -218,12 +214,12 @@ class LostDataTest {
   }
 
   /**
-   * The node was removed and wiped. If it acted on an obsolete configuration whose other voter reports data loss, it would elect itself in a group that has removed both.
+   * The node was removed and wiped. If it acted on an obsolete configuration whose other voter
+   * reports data loss, it would elect itself in a group that has removed both.
    */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void a_non_voter_stores_no_entries_until_it_has_its_non_voter_index(
-      boolean bySnapshot) {
+  void a_non_voter_stores_no_entries_until_it_has_its_non_voter_index(boolean bySnapshot) {
     OneCore one = core(Starts.NONE.started(7)).receive(2, new Message.Heartbeat(9, 1, 0));
     Membership old = Membership.of(1, 3);
     Message entries =
@@ -245,9 +241,7 @@ class LostDataTest {
     assertThat(one.status().role()).isEqualTo(Role.FOLLOWER);
   }
 
-  /**
-   * A non-voter is not needed for the first commit, so it can wait for its entries until then.
-   */
+  /** A non-voter is not needed for the first commit, so it can wait for its entries until then. */
   @Test
   void a_leader_reports_non_voter_status_before_its_first_commit() {
     OneCore one = core(Starts.NONE.started(7), 1, 3).elected();
@@ -257,7 +251,8 @@ class LostDataTest {
   }
 
   /**
-   * The disk is lost twice while nothing is committed. A peer may have recorded the intermediate boot at the same index, and could report it later after being restored from a backup.
+   * The disk is lost twice while nothing is committed. A peer may have recorded the intermediate
+   * boot at the same index, and could report it later after being restored from a backup.
    */
   @Test
   void the_non_voter_index_exceeds_the_index_of_the_previous_boot() {
@@ -293,7 +288,8 @@ class LostDataTest {
   }
 
   /**
-   * Otherwise a leader crash would deadlock the group: an election would need this node's vote, and its recovery would need a leader.
+   * Otherwise a leader crash would deadlock the group: an election would need this node's vote, and
+   * its recovery would need a leader.
    */
   @Test
   void a_new_node_is_not_promoted_while_it_is_in_doubt() {
@@ -305,9 +301,7 @@ class LostDataTest {
     assertThat(one.status().membership().voters()).isEqualTo(NodeIds.of(1, 2));
   }
 
-  /**
-   * The other voter may have completed the removal and committed entries alone.
-   */
+  /** The other voter may have completed the removal and committed entries alone. */
   @Test
   void a_voter_that_is_being_removed_does_not_lead_without_the_other_one() throws Exception {
     Membership pair = Membership.of(1, 2);
@@ -319,9 +313,7 @@ class LostDataTest {
     }
   }
 
-  /**
-   * Any other change would need an acknowledgement from the voter that has lost data.
-   */
+  /** Any other change would need an acknowledgement from the voter that has lost data. */
   @Test
   void a_voter_that_has_lost_data_is_demoted_before_any_other_change() {
     OneCore one = core(Starts.NONE.started(7), 1, 2).elected();
@@ -374,7 +366,8 @@ class LostDataTest {
   }
 
   /**
-   * A later leader may have to finish the readmission, and the node may have been wiped again by then.
+   * A later leader may have to finish the readmission, and the node may have been wiped again by
+   * then.
    */
   @Test
   void the_demotion_entry_also_marks_the_node_for_promotion() {

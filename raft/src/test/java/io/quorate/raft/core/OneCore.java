@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * A single core under test. The test plays the other nodes, and all effects are recorded. The election timeout is not randomized, and is exactly 1 s.
+ * A single core under test. The test plays the other nodes, and all effects are recorded. The
+ * election timeout is not randomized, and is exactly 1 s.
  */
 final class OneCore {
   static final Duration ELECTION = Duration.ofSeconds(1);
@@ -26,16 +27,12 @@ final class OneCore {
     core = new RaftCore(config, restored, () -> 0, 0);
   }
 
-  /**
-   * Returns the default options, except that a new commit index is sent without delay.
-   */
+  /** Returns the default options, except that a new commit index is sent without delay. */
   static CoreConfig.Builder plain(long self) {
     return CoreConfig.builder(self).commitNoticeDelay(Duration.ZERO);
   }
 
-  /**
-   * Creates node 1 of a new group with the given voters.
-   */
+  /** Creates node 1 of a new group with the given voters. */
   static OneCore of(long... voters) {
     return of(Membership.of(voters));
   }
@@ -76,7 +73,8 @@ final class OneCore {
   }
 
   /**
-   * Makes this node the leader of the next term. Its no-op entry is durable, but no follower has acknowledged it.
+   * Makes this node the leader of the next term. Its no-op entry is durable, but no follower has
+   * acknowledged it.
    */
   OneCore elected() {
     tick(ELECTION);
@@ -123,17 +121,13 @@ final class OneCore {
     return this;
   }
 
-  /**
-   * Delivers an acknowledgement from a follower, in the current term and with boot number 1.
-   */
+  /** Delivers an acknowledgement from a follower, in the current term and with boot number 1. */
   OneCore ack(long from, long index) {
     return receive(
         from, new Message.AppendAck(term(), index, Math.min(index, status().commitIndex()), 1));
   }
 
-  /**
-   * Delivers batches from a leader that has not recorded this node's boot number.
-   */
+  /** Delivers batches from a leader that has not recorded this node's boot number. */
   OneCore append(
       long from, long term, long previous, long previousTerm, long commit, EntryBatch... batches) {
     return receive(
@@ -160,17 +154,13 @@ final class OneCore {
     return step(new Input.EndOfTurn());
   }
 
-  /**
-   * Advances the clock and delivers a tick.
-   */
+  /** Advances the clock and delivers a tick. */
   OneCore tick(Duration passed) {
     now += passed.toNanos();
     return step(new Input.Tick());
   }
 
-  /**
-   * Advances the clock without a tick.
-   */
+  /** Advances the clock without a tick. */
   OneCore pass(Duration passed) {
     now += passed.toNanos();
     return this;
@@ -184,16 +174,12 @@ final class OneCore {
     return persist(effects.written());
   }
 
-  /**
-   * Returns and clears the recorded effects, in the notation of {@link RecordingEffects}.
-   */
+  /** Returns and clears the recorded effects, in the notation of {@link RecordingEffects}. */
   List<String> take() {
     return effects.take();
   }
 
-  /**
-   * Discards the recorded effects.
-   */
+  /** Discards the recorded effects. */
   OneCore forget() {
     effects.take();
     return this;

@@ -14,7 +14,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the rules in Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (extended version, 2014). Each test name begins with the section. Elections include the pre-vote phase.
+ * Tests the rules in Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm"
+ * (extended version, 2014). Each test name begins with the section. Elections include the pre-vote
+ * phase.
  */
 class RaftPaperTest {
   private static final Duration ELECTION = OneCore.ELECTION;

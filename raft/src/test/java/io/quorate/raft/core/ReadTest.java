@@ -8,9 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests linearizable reads with ReadIndex and with leases (thesis §6.4).
- */
+/** Tests linearizable reads with ReadIndex and with leases (thesis §6.4). */
 class ReadTest {
   private static final Duration MS = Duration.ofMillis(1);
 
@@ -129,9 +127,7 @@ class ReadTest {
     assertThat(node.take()).isEmpty();
   }
 
-  /**
-   * Each response arrives only after its request has been resent.
-   */
+  /** Each response arrives only after its request has been resent. */
   @Test
   void follower_reads_complete_when_latency_exceeds_the_retry_interval() {
     OneCore node = OneCore.of(1, 2, 3);

@@ -11,9 +11,7 @@ import io.quorate.raft.quorum.NodeIds;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests membership changes: joint consensus, learners and removal of the leader.
- */
+/** Tests membership changes: joint consensus, learners and removal of the leader. */
 class ReconfigurationTest {
   private static final MembershipChange ADD_4 = new MembershipChange.AddVoter(4);
   private static final MembershipChange LEARN_4 = new MembershipChange.AddLearner(4);
@@ -23,9 +21,7 @@ class ReconfigurationTest {
     return new MembershipChange.Remove(node);
   }
 
-  /**
-   * Returns the leader of three voters, with node 4 as an up-to-date learner.
-   */
+  /** Returns the leader of three voters, with node 4 as an up-to-date learner. */
   private static OneCore withLearner() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
     return leader.change(LEARN_4).endTurn().persistAll().ack(2, 2).ack(4, 2).endTurn().forget();

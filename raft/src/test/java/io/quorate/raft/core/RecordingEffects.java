@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Records the effects of a core in order, one line of text each. {@code #n} is the number of a write, and {@code 1/5} is the entry of term 1 at index 5. In an append, "behind" introduces the preceding entry, and "nothing" means that it carries no entries.
+ * Records the effects of a core in order, one line of text each. {@code #n} is the number of a
+ * write, and {@code 1/5} is the entry of term 1 at index 5. In an append, "behind" introduces the
+ * preceding entry, and "nothing" means that it carries no entries.
  *
  * <pre>
  *   #1 term 1 vote 2          #2 append 1/5..7        #3 truncate from 5    #4 install 1/10
@@ -20,18 +22,14 @@ final class RecordingEffects implements Effects {
   private final List<String> lines = new ArrayList<>();
   private long written;
 
-  /**
-   * Returns and clears the recorded effects.
-   */
+  /** Returns and clears the recorded effects. */
   List<String> take() {
     List<String> taken = List.copyOf(lines);
     lines.clear();
     return taken;
   }
 
-  /**
-   * Returns the number of the last write that was issued.
-   */
+  /** Returns the number of the last write that was issued. */
   long written() {
     return written;
   }
@@ -49,7 +47,8 @@ final class RecordingEffects implements Effects {
   }
 
   /**
-   * Formats a batch as {@code 1/5}, {@code 1/5..7}, {@code 1/5 new term} or {@code 1/5 voters=(1 2)}.
+   * Formats a batch as {@code 1/5}, {@code 1/5..7}, {@code 1/5 new term} or {@code 1/5 voters=(1
+   * 2)}.
    */
   static String text(EntryBatch batch) {
     String place =

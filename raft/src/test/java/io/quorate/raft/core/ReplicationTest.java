@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests log replication: batching, flow control, probing and message loss.
- */
+/** Tests log replication: batching, flow control, probing and message loss. */
 class ReplicationTest {
   private static OneCore leader(UnaryOperator<CoreConfig.Builder> options) {
     return OneCore.with(Membership.of(1, 2, 3), options).ready();

@@ -13,9 +13,7 @@ import java.time.Duration;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests log compaction, and the sending and installation of snapshots.
- */
+/** Tests log compaction, and the sending and installation of snapshots. */
 class SnapshotTest {
   private static final Membership GROUP = Membership.of(1, 2, 3);
 
@@ -259,9 +257,7 @@ class SnapshotTest {
     assertThat(group.node(3).status().commitIndex()).isEqualTo(6);
   }
 
-  /**
-   * Returns a leader that is sending the snapshot at index 4 to node 3.
-   */
+  /** Returns a leader that is sending the snapshot at index 4 to node 3. */
   private static OneCore sending(int last) {
     return withoutRetention(last)
         .step(new Input.SnapshotTaken(mark(4, 1)))

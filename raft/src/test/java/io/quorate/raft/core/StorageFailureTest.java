@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that a node stops participating in the group after a disk failure.
- */
+/** Tests that a node stops participating in the group after a disk failure. */
 class StorageFailureTest {
 
   @Test

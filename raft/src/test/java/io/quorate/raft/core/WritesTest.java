@@ -8,9 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the tracking of pending writes, and of the messages that wait for them.
- */
+/** Tests the tracking of pending writes, and of the messages that wait for them. */
 class WritesTest {
   private final Writes writes = new Writes(0);
   private final RecordingEffects out = new RecordingEffects();

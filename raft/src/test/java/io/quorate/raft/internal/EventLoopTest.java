@@ -158,9 +158,7 @@ class EventLoopTest {
     }
   }
 
-  /**
-   * The counters are unsynchronized, so lost or concurrent tasks would produce a wrong total.
-   */
+  /** The counters are unsynchronized, so lost or concurrent tasks would produce a wrong total. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void tasks_and_ticks_of_all_threads_run_one_at_a_time(boolean hasStandIn) throws Exception {

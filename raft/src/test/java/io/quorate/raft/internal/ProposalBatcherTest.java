@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests when proposals are held back for group commit.
- */
+/** Tests when proposals are held back for group commit. */
 class ProposalBatcherTest {
   private static final long QUICK = ProposalBatcher.WAIT_MAX.toNanos() - 1;
   private static final int MANY = ProposalBatcher.PROPOSALS_MIN;

@@ -11,9 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests batch lookup, truncation, compaction and the tracking of configurations.
- */
+/** Tests batch lookup, truncation, compaction and the tracking of configurations. */
 class LogIndexTest {
   private static final Membership START = Membership.of(1, 2, 3);
 
@@ -201,9 +199,7 @@ class LogIndexTest {
     assertThat(log.lastWithin(21, 1)).isEqualTo(22);
   }
 
-  /**
-   * A naive reference implementation, backed by a list of batches.
-   */
+  /** A naive reference implementation, backed by a list of batches. */
   private static final class Model {
     private final List<EntryBatch> batches = new ArrayList<>();
     private long baseIndex;

@@ -11,9 +11,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Runs the configuration change test vectors of etcd's raft library.
- */
+/** Runs the configuration change test vectors of etcd's raft library. */
 @Tag("integration")
 class MembershipVectorsTest {
   private static final Map<MembershipException.Rule, String> ETCD_ERRORS =
@@ -24,9 +22,7 @@ class MembershipVectorsTest {
           MembershipException.Rule.TOO_MANY_AT_ONCE,
               "more than one voter changed without entering joint config");
 
-  /**
-   * The next index of each member, fixed at the time when it was added.
-   */
+  /** The next index of each member, fixed at the time when it was added. */
   private final Map<Long, Long> next = new TreeMap<>();
 
   private Membership membership = Membership.NONE;

@@ -38,9 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Tests the operator tool against nodes on the loopback interface, mainly its safety checks.
- */
+/** Tests the operator tool against nodes on the loopback interface, mainly its safety checks. */
 @Timeout(300)
 final class OperatorToolTest {
   private record Node(RaftServer server, OperatorService service, PeerAddress address) {}
@@ -73,7 +71,8 @@ final class OperatorToolTest {
   }
 
   /**
-   * Starts a node on a reserved port, so that no other process listens there after the node is closed.
+   * Starts a node on a reserved port, so that no other process listens there after the node is
+   * closed.
    */
   private void start(int id, Membership members) {
     GrpcTransport transport =
@@ -125,7 +124,8 @@ final class OperatorToolTest {
   }
 
   /**
-   * Runs the tool and returns its exit code and output. {@code @N} stands for the address of node N.
+   * Runs the tool and returns its exit code and output. {@code @N} stands for the address of node
+   * N.
    */
   private String run(String command) {
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
@@ -166,7 +166,8 @@ final class OperatorToolTest {
   }
 
   /**
-   * Blocks the consensus thread in a continuation of {@code status()}. Retries if the future was already complete, because the continuation then runs on the calling thread.
+   * Blocks the consensus thread in a continuation of {@code status()}. Retries if the future was
+   * already complete, because the continuation then runs on the calling thread.
    */
   private static void blockConsensusThread(RaftNode node, CompletableFuture<Void> until) {
     Thread caller = Thread.currentThread();
@@ -187,9 +188,7 @@ final class OperatorToolTest {
             });
   }
 
-  /**
-   * Runs a command on node {@code at} while node {@code late} is temporarily unresponsive.
-   */
+  /** Runs a command on node {@code at} while node {@code late} is temporarily unresponsive. */
   private String runWhileUnresponsive(int late, int at, String command) {
     CompletableFuture<Void> resume = new CompletableFuture<>();
     CompletableFuture<String> printed;
@@ -223,8 +222,7 @@ final class OperatorToolTest {
   @Tag("integration")
   @ParameterizedTest
   @CsvSource({"remove @1 --node 2, 0 node 2 is removed", "transfer @1 --node 3, 0 node 3 leads"})
-  void a_slow_voter_is_retried_before_a_command_is_rejected(
-      String command, String printed) {
+  void a_slow_voter_is_retried_before_a_command_is_rejected(String command, String printed) {
     startThree();
     assertThat(runWhileUnresponsive(3, 1, command)).startsWith(printed);
   }

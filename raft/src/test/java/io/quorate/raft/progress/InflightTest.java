@@ -7,9 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the flow control window of in-flight messages.
- */
+/** Tests the flow control window of in-flight messages. */
 class InflightTest {
 
   @Test

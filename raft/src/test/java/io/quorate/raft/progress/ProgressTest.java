@@ -8,9 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the replication state that a leader keeps for each follower.
- */
+/** Tests the replication state that a leader keeps for each follower. */
 class ProgressTest {
 
   private static Progress probing(long next) {
@@ -202,9 +200,7 @@ class ProgressTest {
     assertThat(progress.acknowledged(9, 0)).isTrue();
   }
 
-  /**
-   * Delayed messages with the same boot number must not count until the follower is readmitted.
-   */
+  /** Delayed messages with the same boot number must not count until the follower is readmitted. */
   @Test
   void messages_from_before_a_data_loss_are_ignored() {
     Progress progress = new Progress(2, 1, 4, 1_000, 0);

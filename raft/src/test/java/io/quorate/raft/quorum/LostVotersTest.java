@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.raft.quorum.Ballots.Ballot;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the reduced quorums that exclude voters that have lost their data.
- */
+/** Tests the reduced quorums that exclude voters that have lost their data. */
 class LostVotersTest {
   private static NodeIds ids(int bits) {
     NodeIds ids = NodeIds.none();

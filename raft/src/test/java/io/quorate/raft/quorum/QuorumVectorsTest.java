@@ -11,9 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Runs the majority and joint quorum test vectors of etcd's raft library.
- */
+/** Runs the majority and joint quorum test vectors of etcd's raft library. */
 @Tag("integration")
 class QuorumVectorsTest {
 
@@ -50,7 +48,8 @@ class QuorumVectorsTest {
   }
 
   /**
-   * Maps the values of an argument to nodes, in the order in which the nodes first appear in the configuration.
+   * Maps the values of an argument to nodes, in the order in which the nodes first appear in the
+   * configuration.
    */
   private static Map<Long, String> byNode(Case each, String argument) {
     Map<Long, String> byNode = new HashMap<>();

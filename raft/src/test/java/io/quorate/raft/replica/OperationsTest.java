@@ -17,9 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that pending membership changes and leadership transfers always complete their futures.
- */
+/** Tests that pending membership changes and leadership transfers always complete their futures. */
 class OperationsTest {
   private static final Membership THREE = Membership.of(1, 2, 3);
 

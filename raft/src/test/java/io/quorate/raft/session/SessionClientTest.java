@@ -19,14 +19,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the outcomes that a session client reports after lost responses, rejections and session expiry.
+ * Tests the outcomes that a session client reports after lost responses, rejections and session
+ * expiry.
  */
 final class SessionClientTest {
   private static final Duration PAUSE = Duration.ofMillis(1);
 
-  /**
-   * Counts the applied commands.
-   */
+  /** Counts the applied commands. */
   private static final class Counter implements StateMachine {
     int count;
 
@@ -51,9 +50,7 @@ final class SessionClientTest {
   private final Timers timers = Timers.system("session-doubt");
   private long index;
 
-  /**
-   * The faults to inject into the next proposals, in order.
-   */
+  /** The faults to inject into the next proposals, in order. */
   private final Deque<UnaryOperator<CompletableFuture<byte[]>>> faults = new ArrayDeque<>();
 
   @AfterEach
@@ -97,9 +94,7 @@ final class SessionClientTest {
     return SessionClient.open(this::propose, timers, PAUSE).join();
   }
 
-  /**
-   * Returns the exception with which a call failed.
-   */
+  /** Returns the exception with which a call failed. */
   private static Throwable failure(CompletableFuture<byte[]> call) {
     return call.handle((done, why) -> requireNonNull(why.getCause())).join();
   }

@@ -11,9 +11,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests dropping one of two groups that share a store.
- */
+/** Tests dropping one of two groups that share a store. */
 class DropTest {
   private static StoreWorld twoGroups() {
     StoreWorld world = StoreWorld.opened(1, 2);

@@ -44,9 +44,7 @@ class HardStateSlotsTest {
     }
   }
 
-  /**
-   * Earlier releases wrote such names when they ran under an Arabic locale.
-   */
+  /** Earlier releases wrote such names when they ran under an Arabic locale. */
   @Test
   void files_with_localized_digits_in_their_names_are_found() throws IOException {
     SimDisk disk = new SimDisk();

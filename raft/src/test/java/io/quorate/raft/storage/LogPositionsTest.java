@@ -8,7 +8,8 @@ import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the eviction policy of the batch cache. A batch is settled once it is applied and every responsive node has it.
+ * Tests the eviction policy of the batch cache. A batch is settled once it is applied and every
+ * responsive node has it.
  */
 class LogPositionsTest {
   private static final int BATCHES = 32;

@@ -142,9 +142,7 @@ class SnapshotStoreTest {
     }
   }
 
-  /**
-   * Writes two snapshots and returns their count.
-   */
+  /** Writes two snapshots and returns their count. */
   private static int write(SimDisk disk) {
     SnapshotStore store = open(disk);
     StoreWorld.writeSnapshot(store, OLD, 150);
@@ -260,7 +258,8 @@ class SnapshotStoreTest {
     SnapshotStore to = open(disk);
     SnapshotReceiver incomplete = to.receive(NEW);
     receive(from, incomplete, 300);
-    assertThat(catchThrowableOfType(SnapshotDamagedException.class, incomplete::finish)).isNotNull();
+    assertThat(catchThrowableOfType(SnapshotDamagedException.class, incomplete::finish))
+        .isNotNull();
     assertThat(disk.list()).isEmpty();
     SnapshotReceiver other = to.receive(new SnapshotMark(21, 2, MEMBERS));
     ByteBuffer all = file(from, NEW, 0, 10_000);

@@ -16,14 +16,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests recovery from corruption on disk (bit rot). A group that may have lost acknowledged entries must start in doubt; see {@link Restored#inDoubt}.
+ * Tests recovery from corruption on disk (bit rot). A group that may have lost acknowledged entries
+ * must start in doubt; see {@link Restored#inDoubt}.
  */
 class StoreCorruptionTest {
   private static final int SEGMENT_HEADER = 4096;
   private static final int RECORD_HEADER = 48;
 
   /**
-   * Returns a cleanly closed store with two groups that have entries. Group 1 also has a second vote and a truncation.
+   * Returns a cleanly closed store with two groups that have entries. Group 1 also has a second
+   * vote and a truncation.
    */
   private static StoreWorld written() {
     StoreWorld world = StoreWorld.opened(1, 2);
@@ -81,9 +83,7 @@ class StoreCorruptionTest {
     return world.group(group).store().restored();
   }
 
-  /**
-   * Closes the store, simulates a power loss, and opens it again.
-   */
+  /** Closes the store, simulates a power loss, and opens it again. */
   private static StoreWorld restart(StoreWorld world) {
     world.store().close();
     return open(world, world.disk.afterPowerLoss(Choices.oldest()));
@@ -245,7 +245,8 @@ class StoreCorruptionTest {
   }
 
   /**
-   * Checks that each group recovered its hard state, and either its complete log or, if it is in doubt, an earlier version of it. Returns whether any group is in doubt.
+   * Checks that each group recovered its hard state, and either its complete log or, if it is in
+   * doubt, an earlier version of it. Returns whether any group is in doubt.
    */
   private static boolean checkRecoveredState(StoreWorld world, StoreWorld after) {
     boolean doubt = false;
@@ -269,7 +270,8 @@ class StoreCorruptionTest {
   }
 
   @Test
-  void corruption_of_both_a_slot_and_the_log_leaves_the_vote_permanently_in_doubt() throws Exception {
+  void corruption_of_both_a_slot_and_the_log_leaves_the_vote_permanently_in_doubt()
+      throws Exception {
     StoreWorld world = written();
     WalRecord state = records(world).getLast();
     for (String slot : List.of("hard-state-00001-a", "hard-state-00001-b")) {

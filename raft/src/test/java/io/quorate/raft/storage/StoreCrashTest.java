@@ -16,7 +16,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Crash-consistency tests. A workload of two groups covers terms, votes, appends, truncation, local and received snapshots, compaction, rewrites and restarts. A fault is injected at each disk operation in turn. Recovery must then produce a state that the groups actually had, and that includes every write reported as durable.
+ * Crash-consistency tests. A workload of two groups covers terms, votes, appends, truncation, local
+ * and received snapshots, compaction, rewrites and restarts. A fault is injected at each disk
+ * operation in turn. Recovery must then produce a state that the groups actually had, and that
+ * includes every write reported as durable.
  */
 class StoreCrashTest {
 

@@ -24,7 +24,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A test fixture that runs a store on simulated disks alongside an in-memory model. The model records the state of each group after every write. {@link #reopen} checks that the recovered state is one of those, and no older than the last write reported as durable.
+ * A test fixture that runs a store on simulated disks alongside an in-memory model. The model
+ * records the state of each group after every write. {@link #reopen} checks that the recovered
+ * state is one of those, and no older than the last write reported as durable.
  */
 final class StoreWorld {
   static final Membership MEMBERS = Membership.of(1, 2, 3);
@@ -38,14 +40,10 @@ final class StoreWorld {
               .freeBytesMin(0),
           2 << 10);
 
-  /**
-   * The expected state of a group after a write.
-   */
+  /** The expected state of a group after a write. */
   record ModelState(long write, HardState hardState, List<EntryBatch> log, SnapshotMark snapshot) {}
 
-  /**
-   * A group's stores and the model of its expected state.
-   */
+  /** A group's stores and the model of its expected state. */
   static final class Group {
     final int number;
     SimDisk snapshotDisk = new SimDisk();
@@ -56,14 +54,10 @@ final class StoreWorld {
     List<EntryBatch> log = new ArrayList<>();
     SnapshotMark snapshot = BEGINNING;
 
-    /**
-     * The states since the group was last opened, starting with the recovered one.
-     */
+    /** The states since the group was last opened, starting with the recovered one. */
     List<ModelState> past = new ArrayList<>();
 
-    /**
-     * The index in {@link #past} of the latest state that the store reported as durable.
-     */
+    /** The index in {@link #past} of the latest state that the store reported as durable. */
     int durable;
 
     long boot;
@@ -125,12 +119,11 @@ final class StoreWorld {
 
   void openGroup(Group group) {
     group.snapshots = SnapshotStore.open(group.snapshotDisk, 64);
-    group.store = store().open(group.number, BEGINNING, group.snapshots, () -> group.notifications++);
+    group.store =
+        store().open(group.number, BEGINNING, group.snapshots, () -> group.notifications++);
   }
 
-  /**
-   * Resets the model's history to the current state, which opening the group has made durable.
-   */
+  /** Resets the model's history to the current state, which opening the group has made durable. */
   private static void start(Group group) {
     group.boot = group.store().restored().boot();
     group.write = 0;
@@ -139,9 +132,7 @@ final class StoreWorld {
     group.durable = 0;
   }
 
-  /**
-   * Opens a new or cleanly closed store and all its groups, without checking their state.
-   */
+  /** Opens a new or cleanly closed store and all its groups, without checking their state. */
   void open() {
     openStore();
     for (Group group : groups.values()) {
@@ -232,9 +223,7 @@ final class StoreWorld {
     group.store().installSnapshot(group.write, mark);
   }
 
-  /**
-   * Makes all writes durable.
-   */
+  /** Makes all writes durable. */
   void sync() {
     groups.values().forEach(group -> group.store().flush());
     store().pump();
@@ -251,9 +240,7 @@ final class StoreWorld {
     }
   }
 
-  /**
-   * Updates the model with the writes that the store reports as durable.
-   */
+  /** Updates the model with the writes that the store reports as durable. */
   static void updateDurable(Group group) {
     long write = group.store().persistedUpTo();
     while (group.durable + 1 < group.past.size()
@@ -262,9 +249,7 @@ final class StoreWorld {
     }
   }
 
-  /**
-   * Returns an unopened copy of the model that uses the given disks.
-   */
+  /** Returns an unopened copy of the model that uses the given disks. */
   StoreWorld fork(SimDisk disk, UnaryOperator<SimDisk> snapshotDisk) {
     StoreWorld fork = new StoreWorld(config);
     fork.disk = disk;
@@ -289,9 +274,7 @@ final class StoreWorld {
     store = null;
   }
 
-  /**
-   * Shuts down cleanly, simulates a power loss, and reopens the store.
-   */
+  /** Shuts down cleanly, simulates a power loss, and reopens the store. */
   void restart() {
     sync();
     close();
@@ -303,7 +286,8 @@ final class StoreWorld {
   }
 
   /**
-   * Reopens the store, checks the recovered state against the model, and continues the model from that state.
+   * Reopens the store, checks the recovered state against the model, and continues the model from
+   * that state.
    */
   void reopen() {
     openStore();
@@ -346,7 +330,8 @@ final class StoreWorld {
   }
 
   /**
-   * Returns the batches after the recovered base index, since a compaction may or may not have survived the crash.
+   * Returns the batches after the recovered base index, since a compaction may or may not have
+   * survived the crash.
    */
   private static List<EntryBatch> uncompacted(Restored found, List<EntryBatch> log) {
     return log.stream().filter(each -> each.firstIndex() > found.log().baseIndex()).toList();
@@ -357,9 +342,7 @@ final class StoreWorld {
     return found.log().lastIndex() == Math.max(last, found.snapshot().index());
   }
 
-  /**
-   * Reads a group's log from its store, and checks that it matches the restored log index.
-   */
+  /** Reads a group's log from its store, and checks that it matches the restored log index. */
   static List<EntryBatch> logOf(Group group) {
     GroupStore store = group.store();
     List<EntryBatch> read = store.read(store.baseIndex() + 1, store.lastIndex());
@@ -381,9 +364,7 @@ final class StoreWorld {
     }
   }
 
-  /**
-   * Runs a step, and returns false if it fails with a storage error.
-   */
+  /** Runs a step, and returns false if it fails with a storage error. */
   static boolean survives(Runnable step) {
     try {
       step.run();

@@ -18,16 +18,12 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An OpenTelemetry SDK that exports to memory, with query methods for assertions.
- */
+/** An OpenTelemetry SDK that exports to memory, with query methods for assertions. */
 public final class Exported implements AutoCloseable {
   private final InMemorySpanExporter spans = InMemorySpanExporter.create();
   private final InMemoryMetricReader metrics = InMemoryMetricReader.create();
 
-  /**
-   * The SDK to pass to the code under test.
-   */
+  /** The SDK to pass to the code under test. */
   public final OpenTelemetrySdk sdk =
       OpenTelemetrySdk.builder()
           .setTracerProvider(
@@ -37,9 +33,7 @@ public final class Exported implements AutoCloseable {
           .setMeterProvider(SdkMeterProvider.builder().registerMetricReader(metrics).build())
           .build();
 
-  /**
-   * Returns the finished spans in the order in which they ended.
-   */
+  /** Returns the finished spans in the order in which they ended. */
   public List<SpanData> spans() {
     return spans.getFinishedSpanItems();
   }
@@ -51,9 +45,7 @@ public final class Exported implements AutoCloseable {
     return names;
   }
 
-  /**
-   * Returns the current values of a gauge or counter by attributes; empty if it has none.
-   */
+  /** Returns the current values of a gauge or counter by attributes; empty if it has none. */
   public Map<Attributes, Number> values(String name) {
     Map<Attributes, Number> values = new HashMap<>();
     for (MetricData metric : metrics.collectAllMetrics()) {
@@ -77,16 +69,12 @@ public final class Exported implements AutoCloseable {
     points.forEach(point -> values.put(point.getAttributes(), point.getValue()));
   }
 
-  /**
-   * Returns the current value of a gauge or counter for the given attributes.
-   */
+  /** Returns the current value of a gauge or counter for the given attributes. */
   public Number value(String name, Attributes of) {
     return required(values(name).get(of), name, of);
   }
 
-  /**
-   * Returns the data point of a histogram for the given attributes.
-   */
+  /** Returns the data point of a histogram for the given attributes. */
   public HistogramPointData histogram(String name, Attributes of) {
     return required(histogram(name).get(of), name, of);
   }
@@ -98,9 +86,7 @@ public final class Exported implements AutoCloseable {
     return value;
   }
 
-  /**
-   * Returns the data points of a histogram by attributes.
-   */
+  /** Returns the data points of a histogram by attributes. */
   public Map<Attributes, HistogramPointData> histogram(String name) {
     Map<Attributes, HistogramPointData> values = new HashMap<>();
     for (MetricData metric : metrics.collectAllMetrics()) {

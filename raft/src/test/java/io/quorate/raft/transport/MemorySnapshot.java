@@ -7,53 +7,35 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
-/**
- * An in-memory snapshot that can be the source or the sink of a transfer.
- */
+/** An in-memory snapshot that can be the source or the sink of a transfer. */
 public final class MemorySnapshot {
-  /**
-   * A hook that lets a test block or fail a write.
-   */
+  /** A hook that lets a test block or fail a write. */
   public interface WriteHook {
-    /**
-     * Called before the bytes at {@code offset} are stored.
-     */
+    /** Called before the bytes at {@code offset} are stored. */
     void store(long offset) throws IOException;
   }
 
   private final byte[] stored;
   private volatile int size;
 
-  /**
-   * The offsets of the writes, in order.
-   */
+  /** The offsets of the writes, in order. */
   public final List<Long> offsets = new ArrayList<>();
 
-  /**
-   * Released when the source is closed.
-   */
+  /** Released when the source is closed. */
   public final CountDownLatch closed = new CountDownLatch(1);
 
-  /**
-   * Released when the sink is aborted.
-   */
+  /** Released when the sink is aborted. */
   public final CountDownLatch aborted = new CountDownLatch(1);
 
-  /**
-   * Whether the sink was completed.
-   */
+  /** Whether the sink was completed. */
   public volatile boolean completed;
 
-  /**
-   * Creates an empty snapshot that can hold {@code capacity} bytes.
-   */
+  /** Creates an empty snapshot that can hold {@code capacity} bytes. */
   public MemorySnapshot(int capacity) {
     stored = new byte[capacity];
   }
 
-  /**
-   * Returns a snapshot with the given contents.
-   */
+  /** Returns a snapshot with the given contents. */
   public static MemorySnapshot of(byte[] bytes) {
     MemorySnapshot snapshot = new MemorySnapshot(bytes.length);
     System.arraycopy(bytes, 0, snapshot.stored, 0, bytes.length);
@@ -61,16 +43,12 @@ public final class MemorySnapshot {
     return snapshot;
   }
 
-  /**
-   * Returns a copy of the contents.
-   */
+  /** Returns a copy of the contents. */
   public byte[] bytes() {
     return Arrays.copyOf(stored, size);
   }
 
-  /**
-   * Returns a source from which a transport can send this snapshot.
-   */
+  /** Returns a source from which a transport can send this snapshot. */
   public SnapshotBytes source() {
     return new SnapshotBytes() {
       @Override
@@ -92,9 +70,7 @@ public final class MemorySnapshot {
     };
   }
 
-  /**
-   * Returns a sink that receives into this snapshot, resuming after the bytes already stored.
-   */
+  /** Returns a sink that receives into this snapshot, resuming after the bytes already stored. */
   public SnapshotSink sink(WriteHook before) {
     return new SnapshotSink() {
       @Override

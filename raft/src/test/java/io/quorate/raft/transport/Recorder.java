@@ -14,61 +14,42 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A receiver that records everything a transport delivers. Tests control which messages it accepts and how it responds to calls.
+ * A receiver that records everything a transport delivers. Tests control which messages it accepts
+ * and how it responds to calls.
  */
 public final class Recorder implements Receiver {
-  /**
-   * A generous timeout that makes a hanging test fail.
-   */
+  /** A generous timeout that makes a hanging test fail. */
   public static final int TIMEOUT_SECONDS = 60;
 
-  /**
-   * A received Raft message.
-   */
+  /** A received Raft message. */
   public record Received(int group, long from, Message message) {}
 
-  /**
-   * A received message of the start handshake.
-   */
+  /** A received message of the start handshake. */
   public record Started(int group, long from, StartMessage message) {}
 
-  /**
-   * A report that messages to a node were lost.
-   */
+  /** A report that messages to a node were lost. */
   public record Lost(int group, long node) {}
 
-  /**
-   * The accepted messages, in order of arrival.
-   */
+  /** The accepted messages, in order of arrival. */
   public final BlockingQueue<Received> received = new LinkedBlockingQueue<>();
 
   /** The stamps of the messages for groups above 100, in order. */
   public final BlockingQueue<Long> stamps = new LinkedBlockingQueue<>();
 
-  /**
-   * The messages of the start handshake, in order of arrival.
-   */
+  /** The messages of the start handshake, in order of arrival. */
   public final BlockingQueue<Started> starts = new LinkedBlockingQueue<>();
 
-  /**
-   * The reports made through {@link #unreachable}.
-   */
+  /** The reports made through {@link #unreachable}. */
   public final BlockingQueue<Lost> lost = new LinkedBlockingQueue<>();
 
-  /**
-   * Decides whether a message is accepted. Returning false simulates a full queue.
-   */
+  /** Decides whether a message is accepted. Returning false simulates a full queue. */
   public volatile Predicate<Message> accepts = message -> true;
 
-  /**
-   * Produces the response to a call. By default it echoes the request.
-   */
+  /** Produces the response to a call. By default it echoes the request. */
   public volatile Function<ByteBuffer, CompletableFuture<ByteBuffer>> responder =
       CompletableFuture::completedFuture;
 
-  /**
-   * Provides the sink for an incoming snapshot.
-   */
+  /** Provides the sink for an incoming snapshot. */
   public volatile Function<Message.InstallSnapshot, SnapshotSink> sinks =
       install -> {
         throw new IllegalStateException("no snapshot is expected");
@@ -107,23 +88,17 @@ public final class Recorder implements Receiver {
     return responder.apply(request);
   }
 
-  /**
-   * Waits for the next message.
-   */
+  /** Waits for the next message. */
   public Received next() throws InterruptedException {
     return requirePresent(received.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS), "message");
   }
 
-  /**
-   * Waits for the next message of the start handshake.
-   */
+  /** Waits for the next message of the start handshake. */
   public Started nextStart() throws InterruptedException {
     return requirePresent(starts.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS), "message about starts");
   }
 
-  /**
-   * Waits for the next report of lost messages.
-   */
+  /** Waits for the next report of lost messages. */
   public Lost nextLost() throws InterruptedException {
     return requirePresent(lost.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS), "loss");
   }

@@ -18,13 +18,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The contract tests for snapshot transfer, which every transport must pass. Node 1 sends to node 2.
+ * The contract tests for snapshot transfer, which every transport must pass. Node 1 sends to node
+ * 2.
  */
 @Timeout(300)
 public abstract class SnapshotContract {
-  /**
-   * The snapshot size: several full chunks and a partial one.
-   */
+  /** The snapshot size: several full chunks and a partial one. */
   private static final int BYTES = (5 << 20) + 123;
 
   private static final Message.InstallSnapshot INSTALL =
@@ -37,9 +36,7 @@ public abstract class SnapshotContract {
   private Transport one;
   private Transport two;
 
-  /**
-   * Creates an unstarted transport for a node.
-   */
+  /** Creates an unstarted transport for a node. */
   protected abstract Transport create(long node) throws Exception;
 
   /**

@@ -35,17 +35,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The contract tests for messages and calls, which every transport must pass. They run between nodes 1 and 2.
+ * The contract tests for messages and calls, which every transport must pass. They run between
+ * nodes 1 and 2.
  */
 @Timeout(300)
 public abstract class TransportContract {
-  /**
-   * The limit of the entries queue for each peer, in bytes.
-   */
+  /** The limit of the entries queue for each peer, in bytes. */
   protected static final int QUEUE_BYTES = 4 << 20;
 
   /**
-   * An allowance for bytes in flight outside that queue: socket buffers, stream buffers and a few frames.
+   * An allowance for bytes in flight outside that queue: socket buffers, stream buffers and a few
+   * frames.
    */
   private static final int SLACK_BYTES = 24 << 20;
 
@@ -57,9 +57,7 @@ public abstract class TransportContract {
   private Transport one;
   private Transport two;
 
-  /**
-   * Creates an unstarted transport for a node.
-   */
+  /** Creates an unstarted transport for a node. */
   protected abstract Transport create(long node) throws Exception;
 
   /**
@@ -97,9 +95,7 @@ public abstract class TransportContract {
     return new Message.Heartbeat(1, round, 0);
   }
 
-  /**
-   * Sends heartbeats until one arrives, as a leader does to reach a restarted node.
-   */
+  /** Sends heartbeats until one arrives, as a leader does to reach a restarted node. */
   private Received awaitConnected() throws InterruptedException {
     await("a heartbeat")
         .until(

@@ -9,9 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that the log's time never goes backwards or beyond the reserved interval.
- */
+/** Tests that the log's time never goes backwards or beyond the reserved interval. */
 final class LogClockTest {
   private static final Instant T0 = Instant.parse("2026-03-01T12:00:00Z");
 

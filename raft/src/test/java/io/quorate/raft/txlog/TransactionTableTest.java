@@ -38,7 +38,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests the state machine without a Raft group: the effect of each command, and determinism across snapshots.
+ * Tests the state machine without a Raft group: the effect of each command, and determinism across
+ * snapshots.
  */
 final class TransactionTableTest {
   private static final Instant T0 = Instant.parse("2026-03-01T12:00:00Z");

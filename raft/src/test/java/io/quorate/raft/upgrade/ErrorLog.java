@@ -12,9 +12,7 @@ import org.slf4j.helpers.NOPMDCAdapter;
 import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
-/**
- * An SLF4J provider that logs to standard error; selected with {@code -Dslf4j.provider}.
- */
+/** An SLF4J provider that logs to standard error; selected with {@code -Dslf4j.provider}. */
 public final class ErrorLog implements SLF4JServiceProvider {
   private final IMarkerFactory markers = new BasicMarkerFactory();
   private final MDCAdapter context = new NOPMDCAdapter();

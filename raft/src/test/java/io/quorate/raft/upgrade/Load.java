@@ -13,7 +13,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * A background workload. Writers propose unique numbers on random nodes, and readers check that the latest acknowledged number is visible. The outcomes are recorded for a final check.
+ * A background workload. Writers propose unique numbers on random nodes, and readers check that the
+ * latest acknowledged number is visible. The outcomes are recorded for a final check.
  */
 final class Load implements AutoCloseable {
   private static final int WRITERS = 4;
@@ -34,9 +35,7 @@ final class Load implements AutoCloseable {
   private long doneNanos = System.nanoTime();
   private long pauseNanos;
 
-  /**
-   * Creates a workload for the nodes that are currently running, as returned by {@code nodes}.
-   */
+  /** Creates a workload for the nodes that are currently running, as returned by {@code nodes}. */
   Load(Supplier<List<NodeProcess>> nodes) {
     this.nodes = nodes;
   }
@@ -79,9 +78,7 @@ final class Load implements AutoCloseable {
     return true;
   }
 
-  /**
-   * Reads the latest acknowledged number; returns whether the read succeeded.
-   */
+  /** Reads the latest acknowledged number; returns whether the read succeeded. */
   private boolean read(NodeProcess node) {
     int number = latest();
     String answer = node.ask("has " + number);
@@ -123,9 +120,7 @@ final class Load implements AutoCloseable {
     return TimeUnit.NANOSECONDS.toMillis(pause);
   }
 
-  /**
-   * Stops the clients, and waits for their outstanding requests.
-   */
+  /** Stops the clients, and waits for their outstanding requests. */
   void end() throws InterruptedException {
     stopped.countDown();
     for (Thread each : clients) {

@@ -21,13 +21,12 @@ final class NodeProcess implements AutoCloseable {
   private static final long TIMEOUT_SECONDS = 60;
   private static final String ENDED = "unknown the process has ended";
 
-  /**
-   * The response id with which the node signals that it has started.
-   */
+  /** The response id with which the node signals that it has started. */
   private static final String READY = "0";
 
   /**
    * The status of a node.
+   *
    * @param restored how many snapshots its state machine has restored
    * @param voters the voters, prefixed with {@code joint:} during joint consensus
    * @param followers the active followers, as {@code ,NODE=MATCH,NODE=MATCH,}
@@ -49,9 +48,7 @@ final class NodeProcess implements AutoCloseable {
       return role.equals("LEADER");
     }
 
-    /**
-     * Returns the match index of a follower, or -1 if it is inactive.
-     */
+    /** Returns the match index of a follower, or -1 if it is inactive. */
     long match(long node) {
       Matcher found = Pattern.compile("," + node + "=(\\d+),").matcher(followers);
       return found.find() ? Long.parseLong(found.group(1)) : -1;
@@ -68,9 +65,7 @@ final class NodeProcess implements AutoCloseable {
     this.release = release;
     process = command.start(this::deliver);
     var unused =
-        process
-            .onOutputEnd()
-            .thenRun(() -> pending.values().forEach(call -> call.complete(ENDED)));
+        process.onOutputEnd().thenRun(() -> pending.values().forEach(call -> call.complete(ENDED)));
   }
 
   /**
@@ -111,16 +106,12 @@ final class NodeProcess implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the release that the process runs.
-   */
+  /** Returns the release that the process runs. */
   Release release() {
     return release;
   }
 
-  /**
-   * Sends a request, and waits for the response.
-   */
+  /** Sends a request, and waits for the response. */
   String ask(String request) {
     String id = "" + requests.incrementAndGet();
     CompletableFuture<String> response = expect(id);
@@ -160,9 +151,7 @@ final class NodeProcess implements AutoCloseable {
         words[10]);
   }
 
-  /**
-   * Kills the process, and waits for it to exit.
-   */
+  /** Kills the process, and waits for it to exit. */
   @Override
   public void close() {
     process.close();

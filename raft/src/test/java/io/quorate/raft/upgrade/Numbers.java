@@ -7,7 +7,8 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 
 /**
- * A replicated set of numbers. Each number is proposed only once, so a duplicate reveals a command that was applied twice.
+ * A replicated set of numbers. Each number is proposed only once, so a duplicate reveals a command
+ * that was applied twice.
  */
 final class Numbers implements StateMachine {
   /** Makes a snapshot larger than one chunk of its transfer. */
@@ -54,9 +55,7 @@ final class Numbers implements StateMachine {
     return all.get(number);
   }
 
-  /**
-   * Returns the number of duplicates, followed by the numbers as a bit set.
-   */
+  /** Returns the number of duplicates, followed by the numbers as a bit set. */
   synchronized ByteBuffer contents() {
     byte[] bits = all.toByteArray();
     return ByteBuffer.allocate(bits.length + Long.BYTES).putLong(twice).put(bits).flip();

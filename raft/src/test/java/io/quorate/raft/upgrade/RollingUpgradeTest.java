@@ -15,9 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Tests rolling upgrades and downgrades between earlier releases and this one, under load.
- */
+/** Tests rolling upgrades and downgrades between earlier releases and this one, under load. */
 @Timeout(900)
 @Tag("long")
 @Tag("compatibility")
@@ -38,9 +36,7 @@ final class RollingUpgradeTest {
     void run() throws IOException;
   }
 
-  /**
-   * Runs upgrade steps on a group under load, and reports statistics for each step.
-   */
+  /** Runs upgrade steps on a group under load, and reports statistics for each step. */
   private record Upgrade(UpgradeGroup group, Load load, TestReporter reporter) {
 
     void step(String name, Step step) throws IOException {
@@ -117,9 +113,7 @@ final class RollingUpgradeTest {
         });
   }
 
-  /**
-   * Downgrades a follower to the earlier release, and upgrades it again.
-   */
+  /** Downgrades a follower to the earlier release, and upgrades it again. */
   private static void downgradeAndUpgrade(Upgrade upgrade, long node, long leader, Release earlier)
       throws IOException {
     upgrade.step("node %d leads".formatted(leader), () -> upgrade.group.lead(leader));
@@ -130,8 +124,8 @@ final class RollingUpgradeTest {
   /**
    * Exercises leadership transfers and snapshots in both directions, and adds and removes a member.
    */
-  private static void exerciseFeatures(Upgrade upgrade, long one, long other, long added, Release addedRelease)
-      throws IOException {
+  private static void exerciseFeatures(
+      Upgrade upgrade, long one, long other, long added, Release addedRelease) throws IOException {
     UpgradeGroup group = upgrade.group;
     upgrade.step("node %d leads".formatted(one), () -> group.lead(one));
     upgrade.step("snapshot to %d".formatted(other), () -> group.sendSnapshot(other));
@@ -143,7 +137,8 @@ final class RollingUpgradeTest {
   }
 
   /**
-   * Asserts that an earlier release recovers the same state from a node's directory as this release.
+   * Asserts that an earlier release recovers the same state from a node's directory as this
+   * release.
    */
   private void assertReadable(UpgradeGroup group, long node, Release earlier) throws IOException {
     Release release = group.node(node).release();
@@ -154,9 +149,7 @@ final class RollingUpgradeTest {
     group.awaitCaughtUp(node);
   }
 
-  /**
-   * Wipes a node's directory, and waits until the loss is detected and the node is readmitted.
-   */
+  /** Wipes a node's directory, and waits until the loss is detected and the node is readmitted. */
   private void loseData(Upgrade upgrade, long node) throws IOException {
     UpgradeGroup group = upgrade.group;
     upgrade.step(
@@ -173,9 +166,7 @@ final class RollingUpgradeTest {
         });
   }
 
-  /**
-   * Asserts that no node logged an undecodable message or a failure.
-   */
+  /** Asserts that no node logged an undecodable message or a failure. */
   private static void assertNothingMalformed(UpgradeGroup group) {
     for (long node : group.nodes()) {
       assertThat(group.lines(node, "DATA_LOSS|receiver\\.failed|raft\\.(stopped|failed)"))

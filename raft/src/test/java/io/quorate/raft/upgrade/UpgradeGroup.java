@@ -86,6 +86,7 @@ final class UpgradeGroup implements AutoCloseable {
 
   /**
    * Starts a release on a copy of a node's directory, and returns the recovered status.
+   *
    * @param copy the destination of the copy
    */
   NodeProcess.NodeStatus found(long node, Release release, Path copy) throws IOException {
@@ -114,9 +115,7 @@ final class UpgradeGroup implements AutoCloseable {
     }
   }
 
-  /**
-   * Kills a node's process.
-   */
+  /** Kills a node's process. */
   void kill(long node) {
     requireNonNull(running.remove(node), "node").close();
   }
@@ -137,9 +136,7 @@ final class UpgradeGroup implements AutoCloseable {
         () -> node(leader()).status().match(node) >= last || leader() == node);
   }
 
-  /**
-   * Waits for a leader, and returns its id.
-   */
+  /** Waits for a leader, and returns its id. */
   long leader() {
     long[] found = new long[1];
     until(
@@ -170,7 +167,8 @@ final class UpgradeGroup implements AutoCloseable {
   }
 
   /**
-   * Keeps a node stopped until the leader has compacted the entries that it needs, so that it receives a snapshot.
+   * Keeps a node stopped until the leader has compacted the entries that it needs, so that it
+   * receives a snapshot.
    */
   void sendSnapshot(long node) throws IOException {
     Release release = node(node).release();
@@ -236,9 +234,7 @@ final class UpgradeGroup implements AutoCloseable {
     until("'%s' in the log of node %d".formatted(text, node), () -> !lines(node, text).isEmpty());
   }
 
-  /**
-   * Returns the lines of a node's log that match a regular expression.
-   */
+  /** Returns the lines of a node's log that match a regular expression. */
   List<String> lines(long node, String expression) {
     Pattern pattern = Pattern.compile(expression);
     try (Stream<String> lines = Files.lines(log(node))) {
@@ -249,7 +245,8 @@ final class UpgradeGroup implements AutoCloseable {
   }
 
   /**
-   * Waits until all nodes have applied the log, checks that their states are equal, and returns that state.
+   * Waits until all nodes have applied the log, checks that their states are equal, and returns
+   * that state.
    */
   BitSet settled() {
     long last = node(leader()).status().last();

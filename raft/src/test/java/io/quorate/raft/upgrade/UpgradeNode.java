@@ -40,21 +40,18 @@ import java.util.stream.LongStream;
  *   NODE DIRECTORY VOTERS PORT,PORT,... [waits]
  * </pre>
  *
- * <p>The ports are those of nodes 1, 2, ...; VOTERS is 0 for a joining node. With {@code waits}, the node does not campaign.
+ * <p>The ports are those of nodes 1, 2, ...; VOTERS is 0 for a joining node. With {@code waits},
+ * the node does not campaign.
  *
  * <p>Each line of standard input is a request, {@code ID WORD [NUMBER]}; each line of standard
  * output a response, {@code ID WORD ...}. The process ends after {@code close}, and when standard
  * input ends.
  */
 final class UpgradeNode {
-  /**
-   * Small, so that a node needs a snapshot after a brief outage.
-   */
+  /** Small, so that a node needs a snapshot after a brief outage. */
   private static final int RETAIN_BYTES = 16 << 10;
 
-  /**
-   * Long, so that a process pause on a busy machine does not trigger an election.
-   */
+  /** Long, so that a process pause on a busy machine does not trigger an election. */
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
 
   private static final int CHUNK_BYTES = 16 << 10;
@@ -152,9 +149,7 @@ final class UpgradeNode {
     return result.thenApply(any -> "done");
   }
 
-  /**
-   * Formats a status in the field order of {@link NodeProcess.NodeStatus}.
-   */
+  /** Formats a status in the field order of {@link NodeProcess.NodeStatus}. */
   private String words(Status now) {
     String voters =
         LongStream.of(now.membership().voters().toArray())

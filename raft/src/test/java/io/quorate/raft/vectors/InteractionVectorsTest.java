@@ -15,13 +15,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the interaction scripts of etcd's raft library against the consensus core, and compares two aspects.
- * 
- * <p><b>State:</b> the logs, node states and follower progress that a script prints and, after each {@code stabilize}, each node's term, vote, commit index and last applied entry.
- * 
- * <p><b>Wire:</b> the messages of each {@code stabilize} and {@code process-ready}, except heartbeats, in order for each pair of nodes.
- * 
- * <p>The tables list each script as equal or give the reason for a known deviation. The test fails if a deviation appears or disappears.
+ * Runs the interaction scripts of etcd's raft library against the consensus core, and compares two
+ * aspects.
+ *
+ * <p><b>State:</b> the logs, node states and follower progress that a script prints and, after each
+ * {@code stabilize}, each node's term, vote, commit index and last applied entry.
+ *
+ * <p><b>Wire:</b> the messages of each {@code stabilize} and {@code process-ready}, except
+ * heartbeats, in order for each pair of nodes.
+ *
+ * <p>The tables list each script as equal or give the reason for a known deviation. The test fails
+ * if a deviation appears or disappears.
  */
 @Tag("integration")
 class InteractionVectorsTest {
@@ -70,9 +74,7 @@ class InteractionVectorsTest {
           Map.entry("snapshot_succeed_via_app_resp", EQUAL),
           Map.entry("snapshot_succeed_via_app_resp_behind", EQUAL));
 
-  /**
-   * Omits the scripts whose state deviates, because their messages deviate for the same reason.
-   */
+  /** Omits the scripts whose state deviates, because their messages deviate for the same reason. */
   private static final Map<String, String> WIRE =
       Map.ofEntries(
           Map.entry(
@@ -91,9 +93,7 @@ class InteractionVectorsTest {
           Map.entry("snapshot_succeed_via_app_resp", EQUAL),
           Map.entry("snapshot_succeed_via_app_resp_behind", EQUAL));
 
-  /**
-   * The differences from etcd, each with its location in the script.
-   */
+  /** The differences from etcd, each with its location in the script. */
   private record Differences(List<String> state, List<String> wire) {}
 
   @Test

@@ -23,24 +23,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Interprets one of etcd's interaction test scripts against the consensus core.
- * 
- * <p>Three adaptations make the results comparable. Terms are one higher than in etcd, because a node cannot start in a term before that of its snapshot, and are printed one lower. If a script disables pre-vote, the grants are synthesized. If it disables CheckQuorum, leader stickiness is bypassed: vote requests are marked as leadership transfers, and the receiver's clock is advanced before a pre-vote.
+ *
+ * <p>Three adaptations make the results comparable. Terms are one higher than in etcd, because a
+ * node cannot start in a term before that of its snapshot, and are printed one lower. If a script
+ * disables pre-vote, the grants are synthesized. If it disables CheckQuorum, leader stickiness is
+ * bypassed: vote requests are marked as leadership transfers, and the receiver's clock is advanced
+ * before a pre-vote.
  */
 final class Script {
   private static final Duration HEARTBEAT = Duration.ofMillis(100);
   private static final int ELECTION_TICKS = 3;
   private static final int ROUNDS_MAX = 10_000;
 
-  /**
-   * An in-flight message.
-   */
+  /** An in-flight message. */
   record Sent(long from, long to, Message message) {}
 
   final Map<Long, ScriptNode> nodes = new TreeMap<>();
 
-  /**
-   * The messages sent during the current case, in order.
-   */
+  /** The messages sent during the current case, in order. */
   final List<Sent> sent = new ArrayList<>();
 
   private final List<Sent> network = new ArrayList<>();
@@ -50,9 +50,7 @@ final class Script {
   private @Nullable ScriptNode proposer;
   private @Nullable Input change;
 
-  /**
-   * Runs a case, and returns the output to compare; empty for a command without such output.
-   */
+  /** Runs a case, and returns the output to compare; empty for a command without such output. */
   List<String> run(Case each) {
     sent.clear();
     List<Long> named = named(each);
@@ -185,7 +183,8 @@ final class Script {
   }
 
   /**
-   * Submits the pending membership change, which stays pending if the leader is not ready for it; returns whether an entry was appended.
+   * Submits the pending membership change, which stays pending if the leader is not ready for it;
+   * returns whether an entry was appended.
    */
   private boolean submitPendingChange() {
     if (proposer == null || change == null) {
@@ -199,7 +198,8 @@ final class Script {
   }
 
   /**
-   * Emulates etcd's append thread: completes asynchronous writes and sends the acknowledgements and votes that waited for them. Other messages stay in the outbox.
+   * Emulates etcd's append thread: completes asynchronous writes and sends the acknowledgements and
+   * votes that waited for them. Other messages stay in the outbox.
    */
   private boolean appendThread(ScriptNode node) {
     int before = node.outbox.size();
@@ -286,9 +286,7 @@ final class Script {
         : message;
   }
 
-  /**
-   * Converts a term to etcd's numbering, in which the initial snapshot also has term 1.
-   */
+  /** Converts a term to etcd's numbering, in which the initial snapshot also has term 1. */
   static long term(long term) {
     return Math.max(1, term - 1);
   }

@@ -22,7 +22,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * A node in an interaction script: a core, its log, and an outbox of messages that the script has not released yet.
+ * A node in an interaction script: a core, its log, and an outbox of messages that the script has
+ * not released yet.
  */
 final class ScriptNode implements Effects {
 
@@ -30,17 +31,13 @@ final class ScriptNode implements Effects {
     void on(List<EntryBatch> log);
   }
 
-  /**
-   * A message and its recipient.
-   */
+  /** A message and its recipient. */
   record Outgoing(long to, Message message) {}
 
   final long id;
   final RaftCore core;
 
-  /**
-   * The durable entries, which etcd calls stable.
-   */
+  /** The durable entries, which etcd calls stable. */
   final List<EntryBatch> stable = new ArrayList<>();
 
   final List<String> applied = new ArrayList<>();
@@ -75,17 +72,13 @@ final class ScriptNode implements Effects {
     core = new RaftCore(config, restored, () -> 4 * config.heartbeatInterval().toNanos(), 0);
   }
 
-  /**
-   * Processes an input and ends the turn, because the scripts expect one message per proposal.
-   */
+  /** Processes an input and ends the turn, because the scripts expect one message per proposal. */
   void step(Input input) {
     core.step(input, now, this);
     core.step(new Input.EndOfTurn(), now, this);
   }
 
-  /**
-   * Processes an input without ending the turn.
-   */
+  /** Processes an input without ending the turn. */
   void stepOnly(Input input) {
     core.step(input, now, this);
   }
@@ -104,7 +97,8 @@ final class ScriptNode implements Effects {
   }
 
   /**
-   * Drains the outbox, like etcd's {@code Ready}. If {@code durably} is set, persists all writes first.
+   * Drains the outbox, like etcd's {@code Ready}. If {@code durably} is set, persists all writes
+   * first.
    */
   List<Outgoing> ready(boolean durably) {
     if (durably) {
@@ -130,9 +124,7 @@ final class ScriptNode implements Effects {
     }
   }
 
-  /**
-   * Persists the asynchronous writes of the oldest turn; returns false if there are none.
-   */
+  /** Persists the asynchronous writes of the oldest turn; returns false if there are none. */
   boolean appendThread() {
     if (turns.isEmpty()) {
       return false;

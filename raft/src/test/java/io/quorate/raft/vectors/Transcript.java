@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The expected result of a case in an interaction script: each node's last hard state, last applied entry and sent messages, normalized for comparison with this implementation.
+ * The expected result of a case in an interaction script: each node's last hard state, last applied
+ * entry and sent messages, normalized for comparison with this implementation.
  */
 final class Transcript {
   private static final Pattern HANDLING = Pattern.compile("> (\\d+) handling Ready");
@@ -21,17 +22,13 @@ final class Transcript {
   private static final Pattern MESSAGE =
       Pattern.compile("\\s*(\\d+)->(\\d+) Msg(\\w+) Term:(\\d+) Log:(\\d+)/(\\d+)(.*)");
 
-  /**
-   * The last hard state of each node, in the form {@code term 1 vote 1 commit 3}.
-   */
+  /** The last hard state of each node, in the form {@code term 1 vote 1 commit 3}. */
   final Map<Long, String> hardStates = new TreeMap<>();
 
   /** By node, the last entry that it applied. */
   final Map<Long, String> applied = new TreeMap<>();
 
-  /**
-   * The sent messages in order, limited to the types that both implementations have.
-   */
+  /** The sent messages in order, limited to the types that both implementations have. */
   final List<String> messages = new ArrayList<>();
 
   private Transcript() {}
@@ -85,9 +82,7 @@ final class Transcript {
         .formatted(hard.group(1), hard.group(2) == null ? "0" : hard.group(2), hard.group(3));
   }
 
-  /**
-   * Removes the etcd-specific details from a line of expected output.
-   */
+  /** Removes the etcd-specific details from a line of expected output. */
   static String plain(String line) {
     return line.replaceAll(" inactive| inflight=\\S+| pendingSnap=\\S+", "")
         .replaceAll("(StateSnapshot match=\\d+) next=\\d+", "$1")
@@ -126,9 +121,7 @@ final class Transcript {
     };
   }
 
-  /**
-   * Normalizes a message from the core; returns null for a type that is not compared.
-   */
+  /** Normalizes a message from the core; returns null for a type that is not compared. */
   static @Nullable String message(Script.Sent sent) {
     String pair = sent.from() + "->" + sent.to() + " ";
     return switch (sent.message()) {
@@ -143,8 +136,10 @@ final class Transcript {
       case Message.AppendAck m -> pair + "has " + m.matchIndex();
       case Message.AppendReject m ->
           pair + "refused %d hint %d".formatted(m.previousIndex(), m.hintIndex());
-      case Message.RequestVote m -> pair + voteRequest("vote", m.lastTerm(), m.lastIndex(), m.term());
-      case Message.PreVote m -> pair + voteRequest("pre-vote", m.lastTerm(), m.lastIndex(), m.term());
+      case Message.RequestVote m ->
+          pair + voteRequest("vote", m.lastTerm(), m.lastIndex(), m.term());
+      case Message.PreVote m ->
+          pair + voteRequest("pre-vote", m.lastTerm(), m.lastIndex(), m.term());
       case Message.VoteReply m -> pair + (m.granted() ? "votes" : "no vote");
       case Message.PreVoteReply m -> pair + (m.granted() ? "pre-votes" : "no pre-vote");
       case Message.InstallSnapshot m -> pair + "snapshot";

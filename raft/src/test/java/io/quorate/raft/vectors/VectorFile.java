@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Parses the data-driven test files of etcd's raft library. A case consists of a command with arguments, input lines, the separator {@code ----}, and the expected output up to a blank line.
+ * Parses the data-driven test files of etcd's raft library. A case consists of a command with
+ * arguments, input lines, the separator {@code ----}, and the expected output up to a blank line.
  */
 public final class VectorFile {
 
@@ -52,7 +53,8 @@ public final class VectorFile {
   private VectorFile() {}
 
   /**
-   * Returns the cases of each file in {@code etcd-raft/FOLDER}. Skips the test if no vector directory is configured.
+   * Returns the cases of each file in {@code etcd-raft/FOLDER}. Skips the test if no vector
+   * directory is configured.
    */
   public static List<List<Case>> inFolder(String folder) {
     String vectors = System.getProperty("quorate.vectors", "");

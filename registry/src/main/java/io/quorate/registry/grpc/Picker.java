@@ -119,7 +119,9 @@ final class Picker extends SubchannelPicker {
       return far.choices.get(firstFar); // Its statistics may be from a failure long ago.
     }
     Choice remote = far.challenge(firstFar, now);
-    return chance(keepProbability(local.load, remote.load, ZONE_LATENCY_TOLERANCE)) ? local : remote;
+    return chance(keepProbability(local.load, remote.load, ZONE_LATENCY_TOLERANCE))
+        ? local
+        : remote;
   }
 
   private static double keepProbability(Load drawn, Load other, double latencyTolerance) {
@@ -143,7 +145,8 @@ final class Picker extends SubchannelPicker {
   }
 
   /**
-   * Returns whether the drawn server has far more calls in flight per weight than the other. The margins are wide, so that random variation does not shift traffic.
+   * Returns whether the drawn server has far more calls in flight per weight than the other. The
+   * margins are wide, so that random variation does not shift traffic.
    */
   private static boolean isOverloaded(Choice drawn, Choice other) {
     return !other.load.isFailing()

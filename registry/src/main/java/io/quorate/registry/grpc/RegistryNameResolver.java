@@ -77,7 +77,8 @@ final class RegistryNameResolver extends NameResolver {
   }
 
   /**
-   * Marks a resolution error that means the service has no serving instance, so the balancer stops using the previous servers. After any other resolution error it keeps using them.
+   * Marks a resolution error that means the service has no serving instance, so the balancer stops
+   * using the previous servers. After any other resolution error it keeps using them.
    */
   static final class NoServersException extends Exception {
     private static final long serialVersionUID = 1;
@@ -95,19 +96,13 @@ final class RegistryNameResolver extends NameResolver {
   private final SynchronizationContext context;
   private final ConfigOrError serviceConfig;
 
-  /**
-   * Runs DNS lookups, which may block.
-   */
+  /** Runs DNS lookups, which may block. */
   private final Executor lookups;
 
-  /**
-   * Opened with the channel rather than on its first call, when etcd may be unavailable.
-   */
+  /** Opened with the channel rather than on its first call, when etcd may be unavailable. */
   private final ServiceView view;
 
-  /**
-   * The last successful DNS result for each host name.
-   */
+  /** The last successful DNS result for each host name. */
   private final Map<String, InetAddress> resolved = new ConcurrentHashMap<>();
 
   private final AtomicLong resolutions = new AtomicLong();
@@ -160,9 +155,7 @@ final class RegistryNameResolver extends NameResolver {
             });
   }
 
-  /**
-   * Resolves the host names again, since an unreachable server may have a new address.
-   */
+  /** Resolves the host names again, since an unreachable server may have a new address. */
   @Override
   public void refresh() {
     Listener2 listener = activeListener;
@@ -171,9 +164,7 @@ final class RegistryNameResolver extends NameResolver {
     }
   }
 
-  /**
-   * Resolves the current instances and reports them to gRPC. May block on DNS.
-   */
+  /** Resolves the current instances and reports them to gRPC. May block on DNS. */
   private void resolveAndReport(Listener2 listener) {
     long sequence = resolutions.incrementAndGet();
     Optional<String> failure = view.failure();
@@ -219,9 +210,7 @@ final class RegistryNameResolver extends NameResolver {
         });
   }
 
-  /**
-   * Resolves a host name, and falls back to its last known address if DNS fails.
-   */
+  /** Resolves a host name, and falls back to its last known address if DNS fails. */
   private @Nullable InetAddress resolve(String host) {
     try {
       InetAddress found = InetAddress.getByName(host);

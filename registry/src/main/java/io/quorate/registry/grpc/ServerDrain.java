@@ -47,7 +47,9 @@ public final class ServerDrain extends ServerStreamTracer.Factory {
   }
 
   /**
-   * Returns the remaining drain time, which ends after 2 s without a new call or after 15 s in total.
+   * Returns the remaining drain time, which ends after 2 s without a new call or after 15 s in
+   * total.
+   *
    * @param sinceNanos when the server was marked as draining
    */
   Duration left(long sinceNanos) {

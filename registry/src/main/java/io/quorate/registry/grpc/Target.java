@@ -10,6 +10,7 @@ import java.util.TreeMap;
 
 /**
  * A parsed {@code registry:///SERVICE?name=value} target, which selects a channel's instances.
+ *
  * @param metadata the entries that an instance must have
  */
 record Target(String service, Map<String, String> metadata) {

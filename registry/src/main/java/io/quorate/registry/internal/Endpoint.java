@@ -5,21 +5,15 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
 
-/**
- * The channel to one etcd endpoint, and its health. Used on the event loop.
- */
+/** The channel to one etcd endpoint, and its health. Used on the event loop. */
 final class Endpoint {
-  /**
-   * The connect timeout, after which a pending connection may be replaced.
-   */
+  /** The connect timeout, after which a pending connection may be replaced. */
   private static final long CONNECT_NANOS = Duration.ofSeconds(10).toNanos();
 
   final Channel channel;
   final FailureLog failures;
 
-  /**
-   * Whether the client has failed over from this member, and has had no response from it since.
-   */
+  /** Whether the client has failed over from this member, and has had no response from it since. */
   boolean isDown;
 
   long downNanos;

@@ -121,9 +121,7 @@ public final class EtcdClient {
     lastResponseNanos = loop.nanos();
   }
 
-  /**
-   * Formats a URL for the log without its user info, which may contain a password.
-   */
+  /** Formats a URL for the log without its user info, which may contain a password. */
   private static String withoutUser(URI url) {
     return url.getScheme() + "://" + String.valueOf(url.getRawAuthority()).replaceFirst(".*@", "");
   }
@@ -137,7 +135,8 @@ public final class EtcdClient {
   }
 
   /**
-   * Returns whether a write transaction has ever timed out. A suspended member may still apply such a write at any later time.
+   * Returns whether a write transaction has ever timed out. A suspended member may still apply such
+   * a write at any later time.
    */
   boolean hasTimedOutWrite() {
     return hasTimedOutWrite;
@@ -229,7 +228,8 @@ public final class EtcdClient {
   }
 
   /**
-   * Returns whether etcd has authentication disabled. The client then continues without a token, and authenticates again if etcd later rejects a request for the lack of one.
+   * Returns whether etcd has authentication disabled. The client then continues without a token,
+   * and authenticates again if etcd later rejects a request for the lack of one.
    */
   private static boolean isAuthenticationOff(Throwable failed) {
     Status status = Status.fromThrowable(failed);
@@ -238,7 +238,10 @@ public final class EtcdClient {
   }
 
   /**
-   * Sends a request. Reads, and writes that certainly had no effect, fail over to the other members and are retried during a leader election. A write whose outcome is unknown is never retried here, because it could be applied twice. An expired token is renewed once.
+   * Sends a request. Reads, and writes that certainly had no effect, fail over to the other members
+   * and are retried during a leader election. A write whose outcome is unknown is never retried
+   * here, because it could be applied twice. An expired token is renewed once.
+   *
    * @return fails with a {@link io.grpc.StatusException} or {@link io.grpc.StatusRuntimeException}
    */
   public <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request) {
@@ -248,7 +251,8 @@ public final class EtcdClient {
   }
 
   /**
-   * Sends a write that is not safe to retry. Sending it to a hung member would leave its outcome unknown, so a read of {@code key} first fails over to a responsive member.
+   * Sends a write that is not safe to retry. Sending it to a hung member would leave its outcome
+   * unknown, so a read of {@code key} first fails over to a responsive member.
    */
   public <Q, R> CompletableFuture<R> write(
       ByteString key, MethodDescriptor<Q, R> method, Q request) {
@@ -263,14 +267,14 @@ public final class EtcdClient {
               if (Failover.isMemberFault(Status.fromThrowable(failed))) {
                 throw new CompletionException(failed);
               }
-              return RangeResponse
-                  .getDefaultInstance(); // The user may have write-only permission.
+              return RangeResponse.getDefaultInstance(); // The user may have write-only permission.
             })
         .thenCompose(found -> call(method, request));
   }
 
   /**
-   * Sends an idempotent request, and hedges it to all members after each {@code delay} without a response.
+   * Sends an idempotent request, and hedges it to all members after each {@code delay} without a
+   * response.
    */
   <Q, R> CompletableFuture<R> hedged(MethodDescriptor<Q, R> method, Q request, Duration delay) {
     CompletableFuture<R> result = call(method, request);
@@ -305,9 +309,7 @@ public final class EtcdClient {
     private boolean hasRenewedToken;
     private int failures;
 
-    /**
-     * Whether any attempt failed transiently, because of a leader election or a timeout.
-     */
+    /** Whether any attempt failed transiently, because of a leader election or a timeout. */
     private boolean mayRecover;
 
     Request(MethodDescriptor<Q, R> method, Q request) {
@@ -375,7 +377,9 @@ public final class EtcdClient {
   }
 
   /**
-   * Makes the next request authenticate again if the status reports an expired token. As in etcd's own client, that includes tokens from before a change of users, roles or permissions.
+   * Makes the next request authenticate again if the status reports an expired token. As in etcd's
+   * own client, that includes tokens from before a change of users, roles or permissions.
+   *
    * @return whether the token has expired
    */
   boolean dropExpiredToken(Member member, Status status) {

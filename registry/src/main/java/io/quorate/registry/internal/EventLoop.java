@@ -10,7 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serializes all changes to a registry's state, which therefore needs no locks. The loop has no thread of its own: tasks run one at a time on the threads that submit them, so a single-threaded test is deterministic.
+ * Serializes all changes to a registry's state, which therefore needs no locks. The loop has no
+ * thread of its own: tasks run one at a time on the threads that submit them, so a single-threaded
+ * test is deterministic.
  */
 public final class EventLoop implements Executor {
   private static final Logger log = LoggerFactory.getLogger(EventLoop.class);
@@ -24,6 +26,7 @@ public final class EventLoop implements Executor {
 
   /**
    * Creates an event loop.
+   *
    * @param timers schedules delayed tasks; the caller closes it
    * @param seed the random seed for jitter
    */
@@ -38,9 +41,7 @@ public final class EventLoop implements Executor {
     tasks.execute(task);
   }
 
-  /**
-   * Returns the monotonic time. Thread-safe.
-   */
+  /** Returns the monotonic time. Thread-safe. */
   public long nanos() {
     return ticker.nanos();
   }
@@ -55,23 +56,17 @@ public final class EventLoop implements Executor {
     return scheduled;
   }
 
-  /**
-   * Schedules a retry, after the backoff for the given number of failures.
-   */
+  /** Schedules a retry, after the backoff for the given number of failures. */
   public Timers.Timer again(Retry retry, int failures, Runnable task) {
     return after(retry.pauseAfter(failures, seed ^ nanos()), task);
   }
 
-  /**
-   * Returns a random delay between 0 and {@code longest}.
-   */
+  /** Returns a random delay between 0 and {@code longest}. */
   public Duration jitter(Duration longest) {
     return new Retry(longest, longest, 1, 1).pauseAfter(1, seed ^ nanos());
   }
 
-  /**
-   * Disables all pending and future timers. {@link #execute} still runs tasks.
-   */
+  /** Disables all pending and future timers. {@link #execute} still runs tasks. */
   public void close() {
     isClosed = true;
   }

@@ -38,9 +38,7 @@ final class FailureLog {
 
   private volatile @Nullable String current;
 
-  /**
-   * The time at which the token bucket that limits warnings is full again.
-   */
+  /** The time at which the token bucket that limits warnings is full again. */
   private long refilledNanos;
 
   FailureLog(Logger log, EventLoop loop, String address) {

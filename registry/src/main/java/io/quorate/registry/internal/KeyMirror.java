@@ -27,12 +27,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A local copy of all keys under a prefix, maintained by list and watch, like a Kubernetes informer.
- * 
- * <p>The mirror lists the keys at one revision and watches from the next, so no change is missed or applied twice. If the watch cannot resume, for example after a compaction, it lists the keys again and reports only the differences. During an etcd outage it keeps its last state.
- * 
- * <p>A periodic anti-entropy check compares the revisions of all keys with etcd. A mirror that has silently diverged is reported and reloaded.
- * 
+ * A local copy of all keys under a prefix, maintained by list and watch, like a Kubernetes
+ * informer.
+ *
+ * <p>The mirror lists the keys at one revision and watches from the next, so no change is missed or
+ * applied twice. If the watch cannot resume, for example after a compaction, it lists the keys
+ * again and reports only the differences. During an etcd outage it keeps its last state.
+ *
+ * <p>A periodic anti-entropy check compares the revisions of all keys with etcd. A mirror that has
+ * silently diverged is reported and reloaded.
+ *
  * <p>Used on the {@link EventLoop}.
  */
 public final class KeyMirror implements AutoCloseable {
@@ -43,24 +47,20 @@ public final class KeyMirror implements AutoCloseable {
   private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-  /**
-   * The shorter check interval behind etcd's grpc-proxy, which can lose a watch silently.
-   */
+  /** The shorter check interval behind etcd's grpc-proxy, which can lose a watch silently. */
   private static final Duration CHECK_BEHIND_PROXY = Duration.ofSeconds(20);
 
-  /**
-   * Receives changes of the mirrored keys and of the connection state.
-   */
+  /** Receives changes of the mirrored keys and of the connection state. */
   public interface Listener {
     /**
      * Called after the mirror has advanced from one state of etcd to another.
-     * @param keys the keys that were added, changed or deleted; empty if the first listing found none
+     *
+     * @param keys the keys that were added, changed or deleted; empty if the first listing found
+     *     none
      */
     void changed(NavigableSet<ByteString> keys);
 
-    /**
-     * Called when the mirror becomes live or stale, and with false if the first listing fails.
-     */
+    /** Called when the mirror becomes live or stale, and with false if the first listing fails. */
     void live(boolean isLive);
 
     /**
@@ -79,9 +79,7 @@ public final class KeyMirror implements AutoCloseable {
   private final Listener listener;
   private NavigableMap<ByteString, KeyValue> keys = emptyKeys();
 
-  /**
-   * The revision of the mirrored state; 0 before the first listing.
-   */
+  /** The revision of the mirrored state; 0 before the first listing. */
   private long revision;
 
   private boolean isLive;
@@ -93,6 +91,7 @@ public final class KeyMirror implements AutoCloseable {
 
   /**
    * Creates a mirror, which is empty until {@link #begin} is called.
+   *
    * @param checkEvery the interval of the anti-entropy check
    */
   public KeyMirror(
@@ -115,9 +114,7 @@ public final class KeyMirror implements AutoCloseable {
     return new TreeMap<>(ByteString.unsignedLexicographicalComparator());
   }
 
-  /**
-   * Returns the exclusive range end for a prefix, which must not be empty or end with 0xFF.
-   */
+  /** Returns the exclusive range end for a prefix, which must not be empty or end with 0xFF. */
   public static ByteString afterPrefix(ByteString prefix) {
     int last = prefix.size() - 1;
     return prefix
@@ -125,16 +122,15 @@ public final class KeyMirror implements AutoCloseable {
         .concat(ByteString.copyFrom(new byte[] {(byte) (prefix.byteAt(last) + 1)}));
   }
 
-  /**
-   * Starts the first listing.
-   */
+  /** Starts the first listing. */
   public void begin() {
     read();
     reportIfFailing();
   }
 
   /**
-   * Reports a failing first listing early, so that the listener can fall back to its disk cache without waiting for all retries and failovers.
+   * Reports a failing first listing early, so that the listener can fall back to its disk cache
+   * without waiting for all retries and failovers.
    */
   private void reportIfFailing() {
     loop.after(
@@ -151,30 +147,25 @@ public final class KeyMirror implements AutoCloseable {
         });
   }
 
-  /**
-   * Returns an unmodifiable view of the keys, which is valid until the next change.
-   */
+  /** Returns an unmodifiable view of the keys, which is valid until the next change. */
   public NavigableMap<ByteString, KeyValue> keys() {
     return Collections.unmodifiableNavigableMap(keys);
   }
 
-  /**
-   * Returns the revision of the mirrored state, or 0 before the first listing.
-   */
+  /** Returns the revision of the mirrored state, or 0 before the first listing. */
   public long revision() {
     return revision;
   }
 
   /**
-   * Returns whether the mirror is empty because a listing found no keys, rather than because it saw them being deleted. etcd may then have lost its data, so a disk cache must not be overwritten.
+   * Returns whether the mirror is empty because a listing found no keys, rather than because it saw
+   * them being deleted. etcd may then have lost its data, so a disk cache must not be overwritten.
    */
   public boolean wasFoundEmpty() {
     return isFromListing && keys.isEmpty();
   }
 
-  /**
-   * Returns whether the watch is connected and the mirror is receiving changes.
-   */
+  /** Returns whether the watch is connected and the mirror is receiving changes. */
   public boolean isLive() {
     return isLive;
   }
@@ -214,9 +205,7 @@ public final class KeyMirror implements AutoCloseable {
     next = loop.again(BACKOFF, failures, this::read);
   }
 
-  /**
-   * The result of a listing: all keys as of one revision.
-   */
+  /** The result of a listing: all keys as of one revision. */
   private record Listing(NavigableMap<ByteString, KeyValue> keys, long revision) {}
 
   /**
@@ -321,7 +310,9 @@ public final class KeyMirror implements AutoCloseable {
     }
 
     /**
-     * Verifies the mirror after a reconnection. etcd may have been restored from a backup and have reused revision numbers for different writes. Applying its events would then mix two histories, so they are buffered until a listing at the mirror's revision matches the mirror.
+     * Verifies the mirror after a reconnection. etcd may have been restored from a backup and have
+     * reused revision numbers for different writes. Applying its events would then mix two
+     * histories, so they are buffered until a listing at the mirror's revision matches the mirror.
      */
     @Override
     public void resumed() {
@@ -368,7 +359,8 @@ public final class KeyMirror implements AutoCloseable {
   }
 
   /**
-   * Runs the anti-entropy check. A difference may be due to an event that is still in flight, so it counts as divergence only if no event arrives within a grace period.
+   * Runs the anti-entropy check. A difference may be due to an event that is still in flight, so it
+   * counts as divergence only if no event arrives within a grace period.
    */
   private void check() {
     if (!isLive) {
@@ -403,9 +395,7 @@ public final class KeyMirror implements AutoCloseable {
     }
   }
 
-  /**
-   * Compares the mirror with etcd at the mirror's own revision, for keys that keep changing.
-   */
+  /** Compares the mirror with etcd at the mirror's own revision, for keys that keep changing. */
   private void checkAtOwnRevision() {
     Map<ByteString, Long> local = revisions(keys);
     var unused =
@@ -445,9 +435,7 @@ public final class KeyMirror implements AutoCloseable {
     return revisions;
   }
 
-  /**
-   * Stops mirroring. The listener is not called any more.
-   */
+  /** Stops mirroring. The listener is not called any more. */
   @Override
   public void close() {
     isClosed = true;

@@ -15,33 +15,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the process's lease alive: renews it every third of its TTL, and obtains a new one when etcd reports that it is gone. The client chooses the lease id, so a grant whose response was lost can be retried without leaking a second lease.
- * 
- * <p>A lease that could not be renewed in time is not abandoned. It may still exist, because etcd extends all leases after a leader election.
- * 
+ * Keeps the process's lease alive: renews it every third of its TTL, and obtains a new one when
+ * etcd reports that it is gone. The client chooses the lease id, so a grant whose response was lost
+ * can be retried without leaking a second lease.
+ *
+ * <p>A lease that could not be renewed in time is not abandoned. It may still exist, because etcd
+ * extends all leases after a leader election.
+ *
  * <p>Used on the {@link EventLoop}.
  */
 public final class LeaseKeeper {
   private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
   private static final Duration BACKOFF_MAX = Duration.ofSeconds(5);
 
-  /**
-   * Receives changes in the state of the lease.
-   */
+  /** Receives changes in the state of the lease. */
   public interface Listener {
-    /**
-     * Called when a new lease is granted. Keys attached to the previous lease no longer exist.
-     */
+    /** Called when a new lease is granted. Keys attached to the previous lease no longer exist. */
     void granted();
 
-    /**
-     * Called when an overdue lease is renewed, which shows that it and its keys did not expire.
-     */
+    /** Called when an overdue lease is renewed, which shows that it and its keys did not expire. */
     void recovered();
 
-    /**
-     * Called after each successful renewal.
-     */
+    /** Called after each successful renewal. */
     default void renewed(long id) {}
   }
 
@@ -53,21 +48,15 @@ public final class LeaseKeeper {
   private final LongSupplier ids;
   private final Listener listener;
 
-  /**
-   * The id of the current lease or of the pending grant; 0 if there is neither.
-   */
+  /** The id of the current lease or of the pending grant; 0 if there is neither. */
   private long id;
 
   private volatile boolean isGranted;
 
-  /**
-   * The send time of the last acknowledged grant or renewal.
-   */
+  /** The send time of the last acknowledged grant or renewal. */
   private volatile long renewedNanos;
 
-  /**
-   * Whether a new grant is scheduled. {@link #begin} must not bypass its jittered delay.
-   */
+  /** Whether a new grant is scheduled. {@link #begin} must not bypass its jittered delay. */
   private boolean isReplacing;
 
   private int failures;
@@ -76,8 +65,10 @@ public final class LeaseKeeper {
 
   /**
    * Creates a keeper, which requests no lease until {@link #begin} is called.
+   *
    * @param ttl the lease's TTL, in whole seconds
-   * @param spread the maximum jitter before replacing a lease that expired during an outage, which avoids a thundering herd
+   * @param spread the maximum jitter before replacing a lease that expired during an outage, which
+   *     avoids a thundering herd
    * @param ids supplies random positive lease ids
    * @param listener receives changes in the state of the lease
    */
@@ -99,9 +90,7 @@ public final class LeaseKeeper {
     backoff = new Retry(longest.dividedBy(32), longest, Integer.MAX_VALUE, 1);
   }
 
-  /**
-   * Returns the id of the granted lease, or 0 if there is none.
-   */
+  /** Returns the id of the granted lease, or 0 if there is none. */
   public long id() {
     return isGranted ? id : 0;
   }
@@ -114,23 +103,21 @@ public final class LeaseKeeper {
   }
 
   /**
-   * Returns how much longer a lock holder may rely on the lease. This ends a fifth of the TTL before the earliest possible expiry, so that the holder can stop before etcd passes the lock on.
+   * Returns how much longer a lock holder may rely on the lease. This ends a fifth of the TTL
+   * before the earliest possible expiry, so that the holder can stop before etcd passes the lock
+   * on.
    */
   public Duration untilEnding() {
     long end = renewedNanos + ttl.toNanos() / 5 * 4;
     return Duration.ofNanos(Math.max(0, end - loop.nanos()));
   }
 
-  /**
-   * Returns whether there is no lease or {@link #untilEnding} has reached zero. Thread-safe.
-   */
+  /** Returns whether there is no lease or {@link #untilEnding} has reached zero. Thread-safe. */
   public boolean isEnding() {
     return !isGranted || untilEnding().isZero();
   }
 
-  /**
-   * Requests a lease, unless one is already granted, requested or scheduled.
-   */
+  /** Requests a lease, unless one is already granted, requested or scheduled. */
   public void begin() {
     if (id == 0 && !isClosed && !isReplacing) {
       requestLease();
@@ -170,9 +157,7 @@ public final class LeaseKeeper {
     var unused = revoke(lease);
   }
 
-  /**
-   * Ids are random, so "already exists" means that an earlier attempt of this grant succeeded.
-   */
+  /** Ids are random, so "already exists" means that an earlier attempt of this grant succeeded. */
   private static boolean isAlreadyGranted(Throwable failed) {
     Status status = Status.fromThrowable(failed);
     return status.getCode() == Status.Code.FAILED_PRECONDITION
@@ -181,8 +166,10 @@ public final class LeaseKeeper {
 
   /**
    * Records a successful grant or renewal, and schedules the next renewal.
-   * 
-   * <p>The local deadline must never be later than etcd's, or a holder could use a lock that has already passed to another process. etcd restarts the TTL at an unknown moment between request and response, so the TTL is counted from when the request was sent.
+   *
+   * <p>The local deadline must never be later than etcd's, or a holder could use a lock that has
+   * already passed to another process. etcd restarts the TTL at an unknown moment between request
+   * and response, so the TTL is counted from when the request was sent.
    */
   private void onExtended(long sentNanos) {
     boolean isNew = !isGranted;
@@ -199,9 +186,7 @@ public final class LeaseKeeper {
     }
   }
 
-  /**
-   * Sends a hedged renewal. The next one is scheduled only when this one has completed.
-   */
+  /** Sends a hedged renewal. The next one is scheduled only when this one has completed. */
   private void renew() {
     long renewed = id;
     long sentNanos = loop.nanos();
@@ -233,9 +218,7 @@ public final class LeaseKeeper {
                 });
   }
 
-  /**
-   * Replaces a lease that etcd has reported as not found, if it is still the current one.
-   */
+  /** Replaces a lease that etcd has reported as not found, if it is still the current one. */
   public void ended(long lease) {
     if (isGranted && id == lease && !isClosed) {
       replace();

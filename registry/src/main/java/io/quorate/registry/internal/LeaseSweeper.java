@@ -12,7 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes orphaned keys: those that are attached to this process's lease, but that it no longer owns. A restore from a backup, or a delayed write on a suspended member, can resurrect a deleted key. Lease renewals would then keep a released lock held forever. Used on the {@link EventLoop}.
+ * Deletes orphaned keys: those that are attached to this process's lease, but that it no longer
+ * owns. A restore from a backup, or a delayed write on a suspended member, can resurrect a deleted
+ * key. Lease renewals would then keep a released lock held forever. Used on the {@link EventLoop}.
  */
 public final class LeaseSweeper {
   private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
@@ -27,7 +29,8 @@ public final class LeaseSweeper {
   private long sweptNanos;
 
   /**
-   * Creates a sweeper that runs after each possible etcd outage, and otherwise once per {@code interval}.
+   * Creates a sweeper that runs after each possible etcd outage, and otherwise once per {@code
+   * interval}.
    */
   public LeaseSweeper(
       EventLoop loop, EtcdClient client, Duration interval, Supplier<Set<ByteString>> owned) {
@@ -39,7 +42,8 @@ public final class LeaseSweeper {
   }
 
   /**
-   * Sweeps if necessary; call it after each renewal. A sweep that cannot reach etcd counts as an outage, so it is retried after the next renewal.
+   * Sweeps if necessary; call it after each renewal. A sweep that cannot reach etcd counts as an
+   * outage, so it is retried after the next renewal.
    */
   public void sweepIfDue(long lease) {
     Duration dueAfter =

@@ -3,13 +3,9 @@ package io.quorate.registry.internal;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 
-/**
- * Receives metrics about the connection to etcd. Implementations must be thread-safe.
- */
+/** Receives metrics about the connection to etcd. Implementations must be thread-safe. */
 public interface Reports {
-  /**
-   * Discards all metrics.
-   */
+  /** Discards all metrics. */
   Reports NONE =
       new Reports() {
         @Override
@@ -19,13 +15,9 @@ public interface Reports {
         public void diverged() {}
       };
 
-  /**
-   * Records a completed request, whether it succeeded or failed.
-   */
+  /** Records a completed request, whether it succeeded or failed. */
   void answered(MethodDescriptor<?, ?> method, Status status);
 
-  /**
-   * Records that a {@link KeyMirror} has diverged from etcd.
-   */
+  /** Records that a {@link KeyMirror} has diverged from etcd. */
   void diverged();
 }

@@ -23,7 +23,9 @@ final class Revisions {
   }
 
   /**
-   * Returns whether a response has a lower revision than one seen before its request was sent. Only linearizable responses prove a regression, since others may come from a lagging member.
+   * Returns whether a response has a lower revision than one seen before its request was sent. Only
+   * linearizable responses prove a regression, since others may come from a lagging member.
+   *
    * @param before the {@link #highest} revision when the request was sent
    */
   boolean detectRegression(long before, Object response) {

@@ -12,9 +12,7 @@ import java.util.concurrent.CompletableFuture;
  * A call that ends with its first response, or after a timeout. Its future completes on the loop.
  */
 final class SingleResponse<R> extends ClientCall.Listener<R> {
-  /**
-   * The status codes of the etcd errors that callers distinguish, by error message.
-   */
+  /** The status codes of the etcd errors that callers distinguish, by error message. */
   private static final Map<String, Status> CODES =
       Map.of(
           "invalid auth token",
@@ -97,9 +95,7 @@ final class SingleResponse<R> extends ClientCall.Listener<R> {
         });
   }
 
-  /**
-   * Restores the status code of an error, since etcd's grpc-proxy forwards only the message.
-   */
+  /** Restores the status code of an error, since etcd's grpc-proxy forwards only the message. */
   private static Status restoreCode(Status status) {
     Status known =
         status.getCode() == Status.Code.UNKNOWN

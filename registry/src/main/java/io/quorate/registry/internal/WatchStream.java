@@ -40,9 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Used on the {@link EventLoop}.
  */
 final class WatchStream extends ClientCall.Listener<WatchResponse> {
-  /**
-   * Successful unary requests postpone the heartbeat, by at most this multiple of the timeout.
-   */
+  /** Successful unary requests postpone the heartbeat, by at most this multiple of the timeout. */
   private static final int POSTPONEMENT_MAX = 4;
 
   /** The id under which heartbeats are sent; those of real watchers count up from 1. */
@@ -113,7 +111,11 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
    * @param livenessTimeout the longest time for which a hanging member goes unnoticed
    */
   WatchStream(
-      EventLoop loop, EtcdClient client, EtcdClient.Member member, Duration livenessTimeout, Owner owner) {
+      EventLoop loop,
+      EtcdClient client,
+      EtcdClient.Member member,
+      Duration livenessTimeout,
+      Owner owner) {
     this.loop = loop;
     this.client = client;
     this.member = member;
@@ -154,9 +156,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
     }
   }
 
-  /**
-   * Cancels a watcher. If its creation is still pending, it is cancelled upon confirmation.
-   */
+  /** Cancels a watcher. If its creation is still pending, it is cancelled upon confirmation. */
   void cancel(long watcher) {
     watchers.remove(watcher);
     Long id = serverIds.remove(watcher);
@@ -190,7 +190,8 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
             POSTPONEMENT_MAX * livenessTimeout.toNanos() - sinceHeartbeat);
     if (isAwaitingResponse) {
       end("silent");
-      fail(Status.UNAVAILABLE.withDescription("the watch stream was silent for " + livenessTimeout));
+      fail(
+          Status.UNAVAILABLE.withDescription("the watch stream was silent for " + livenessTimeout));
     } else if (untilDue > 0) {
       checkAfter(untilDue);
     } else if (watchers.isEmpty()) {

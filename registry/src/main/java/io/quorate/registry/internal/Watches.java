@@ -36,7 +36,9 @@ public final class Watches implements AutoCloseable {
     void connected(boolean isConnected);
 
     /**
-     * Reports a reconnection, right after {@link #connected}. etcd may have been restored from a backup in the meantime, so the listener should verify its state before it trusts further events.
+     * Reports a reconnection, right after {@link #connected}. etcd may have been restored from a
+     * backup in the meantime, so the listener should verify its state before it trusts further
+     * events.
      */
     default void resumed() {}
 
@@ -56,9 +58,7 @@ public final class Watches implements AutoCloseable {
 
     private boolean isConnected;
 
-    /**
-     * Whether the connection state has been reported to the listener at least once.
-     */
+    /** Whether the connection state has been reported to the listener at least once. */
     private boolean isReported;
 
     /** Whether the watcher was added to an open stream, whose token may have expired. */

@@ -283,9 +283,7 @@ class PickerTest {
     assertThat(inFlight[0]).isLessThan(20);
   }
 
-  /**
-   * Each call to a hanging server fails at its deadline of one second.
-   */
+  /** Each call to a hanging server fails at its deadline of one second. */
   @Test
   void a_low_traffic_client_also_avoids_hanging_servers() {
     for (int i = 0; i < 2; i++) {
@@ -336,9 +334,7 @@ class PickerTest {
     quiet.streamClosed(Status.OK);
   }
 
-  /**
-   * A client that makes only streaming calls must also detect a recovery.
-   */
+  /** A client that makes only streaming calls must also detect a recovery. */
   @Test
   void response_headers_on_a_stream_mark_a_server_as_recovered() {
     Load load = servers.getFirst().load();

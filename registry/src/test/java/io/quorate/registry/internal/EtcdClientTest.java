@@ -19,9 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class EtcdClientTest {
-  /**
-   * A channel that is in reconnect backoff.
-   */
+  /** A channel that is in reconnect backoff. */
   private static final class BackingOffChannel extends ManagedChannel {
     ConnectivityState state = ConnectivityState.TRANSIENT_FAILURE;
     int resets;
@@ -73,9 +71,7 @@ class EtcdClientTest {
     }
   }
 
-  /**
-   * A call that closes with status OK but delivers no response.
-   */
+  /** A call that closes with status OK but delivers no response. */
   private static final class EmptyCall<Q, R> extends ClientCall<Q, R> {
     @Override
     public void start(Listener<R> listener, Metadata headers) {
@@ -101,7 +97,12 @@ class EtcdClientTest {
     EventLoop loop = new EventLoop(world.timers(), world.ticker(), 1);
     EtcdClient client =
         new EtcdClient(
-            loop, List.of(new BackingOffChannel()), List.of(), null, Duration.ofSeconds(1), Reports.NONE);
+            loop,
+            List.of(new BackingOffChannel()),
+            List.of(),
+            null,
+            Duration.ofSeconds(1),
+            Reports.NONE);
     assertThat(client.call(KVGrpc.getRangeMethod(), RangeRequest.getDefaultInstance()))
         .isCompletedExceptionally();
   }

@@ -28,9 +28,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * Checks that our watch checker agrees with etcd's on the histories from etcd's own tests.
- */
+/** Checks that our watch checker agrees with etcd's on the histories from etcd's own tests. */
 @Tag("integration")
 class WatchVectorsTest {
   private static final Map<String, Guarantee> VERDICTS =
@@ -45,9 +43,7 @@ class WatchVectorsTest {
           "errBrokeReliable", Guarantee.RELIABLE,
           "errBrokePrevKV", Guarantee.PREVIOUS);
 
-  /**
-   * etcd's verdict for a history with a non-empty initial state, which ours never have.
-   */
+  /** etcd's verdict for a history with a non-empty initial state, which ours never have. */
   private static final String NOT_ABOUT_WATCHERS = "ErrNotEmptyDatabase";
 
   private static final int HISTORIES = 52;

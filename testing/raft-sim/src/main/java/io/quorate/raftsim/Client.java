@@ -14,7 +14,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated client that runs one operation at a time. It usually contacts the last known leader, and sometimes a random node.
+ * A simulated client that runs one operation at a time. It usually contacts the last known leader,
+ * and sometimes a random node.
  */
 final class Client implements SimClient {
   private final World world;
@@ -61,7 +62,8 @@ final class Client implements SimClient {
   }
 
   /**
-   * Sets the operation timeout. The final liveness check needs a short one, because a node that is not a member never responds to a read.
+   * Sets the operation timeout. The final liveness check needs a short one, because a node that is
+   * not a member never responds to a read.
    */
   void timeout(long nanos) {
     timeoutNanos = nanos;

@@ -7,16 +7,13 @@ import io.quorate.raftsim.node.SimNode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Checks that the membership has converged after all faults have ended.
- */
+/** Checks that the membership has converged after all faults have ended. */
 final class MembershipCheck {
   private MembershipCheck() {}
 
-  /**
-   * Describes why the membership has not converged yet, or returns null if it has.
-   */
-  static @Nullable String convergenceProblem(List<SimNode> nodes, Membership members, DiskLosses losses) {
+  /** Describes why the membership has not converged yet, or returns null if it has. */
+  static @Nullable String convergenceProblem(
+      List<SimNode> nodes, Membership members, DiskLosses losses) {
     if (members.isJoint()) {
       return "the group is still in joint consensus: " + members;
     }
@@ -34,7 +31,8 @@ final class MembershipCheck {
       if (member && !members.voters().contains(node.id()) && losses.isAwaited(node.id())) {
         return "node %d lost its disk and is not a voter again: %s".formatted(node.id(), members);
       }
-      String unrecordedStart = members.voters().contains(node.id()) ? unrecordedStart(nodes, members, node) : null;
+      String unrecordedStart =
+          members.voters().contains(node.id()) ? unrecordedStart(nodes, members, node) : null;
       if (unrecordedStart != null) {
         return unrecordedStart;
       }
@@ -43,9 +41,11 @@ final class MembershipCheck {
   }
 
   /**
-   * Reports a voter that has not recorded the latest start of the given node, or returns null if all have. Without that record, a later loss of the node's disk could go undetected.
+   * Reports a voter that has not recorded the latest start of the given node, or returns null if
+   * all have. Without that record, a later loss of the node's disk could go undetected.
    */
-  private static @Nullable String unrecordedStart(List<SimNode> nodes, Membership members, SimNode node) {
+  private static @Nullable String unrecordedStart(
+      List<SimNode> nodes, Membership members, SimNode node) {
     long boot = node.promised().starts().own().getLast();
     for (SimNode other : nodes) {
       Starts.Known known = other.promised().starts().others().get(node.id());

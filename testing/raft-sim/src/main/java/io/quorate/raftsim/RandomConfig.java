@@ -6,7 +6,8 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 
 /**
- * Generates random node configurations from the seed. Windows and limits are small, so that a short run reaches each of them.
+ * Generates random node configurations from the seed. Windows and limits are small, so that a short
+ * run reaches each of them.
  */
 final class RandomConfig {
   private static final double DRIFT_MAX = 0.05;
@@ -32,7 +33,8 @@ final class RandomConfig {
   }
 
   /**
-   * Returns the maximum clock drift to inject: the bound that leader leases rely on, or much more if they are disabled.
+   * Returns the maximum clock drift to inject: the bound that leader leases rely on, or much more
+   * if they are disabled.
    */
   double driftMax() {
     return leases ? DRIFT_MAX : 2;

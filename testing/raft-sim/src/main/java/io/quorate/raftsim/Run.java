@@ -26,15 +26,14 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a simulation. It builds the group, applies load while injecting faults, then ends the faults and checks liveness and linearizability.
+ * One run of a simulation. It builds the group, applies load while injecting faults, then ends the
+ * faults and checks liveness and linearizability.
  */
 final class Run {
   /** The time in which a group without faults must converge, in election timeouts. */
   private static final long CONVERGENCE_TIMEOUTS = 60;
 
-  /**
-   * The minimum catch-up rate that is expected of a follower, in entries per election timeout.
-   */
+  /** The minimum catch-up rate that is expected of a follower, in entries per election timeout. */
   private static final long ENTRIES_PER_TIMEOUT = 10;
 
   private static final Linearizability<Register.Content> REGISTERS =
@@ -148,7 +147,8 @@ final class Run {
     clients.forEach(Client::stop);
     world.note("calm", 0, 0, 0);
     chaos.end();
-    String convergenceProblem = await(CONVERGENCE_TIMEOUTS + maxLag() / ENTRIES_PER_TIMEOUT, this::convergenceProblem);
+    String convergenceProblem =
+        await(CONVERGENCE_TIMEOUTS + maxLag() / ENTRIES_PER_TIMEOUT, this::convergenceProblem);
     if (convergenceProblem != null) {
       world.violate("comes-to-rest", convergenceProblem);
       return;
@@ -157,12 +157,14 @@ final class Run {
     clients.getFirst().timeout(electionNanos);
     clients.getFirst().begin();
     long agreed = judge.agreed().lastIndex();
-    String idle = await(CONVERGENCE_TIMEOUTS, () -> operations > before ? null : "no operation succeeds");
+    String idle =
+        await(CONVERGENCE_TIMEOUTS, () -> operations > before ? null : "no operation succeeds");
     if (idle == null) {
       // Answering reads is not enough: the leader must be able to commit entries.
       idle =
           await(
-              CONVERGENCE_TIMEOUTS, () -> judge.agreed().lastIndex() > agreed ? null : "no entry is committed");
+              CONVERGENCE_TIMEOUTS,
+              () -> judge.agreed().lastIndex() > agreed ? null : "no entry is committed");
     }
     if (idle != null) {
       world.violate("works-again", idle);
@@ -170,7 +172,8 @@ final class Run {
   }
 
   /**
-   * Returns how many committed entries the most lagging node is missing. It needs extra time to converge, because it may receive them one at a time.
+   * Returns how many committed entries the most lagging node is missing. It needs extra time to
+   * converge, because it may receive them one at a time.
    */
   private long maxLag() {
     long last =
@@ -200,7 +203,9 @@ final class Run {
   }
 
   /**
-   * Advances time until {@code condition} reports no problem, for at most {@code timeouts} election timeouts. Returns the remaining problem, or null if there is none or an invariant was violated in the meantime.
+   * Advances time until {@code condition} reports no problem, for at most {@code timeouts} election
+   * timeouts. Returns the remaining problem, or null if there is none or an invariant was violated
+   * in the meantime.
    */
   private @Nullable String await(long timeouts, Check condition) {
     String problem = condition.problem();

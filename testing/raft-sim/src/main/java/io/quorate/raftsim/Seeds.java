@@ -16,7 +16,9 @@ final class Seeds {
 
   /**
    * Runs {@code count} consecutive seeds, starting with {@code first}.
-   * @param violationsMax the number of violations after which no further batch of seeds is started; the lowest failing seeds are always included
+   *
+   * @param violationsMax the number of violations after which no further batch of seeds is started;
+   *     the lowest failing seeds are always included
    * @param plan creates the simulation for a seed
    */
   static Totals run(

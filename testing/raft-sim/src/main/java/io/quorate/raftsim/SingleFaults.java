@@ -10,17 +10,19 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Injects a single fault into a healthy group under load, and checks how the group reacts. A leader whose disk is full must be replaced. A leader that is sending a slow snapshot must retain the entries after it, or the follower would immediately need another snapshot.
+ * Injects a single fault into a healthy group under load, and checks how the group reacts. A leader
+ * whose disk is full must be replaced. A leader that is sending a slow snapshot must retain the
+ * entries after it, or the follower would immediately need another snapshot.
  */
 record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long electionNanos) {
-  /**
-   * How long to wait for a reaction, in election timeouts.
-   */
+  /** How long to wait for a reaction, in election timeouts. */
   private static final int WAIT_TIMEOUTS = 12;
 
   /**
    * Runs one of the two scenarios, unless the group cannot tolerate the failure of a voter.
-   * @param diskFillsImmediately whether a full disk takes effect immediately; with the real store it does not, because segments are preallocated
+   *
+   * @param diskFillsImmediately whether a full disk takes effect immediately; with the real store
+   *     it does not, because segments are preallocated
    */
   void run(boolean diskFillsImmediately) {
     SimNode leader = nodes.stream().filter(SingleFaults::leads).findFirst().orElse(null);
@@ -47,7 +49,8 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
 
   private void fillDisk(SimNode leader) {
     leader.disk().full(true);
-    if (!within(WAIT_TIMEOUTS, () -> !leads(leader) && nodes.stream().anyMatch(SingleFaults::leads))) {
+    if (!within(
+        WAIT_TIMEOUTS, () -> !leads(leader) && nodes.stream().anyMatch(SingleFaults::leads))) {
       world.violate(
           "leader-has-room", "node " + leader.id() + " has a full disk, and no other node leads");
     }
@@ -60,7 +63,8 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
     boolean isBehind =
         within(WAIT_TIMEOUTS, () -> compactsBeyond(leader, follower.status().lastIndex()));
     boolean[] transferStarted = {false};
-    network.holdSnapshots(world.nowNanos() + 3 * WAIT_TIMEOUTS * electionNanos, () -> transferStarted[0] = true);
+    network.holdSnapshots(
+        world.nowNanos() + 3 * WAIT_TIMEOUTS * electionNanos, () -> transferStarted[0] = true);
     follower.start();
     if (isBehind && within(WAIT_TIMEOUTS, () -> transferStarted[0])) {
       long sent = leader.status().snapshot().index();
@@ -76,7 +80,8 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
   }
 
   /**
-   * Returns whether the node has compacted its log beyond {@code index} or is down. Otherwise requests a snapshot, so that it will compact further.
+   * Returns whether the node has compacted its log beyond {@code index} or is down. Otherwise
+   * requests a snapshot, so that it will compact further.
    */
   private static boolean compactsBeyond(SimNode node, long index) {
     return node.status().baseIndex() > index || !node.onLoop(Replica::snapshotNow);

@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * Aggregates the reports of many simulation runs.
- */
+/** Aggregates the reports of many simulation runs. */
 final class Totals {
   private final List<Violation> violations = new ArrayList<>();
   private long seeds;

@@ -28,7 +28,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Runs scripted scenarios that random faults do not cover, on two new groups with the same node ids. <ul> <li>If the state machines of all nodes are slow, no election takes place. <li>If only the leader's state machine is stuck, writes still complete. <li>A node that is moved from one group into the other is rejected: its state does not change, and it causes no election. </ul>
+ * Runs scripted scenarios that random faults do not cover, on two new groups with the same node
+ * ids.
+ *
+ * <ul>
+ *   <li>If the state machines of all nodes are slow, no election takes place.
+ *   <li>If only the leader's state machine is stuck, writes still complete.
+ *   <li>A node that is moved from one group into the other is rejected: its state does not change,
+ *       and it causes no election.
+ * </ul>
  */
 final class TwoGroups {
   private final World world;

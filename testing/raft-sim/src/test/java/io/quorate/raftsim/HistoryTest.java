@@ -9,9 +9,7 @@ import io.quorate.testkit.linearizability.Operation.Outcome;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that the clients' history is recorded and checked for linearizability.
- */
+/** Tests that the clients' history is recorded and checked for linearizability. */
 final class HistoryTest {
 
   @Test

@@ -12,9 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Runs complete simulations of Raft groups with fixed seeds.
- */
+/** Runs complete simulations of Raft groups with fixed seeds. */
 final class SimulationTest {
   private static RaftSimulation mixed(long seed) {
     return RaftSimulation.ofRegisters()
@@ -44,7 +42,8 @@ final class SimulationTest {
   }
 
   /**
-   * With this seed, the timer that ends the last disk-full fault fires after the final check has filled the same disk.
+   * With this seed, the timer that ends the last disk-full fault fires after the final check has
+   * filled the same disk.
    */
   @Tag("integration")
   @Test

@@ -26,9 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Adapts a {@link TwoPhaseTransaction} to JTA. Only one thread at a time may use it.
- */
+/** Adapts a {@link TwoPhaseTransaction} to JTA. Only one thread at a time may use it. */
 final class JtaTransaction implements Transaction {
   private static final Logger LOGGER = LoggerFactory.getLogger(JtaTransactions.class);
 
@@ -59,9 +57,7 @@ final class JtaTransaction implements Transaction {
     this.outer = before != null && before.completing ? before : null;
   }
 
-  /**
-   * Returns the transaction to associate with the thread after this one ends, if any.
-   */
+  /** Returns the transaction to associate with the thread after this one ends, if any. */
   @Nullable JtaTransaction successor() {
     return outer != null && outer.completing ? outer : null;
   }
@@ -185,15 +181,15 @@ final class JtaTransaction implements Transaction {
     }
   }
 
-  /**
-   * Returns whether an entry of a hazard describes a rolled-back or read-only branch.
-   */
+  /** Returns whether an entry of a hazard describes a rolled-back or read-only branch. */
   private static boolean committedNothing(String fact) {
     return NOTHING_COMMITTED.matcher(fact).lookingAt();
   }
 
   /**
-   * Throws a checked exception without declaring it. The JTA interfaces declare {@code HeuristicRollbackException}, but adding it to {@link JtaTransactions#commit} would break source compatibility.
+   * Throws a checked exception without declaring it. The JTA interfaces declare {@code
+   * HeuristicRollbackException}, but adding it to {@link JtaTransactions#commit} would break source
+   * compatibility.
    */
   @SuppressWarnings("unchecked") // The erased cast bypasses the compiler's exception check.
   private static <T extends Exception> void throwUndeclared(Exception thrown) throws T {

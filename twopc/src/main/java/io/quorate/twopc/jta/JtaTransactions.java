@@ -45,9 +45,7 @@ public final class JtaTransactions
 
   private static final int SECONDS_MAX = 86_400;
 
-  /**
-   * The current transaction and timeout of one thread.
-   */
+  /** The current transaction and timeout of one thread. */
   private static final class ThreadState {
     private @Nullable JtaTransaction tx;
     private @Nullable Duration timeout;
@@ -55,9 +53,7 @@ public final class JtaTransactions
 
   private final TwoPhaseCoordinator coordinator;
 
-  /**
-   * Thread-local, because JTA associates each transaction with a thread.
-   */
+  /** Thread-local, because JTA associates each transaction with a thread. */
   private final ThreadLocal<ThreadState> threadState = ThreadLocal.withInitial(ThreadState::new);
 
   private JtaTransactions(TwoPhaseCoordinator coordinator) {
@@ -80,9 +76,7 @@ public final class JtaTransactions
     return new JtaDataSource(this, requireNonNull(participant, "participant"));
   }
 
-  /**
-   * Returns the current thread's transaction, or {@code null} if it has none or it has ended.
-   */
+  /** Returns the current thread's transaction, or {@code null} if it has none or it has ended. */
   @Nullable JtaTransaction open() {
     JtaTransaction tx = threadState.get().tx;
     return tx == null || tx.isOver() ? null : tx;
@@ -133,7 +127,8 @@ public final class JtaTransactions
   }
 
   /**
-   * Dissociates an ended transaction from the thread. If a synchronization has begun another one and left it open, that one stays associated.
+   * Dissociates an ended transaction from the thread. If a synchronization has begun another one
+   * and left it open, that one stays associated.
    */
   private void dissociate(JtaTransaction ended) {
     if (ended.equals(threadState.get().tx) || open() == null) {

@@ -32,9 +32,7 @@ import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/**
- * Tests the JTA adapter on two PostgreSQL databases, both directly and through Spring.
- */
+/** Tests the JTA adapter on two PostgreSQL databases, both directly and through Spring. */
 @Timeout(300)
 class JtaTransactionsTest {
   @TempDir Path directory;
@@ -184,7 +182,8 @@ class JtaTransactionsTest {
         status -> {
           atA.update("insert into note values (?)", "spring");
           atB.update("insert into note values (?)", "spring");
-          requiresNew.executeWithoutResult(inner -> atA.update("insert into note values ('apart')"));
+          requiresNew.executeWithoutResult(
+              inner -> atA.update("insert into note values ('apart')"));
         });
     assertThat(notes(a)).containsExactly("apart", "spring");
     assertThat(notes(b)).containsExactly("spring");

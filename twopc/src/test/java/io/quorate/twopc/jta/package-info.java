@@ -1,6 +1,4 @@
-/**
- * Tests of the JTA adapter on real databases.
- */
+/** Tests of the JTA adapter on real databases. */
 @NullMarked
 package io.quorate.twopc.jta;
 

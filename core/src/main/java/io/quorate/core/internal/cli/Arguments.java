@@ -155,7 +155,8 @@ public final class Arguments {
   }
 
   /**
-   * Returns the value of an option as a number within inclusive bounds, or {@code otherwise} if it is absent.
+   * Returns the value of an option as a number within inclusive bounds, or {@code otherwise} if it
+   * is absent.
    */
   public long number(String name, long min, long max, long otherwise) {
     return options.containsKey(name) ? number(name, min, max) : otherwise;

@@ -59,7 +59,8 @@ public final class Barrier {
       Retry.exponential(Duration.ofMillis(2), Duration.ofMillis(200)).attempts(12);
 
   /**
-   * How long lock timeouts are retried. A single lock wait takes 50 s by default on MySQL, and the coordinator retries the call anyway.
+   * How long lock timeouts are retried. A single lock wait takes 50 s by default on MySQL, and the
+   * coordinator retries the call anyway.
    */
   private static final Duration BLOCKED_MAX = Duration.ofSeconds(30);
 
@@ -260,11 +261,14 @@ public final class Barrier {
   }
 
   /**
-   * Attempts the PostgreSQL fast path. It runs with autocommit on, because the message contains its own BEGIN where it needs one, and a BEGIN from the driver would cost another packet.
-   * @return the verdict, or empty if a statement failed and was rolled back; the caller then repeats the statements one at a time to find the cause
+   * Attempts the PostgreSQL fast path. It runs with autocommit on, because the message contains its
+   * own BEGIN where it needs one, and a BEGIN from the driver would cost another packet.
+   *
+   * @return the verdict, or empty if a statement failed and was rolled back; the caller then
+   *     repeats the statements one at a time to find the cause
    */
-  private Optional<Verdict> commitInOneRoundTrip(Connection connection, BranchRef ref, SqlChanges work)
-      throws SQLException {
+  private Optional<Verdict> commitInOneRoundTrip(
+      Connection connection, BranchRef ref, SqlChanges work) throws SQLException {
     connection.setAutoCommit(true);
     try {
       rows.commitInOneRoundTrip(connection, ref, work);
@@ -282,9 +286,7 @@ public final class Barrier {
     return new Verdict.Unknown("COMMIT got no answer: " + failure.getMessage());
   }
 
-  /**
-   * Stores the result if the work ran, and commits. On PostgreSQL both take one round trip.
-   */
+  /** Stores the result if the work ran, and commits. On PostgreSQL both take one round trip. */
   private Verdict commit(Connection connection, BranchRef ref, BarrierResult<byte[]> result)
       throws SQLException {
     boolean isOneMessage = dialect == BarrierDialect.POSTGRESQL;
@@ -310,7 +312,8 @@ public final class Barrier {
   }
 
   /**
-   * Runs {@link #decide} in a transaction that the barrier owns. No savepoint is needed: a refusal rolls back the whole transaction, and a refused try is then recorded in a new one.
+   * Runs {@link #decide} in a transaction that the barrier owns. No savepoint is needed: a refusal
+   * rolls back the whole transaction, and a refused try is then recorded in a new one.
    */
   private BarrierResult<byte[]> decideInOwnTransaction(
       Connection connection, BranchRef ref, SqlWork<byte[]> work) throws SQLException {
@@ -326,7 +329,8 @@ public final class Barrier {
   }
 
   /**
-   * Records the refusal of a try whose work was rolled back. If a concurrent call has created the row since the rollback, that row determines the result instead.
+   * Records the refusal of a try whose work was rolled back. If a concurrent call has created the
+   * row since the rollback, that row determines the result instead.
    */
   private BarrierResult<byte[]> recordRefusal(Connection connection, BranchRef ref, String reason)
       throws SQLException {
@@ -340,7 +344,9 @@ public final class Barrier {
 
   /**
    * Applies the call's state transition to the branch's row, and runs the work if it succeeds.
-   * @param ownsTransaction whether the barrier began the transaction; if so, the caller handles a refusal, and {@link #commit} stores the result
+   *
+   * @param ownsTransaction whether the barrier began the transaction; if so, the caller handles a
+   *     refusal, and {@link #commit} stores the result
    */
   private <T> BarrierResult<T> decide(
       Connection connection,
@@ -388,9 +394,7 @@ public final class Barrier {
     return new BarrierResult.Ran<>(value);
   }
 
-  /**
-   * Runs a try under a savepoint, so that a refusal rolls back the work but keeps the row.
-   */
+  /** Runs a try under a savepoint, so that a refusal rolls back the work but keeps the row. */
   private <T> BarrierResult<T> runTry(
       Connection connection,
       BranchRef ref,
@@ -413,9 +417,7 @@ public final class Barrier {
     }
   }
 
-  /**
-   * Creates the row for a try. Returns empty if this call created it and must run the work.
-   */
+  /** Creates the row for a try. Returns empty if this call created it and must run the work. */
   private Optional<BarrierResult<byte[]>> tryOnce(Connection connection, BranchRef ref)
       throws SQLException {
     return switch (rows.create(connection, ref, BranchRow.TRIED)) {
@@ -460,16 +462,15 @@ public final class Barrier {
   }
 
   /**
-   * Locks the row that an insert conflicted with. Throws a serialization failure if the row has since been deleted or is not visible in this transaction's snapshot.
+   * Locks the row that an insert conflicted with. Throws a serialization failure if the row has
+   * since been deleted or is not visible in this transaction's snapshot.
    */
   private BranchRow lock(Connection connection, BranchRef ref) throws SQLException {
     return rows.lock(connection, ref)
         .orElseThrow(() -> new SQLException("the row of " + ref.key() + " changed", "40001"));
   }
 
-  /**
-   * Derives the result of a call whose work must not run from the existing, locked row.
-   */
+  /** Derives the result of a call whose work must not run from the existing, locked row. */
   private BarrierResult<byte[]> resultFromRow(Connection connection, BranchRef ref, BranchRow row)
       throws SQLException {
     warnOfSharedId(ref, row);
@@ -519,7 +520,8 @@ public final class Barrier {
   }
 
   /**
-   * Warns if the row belongs to another transaction with the same ID. This is not an error, because a caller that builds its own references may not preserve the start time.
+   * Warns if the row belongs to another transaction with the same ID. This is not an error, because
+   * a caller that builds its own references may not preserve the start time.
    */
   private static void warnOfSharedId(BranchRef ref, BranchRow row) {
     if (row.startedMicros() != BranchRows.micros(ref.startedAt())) {

@@ -5,11 +5,14 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The barrier's database-specific SQL. In the templates, {@code %s} is the table name, and the column {@code mark} is the watermark of {@link BarrierGc}.
+ * The barrier's database-specific SQL. In the templates, {@code %s} is the table name, and the
+ * column {@code mark} is the watermark of {@link BarrierGc}.
  */
 enum BarrierDialect {
   /**
-   * PostgreSQL. At READ COMMITTED a plain read returns the latest watermark, which avoids a lock on a row that all calls share. At higher isolation levels a locking read is needed: it returns the latest watermark, or fails if the snapshot is stale.
+   * PostgreSQL. At READ COMMITTED a plain read returns the latest watermark, which avoids a lock on
+   * a row that all calls share. At higher isolation levels a locking read is needed: it returns the
+   * latest watermark, or fails if the snapshot is stale.
    */
   POSTGRESQL(
       "postgresql.sql",
@@ -20,9 +23,7 @@ enum BarrierDialect {
       "delete from %1$s where (tx, branch) in (select tx, branch from %1$s where started < ?"
           + " order by started limit ? for update skip locked)"),
 
-  /**
-   * H2. A plain insert suffices, because a duplicate key does not abort the transaction.
-   */
+  /** H2. A plain insert suffices, because a duplicate key does not abort the transaction. */
   H2(
       "h2.sql",
       "insert into %s (tx, branch, state, epoch, started) values (?, ?, ?, ?, ?)",
@@ -31,7 +32,10 @@ enum BarrierDialect {
       "delete from %s where started < ? fetch first ? rows only"),
 
   /**
-   * MySQL and MariaDB. A locking read returns the latest watermark at every isolation level. The upsert takes an exclusive lock on an existing row; {@code insert ignore} would take a shared lock, on which duplicate calls could deadlock. The upsert always modifies an existing row, so that its update count is 2 regardless of the driver's settings.
+   * MySQL and MariaDB. A locking read returns the latest watermark at every isolation level. The
+   * upsert takes an exclusive lock on an existing row; {@code insert ignore} would take a shared
+   * lock, on which duplicate calls could deadlock. The upsert always modifies an existing row, so
+   * that its update count is 2 regardless of the driver's settings.
    */
   INNODB(
       "mariadb.sql",
@@ -41,9 +45,7 @@ enum BarrierDialect {
       "select unix_timestamp()",
       "delete from %s where started < ? and tx = ? and branch = ?");
 
-  /**
-   * The SQLSTATE (division by zero) with which {@link #thenCommit} fails if no row was updated.
-   */
+  /** The SQLSTATE (division by zero) with which {@link #thenCommit} fails if no row was updated. */
   static final String NOT_ONE = "22012";
 
   private final String schema;
@@ -65,15 +67,15 @@ enum BarrierDialect {
     return this == INNODB;
   }
 
-  /**
-   * Returns the name of the resource that contains the schema script.
-   */
+  /** Returns the name of the resource that contains the schema script. */
   String schema() {
     return schema;
   }
 
   /**
-   * Returns SQL that inserts the row and reads the watermark in one round trip, or {@code null} if the driver accepts only one statement at a time. The query's second column is true if the isolation level guarantees that the watermark is the latest.
+   * Returns SQL that inserts the row and reads the watermark in one round trip, or {@code null} if
+   * the driver accepts only one statement at a time. The query's second column is true if the
+   * isolation level guarantees that the watermark is the latest.
    */
   @Nullable String insertAndMark(String table) {
     return this == POSTGRESQL
@@ -84,36 +86,37 @@ enum BarrierDialect {
         : null;
   }
 
-  /**
-   * Wraps a single-row update for PostgreSQL so that it commits, or fails if no row matches.
-   */
+  /** Wraps a single-row update for PostgreSQL so that it commits, or fails if no row matches. */
   static String thenCommit(String update) {
     return "with changed as (" + update + " returning 1) select 1 / count(*) from changed; commit";
   }
 
   /**
-   * Returns the insert for a branch's row. If the row exists, the update count is not 1, or, on H2, the statement fails with a duplicate key.
+   * Returns the insert for a branch's row. If the row exists, the update count is not 1, or, on H2,
+   * the statement fails with a duplicate key.
    */
   String insert(String table) {
     return insert.formatted(table);
   }
 
-  /**
-   * Returns the query for the database's time, in seconds since 1970.
-   */
+  /** Returns the query for the database's time, in seconds since 1970. */
   String now() {
     return now;
   }
 
   /**
-   * Returns the statement that deletes old rows. Its parameters are the watermark and a row limit, or the watermark and one key if the database {@linkplain #locksGaps locks gaps}.
+   * Returns the statement that deletes old rows. Its parameters are the watermark and a row limit,
+   * or the watermark and one key if the database {@linkplain #locksGaps locks gaps}.
    */
   String delete(String table) {
     return delete.formatted(table);
   }
 
   /**
-   * Returns a query that either reads the latest committed watermark, regardless of the transaction's snapshot, or fails with a serialization failure. H2 has only exclusive row locks, which would serialize all calls. At READ COMMITTED it therefore uses a plain read, which suffices because each statement takes a new snapshot.
+   * Returns a query that either reads the latest committed watermark, regardless of the
+   * transaction's snapshot, or fails with a serialization failure. H2 has only exclusive row locks,
+   * which would serialize all calls. At READ COMMITTED it therefore uses a plain read, which
+   * suffices because each statement takes a new snapshot.
    */
   String mark(String table, Connection connection) throws SQLException {
     if (this == H2

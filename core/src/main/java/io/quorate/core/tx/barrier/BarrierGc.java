@@ -117,7 +117,8 @@ public final class BarrierGc {
           connection.rollback();
           return 0;
         }
-        long mark = raiseWatermark(connection, Math.min(BranchRows.micros(before), newest.getAsLong() + 1));
+        long mark =
+            raiseWatermark(connection, Math.min(BranchRows.micros(before), newest.getAsLong() + 1));
         connection.commit();
         int deleted = delete(connection, mark, limit);
         connection.commit();
@@ -139,9 +140,7 @@ public final class BarrierGc {
     }
   }
 
-  /**
-   * Returns the start time of the newest transaction in the table, or empty if it has no rows.
-   */
+  /** Returns the start time of the newest transaction in the table, or empty if it has no rows. */
   private OptionalLong newest(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery("select max(started) from " + table)) {

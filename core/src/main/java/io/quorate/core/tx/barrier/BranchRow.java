@@ -2,6 +2,7 @@ package io.quorate.core.tx.barrier;
 
 /**
  * A row of the barrier table.
+ *
  * @param state one of the constants of this class, which are stored in the database
  * @param epoch the newest coordinator epoch that has called for the branch
  * @param startedMicros when the transaction began, in microseconds since 1970

@@ -12,9 +12,7 @@ import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Executes the SQL statements on the barrier's tables.
- */
+/** Executes the SQL statements on the barrier's tables. */
 final class BranchRows {
   private static final long MICROS = 1_000_000;
 
@@ -34,13 +32,12 @@ final class BranchRows {
   private final SingleRoundTrip singleRoundTrip;
 
   /**
-   * Whether the last insert ran at an isolation level other than READ COMMITTED, where a plain read may return a stale watermark. A try cannot use {@link SingleRoundTrip} at such a level.
+   * Whether the last insert ran at an isolation level other than READ COMMITTED, where a plain read
+   * may return a stale watermark. A try cannot use {@link SingleRoundTrip} at such a level.
    */
   private volatile boolean mayReadStaleWatermark;
 
-  /**
-   * The update that stores a phase's result, without and with a trailing COMMIT.
-   */
+  /** The update that stores a phase's result, without and with a trailing COMMIT. */
   private record ResultUpdate(String sql, String thenCommit) {
     ResultUpdate(String sql) {
       this(sql, BarrierDialect.thenCommit(sql));
@@ -80,9 +77,7 @@ final class BranchRows {
         + " and end_result is null";
   }
 
-  /**
-   * Converts to microseconds since 1970, rounding down and clamping to the range of a long.
-   */
+  /** Converts to microseconds since 1970, rounding down and clamping to the range of a long. */
   static long micros(Instant time) {
     long seconds =
         Math.clamp(time.getEpochSecond(), Long.MIN_VALUE / MICROS + 1, Long.MAX_VALUE / MICROS - 1);
@@ -91,22 +86,20 @@ final class BranchRows {
 
   /** The result of an attempt to create a row. */
   enum Created {
-    /**
-     * This call created the row.
-     */
+    /** This call created the row. */
     YES,
-    /**
-     * The row already existed.
-     */
+    /** The row already existed. */
     THERE_IS_ONE,
     /**
-     * The transaction began before the garbage collection watermark, so the new row was deleted again.
+     * The transaction began before the garbage collection watermark, so the new row was deleted
+     * again.
      */
     FORGOTTEN
   }
 
   /**
-   * Inserts the branch's row and checks the watermark. Blocks while another database transaction is inserting the same key.
+   * Inserts the branch's row and checks the watermark. Blocks while another database transaction is
+   * inserting the same key.
    */
   Created create(Connection connection, BranchRef ref, int state) throws SQLException {
     Boolean belowWatermark = null;
@@ -121,7 +114,8 @@ final class BranchRows {
         if (statement.getUpdateCount() != 1) {
           return Created.THERE_IS_ONE;
         }
-        belowWatermark = statement.getMoreResults() ? isBefore(ref, statement.getResultSet()) : null;
+        belowWatermark =
+            statement.getMoreResults() ? isBefore(ref, statement.getResultSet()) : null;
         mayReadStaleWatermark = belowWatermark == null;
       }
     }
@@ -133,7 +127,8 @@ final class BranchRows {
   }
 
   /**
-   * Returns whether the transaction began before the watermark, or {@code null} if the watermark in the result set may be stale.
+   * Returns whether the transaction began before the watermark, or {@code null} if the watermark in
+   * the result set may be stale.
    */
   private static @Nullable Boolean isBefore(BranchRef ref, ResultSet mark) throws SQLException {
     boolean isNewest = mark.next() && mark.getBoolean(2);
@@ -197,7 +192,8 @@ final class BranchRows {
   }
 
   /**
-   * Moves the row from "tried" to {@code state} by compare-and-set. Returns false if the row is missing, is in another state or has a newer epoch.
+   * Moves the row from "tried" to {@code state} by compare-and-set. Returns false if the row is
+   * missing, is in another state or has a newer epoch.
    */
   boolean moveFromTried(Connection connection, BranchRef ref, int state) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(move)) {
@@ -220,7 +216,10 @@ final class BranchRows {
   }
 
   /**
-   * Stores the work's result. This runs even for an empty result, because it also detects an aborted transaction: if the work swallowed a failed statement, PostgreSQL rejects this update, whereas COMMIT might roll back without an error.
+   * Stores the work's result. This runs even for an empty result, because it also detects an
+   * aborted transaction: if the work swallowed a failed statement, PostgreSQL rejects this update,
+   * whereas COMMIT might roll back without an error.
+   *
    * @throws SQLException a serialization failure if this call's change to the row was rolled back
    */
   void storeResult(Connection connection, BranchRef ref, byte[] result) throws SQLException {
@@ -228,28 +227,32 @@ final class BranchRows {
   }
 
   /**
-   * Stores the result and commits in one round trip to PostgreSQL. The server skips the COMMIT if the update fails.
+   * Stores the result and commits in one round trip to PostgreSQL. The server skips the COMMIT if
+   * the update fails.
    */
   void commitResult(Connection connection, BranchRef ref, byte[] result) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(resultUpdate(ref).thenCommit())) {
+    try (PreparedStatement statement =
+        connection.prepareStatement(resultUpdate(ref).thenCommit())) {
       bind(statement, ref, result);
       boolean unused = statement.execute();
     } catch (SQLException failure) {
-      throw BarrierDialect.NOT_ONE.equals(failure.getSQLState()) ? rolledBackDuringWork(ref) : failure;
+      throw BarrierDialect.NOT_ONE.equals(failure.getSQLState())
+          ? rolledBackDuringWork(ref)
+          : failure;
     }
   }
 
-  /**
-   * Returns whether {@link #commitInOneRoundTrip} can be used for this call.
-   */
+  /** Returns whether {@link #commitInOneRoundTrip} can be used for this call. */
   boolean supportsSingleRoundTrip(BranchRef ref) {
-    return dialect == BarrierDialect.POSTGRESQL && !(ref.phase() == Phase.TRY && mayReadStaleWatermark);
+    return dialect == BarrierDialect.POSTGRESQL
+        && !(ref.phase() == Phase.TRY && mayReadStaleWatermark);
   }
 
   /**
    * Inserts or updates the branch's row, does the work, and commits; see {@link SingleRoundTrip}.
    */
-  void commitInOneRoundTrip(Connection connection, BranchRef ref, SqlChanges work) throws SQLException {
+  void commitInOneRoundTrip(Connection connection, BranchRef ref, SqlChanges work)
+      throws SQLException {
     singleRoundTrip.commit(connection, ref, work);
   }
 
@@ -261,17 +264,20 @@ final class BranchRows {
     };
   }
 
-  /**
-   * Marks the row just inserted as refused, and stores the reason in place of a result.
-   */
+  /** Marks the row just inserted as refused, and stores the reason in place of a result. */
   void storeRefusal(Connection connection, BranchRef ref, String reason) throws SQLException {
     store(connection, ref, storeRefusal, reason.getBytes(StandardCharsets.UTF_8));
   }
 
   /**
    * Stores a result, and thereby verifies that the work and the row will commit atomically.
-   * 
-   * <p>A deadlock rolls back the whole transaction on H2 and InnoDB. If the work swallows that exception and continues, its later statements run in a new transaction. They would commit without the row that prevents a second execution, or next to a row that a concurrent call has written. The update detects this by matching only a row in the expected state that has no result yet. Rows in these states are always committed with a result, so only this call's own uncommitted row can match.
+   *
+   * <p>A deadlock rolls back the whole transaction on H2 and InnoDB. If the work swallows that
+   * exception and continues, its later statements run in a new transaction. They would commit
+   * without the row that prevents a second execution, or next to a row that a concurrent call has
+   * written. The update detects this by matching only a row in the expected state that has no
+   * result yet. Rows in these states are always committed with a result, so only this call's own
+   * uncommitted row can match.
    */
   private static void store(Connection connection, BranchRef ref, String sql, byte[] result)
       throws SQLException {
@@ -299,8 +305,11 @@ final class BranchRows {
 
   /**
    * Returns whether the transaction began before the garbage collection watermark.
-   * 
-   * <p>Call this only <em>after</em> finding the branch's row missing. {@link BarrierGc} commits the watermark before it deletes rows, so a call that misses a deleted row is certain to see a watermark that covers it. In the opposite order, a collection between the two reads would let a duplicate run again.
+   *
+   * <p>Call this only <em>after</em> finding the branch's row missing. {@link BarrierGc} commits
+   * the watermark before it deletes rows, so a call that misses a deleted row is certain to see a
+   * watermark that covers it. In the opposite order, a collection between the two reads would let a
+   * duplicate run again.
    */
   boolean isBelowWatermark(Connection connection, BranchRef ref) throws SQLException {
     try (PreparedStatement statement =

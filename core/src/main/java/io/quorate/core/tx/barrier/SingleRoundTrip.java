@@ -9,9 +9,15 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Sends the barrier's row, the work and the COMMIT to PostgreSQL as one message. The server skips all statements after a failed one. A statement that does not change exactly one row is made to fail by a division by zero, which is the cheapest way to raise a conditional error.
- * 
- * <p>To save statements, a confirm or cancel updates the row in the same statement as its first change. If there is no other change, BEGIN and COMMIT are omitted too. A try must insert its row in a separate statement: the insert may block on a concurrent transaction, and only a later statement sees the garbage collection watermark as it is after that wait. This holds only at READ COMMITTED, so the watermark check fails at other isolation levels.
+ * Sends the barrier's row, the work and the COMMIT to PostgreSQL as one message. The server skips
+ * all statements after a failed one. A statement that does not change exactly one row is made to
+ * fail by a division by zero, which is the cheapest way to raise a conditional error.
+ *
+ * <p>To save statements, a confirm or cancel updates the row in the same statement as its first
+ * change. If there is no other change, BEGIN and COMMIT are omitted too. A try must insert its row
+ * in a separate statement: the insert may block on a concurrent transaction, and only a later
+ * statement sees the garbage collection watermark as it is after that wait. This holds only at READ
+ * COMMITTED, so the watermark check fails at other isolation levels.
  */
 final class SingleRoundTrip {
   private static final int ROW_VALUES = 6;
@@ -45,8 +51,10 @@ final class SingleRoundTrip {
 
   /**
    * Writes the row, runs the work and commits.
+   *
    * @param connection a connection with autocommit on
-   * @throws SQLException if a statement fails; nothing was committed, except that the outcome is unknown if the connection was lost
+   * @throws SQLException if a statement fails; nothing was committed, except that the outcome is
+   *     unknown if the connection was lost
    */
   void commit(Connection connection, BranchRef ref, SqlChanges work) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql(ref.phase(), work.all()))) {
@@ -66,9 +74,7 @@ final class SingleRoundTrip {
     }
   }
 
-  /**
-   * Binds the changes of a try and the watermark check, which follows the first change if any.
-   */
+  /** Binds the changes of a try and the watermark check, which follows the first change if any. */
   private static void bindTry(
       PreparedStatement statement, BranchRef ref, List<SqlChanges.Change> changes)
       throws SQLException {

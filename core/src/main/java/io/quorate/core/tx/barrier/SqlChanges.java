@@ -48,14 +48,13 @@ public final class SqlChanges implements SqlWork<byte[]> {
 
   /**
    * One statement and its parameters.
+   *
    * @param values the parameters, which may be {@code null}; the array is never modified
    * @param refusal the reason to refuse with if no row is changed, or {@code null} to fail instead
    */
   record Change(String sql, @Nullable Object[] values, @Nullable String refusal) {
 
-    /**
-     * Binds the parameters starting at index {@code from}, and returns the next free index.
-     */
+    /** Binds the parameters starting at index {@code from}, and returns the next free index. */
     int bind(PreparedStatement statement, int from) throws SQLException {
       int at = from;
       for (Object value : values) {
@@ -115,7 +114,8 @@ public final class SqlChanges implements SqlWork<byte[]> {
   }
 
   /**
-   * Recognizes a single-row upsert, for which MySQL and MariaDB report an update count of 2 if the row existed.
+   * Recognizes a single-row upsert, for which MySQL and MariaDB report an update count of 2 if the
+   * row existed.
    */
   private static boolean isUpsertOfOneRow(String sql) {
     String[] parts = UPSERT.split(LITERAL.matcher(sql).replaceAll("?"), 2);
@@ -133,7 +133,8 @@ public final class SqlChanges implements SqlWork<byte[]> {
   }
 
   /**
-   * Returns whether the SQL is a single insert, update or delete without {@code returning}. This runs for every call, so it avoids parsing.
+   * Returns whether the SQL is a single insert, update or delete without {@code returning}. This
+   * runs for every call, so it avoids parsing.
    */
   private static boolean isOneChange(String sql) {
     if (!CHANGE.matcher(sql).lookingAt() || sql.indexOf(';') >= 0) {

@@ -158,9 +158,9 @@ public final class Codec<T extends @Nullable Object> {
   }
 
   /**
-   * Creates a codec from two functions. If a function throws anything, even an {@link Error},
-   * or returns {@code null}, the codec throws a {@link PayloadException}, with the original
-   * exception as its cause.
+   * Creates a codec from two functions. If a function throws anything, even an {@link Error}, or
+   * returns {@code null}, the codec throws a {@link PayloadException}, with the original exception
+   * as its cause.
    *
    * @param name a non-blank name for error messages; stored data does not depend on it
    */

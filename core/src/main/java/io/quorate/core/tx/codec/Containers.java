@@ -13,15 +13,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The JSON mappings of container types: optional values, lists, sets and maps.
- */
+/** The JSON mappings of container types: optional values, lists, sets and maps. */
 final class Containers {
   private Containers() {}
 
-  /**
-   * Maps {@code Optional<T>} like {@code T}. An empty value is omitted or written as null.
-   */
+  /** Maps {@code Optional<T>} like {@code T}. An empty value is omitted or written as null. */
   record OptionalShape(Shape of) implements Shape {
     @Override
     public String expected() {
@@ -54,9 +50,7 @@ final class Containers {
     }
   }
 
-  /**
-   * Maps {@code @Nullable T} like {@code T}. A null value is omitted or written as null.
-   */
+  /** Maps {@code @Nullable T} like {@code T}. A null value is omitted or written as null. */
   record NullableShape(Shape of) implements Shape {
     @Override
     public String expected() {
@@ -188,9 +182,7 @@ final class Containers {
     }
   }
 
-  /**
-   * {@code Map<String, T>}: an object, sorted by key.
-   */
+  /** {@code Map<String, T>}: an object, sorted by key. */
   record MapShape(Shape of) implements Shape {
     @Override
     public String expected() {

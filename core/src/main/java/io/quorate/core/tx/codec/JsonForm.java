@@ -2,9 +2,7 @@ package io.quorate.core.tx.codec;
 
 import static java.util.Objects.requireNonNull;
 
-/**
- * Encodes and decodes one type as JSON, using a {@link Shape} that is validated on creation.
- */
+/** Encodes and decodes one type as JSON, using a {@link Shape} that is validated on creation. */
 final class JsonForm<T> {
   private final Class<T> type;
   private final Shape shape;

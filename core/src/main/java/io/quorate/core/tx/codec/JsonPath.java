@@ -4,15 +4,15 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The current location of a reader or writer within a value. Each enclosing object or array is one segment, so the path also enforces the nesting limit.
- * 
- * <p>An error leaves the path unchanged, so that the code that catches it can report where it happened.
+ * The current location of a reader or writer within a value. Each enclosing object or array is one
+ * segment, so the path also enforces the nesting limit.
+ *
+ * <p>An error leaves the path unchanged, so that the code that catches it can report where it
+ * happened.
  */
 final class JsonPath {
 
-  /**
-   * The maximum nesting depth of objects and arrays, which prevents a stack overflow.
-   */
+  /** The maximum nesting depth of objects and arrays, which prevents a stack overflow. */
   static final int DEPTH_MAX = 100;
 
   private static final int MEMBER = -1;
@@ -31,7 +31,8 @@ final class JsonPath {
   }
 
   /**
-   * Enters an object or array. {@link #member}, {@link #key} and {@link #index} then set the location within it.
+   * Enters an object or array. {@link #member}, {@link #key} and {@link #index} then set the
+   * location within it.
    */
   void enter() {
     if (depth == DEPTH_MAX) {
@@ -50,9 +51,7 @@ final class JsonPath {
     depth--;
   }
 
-  /**
-   * Moves to a member of the innermost object, given in display form, such as {@code .price}.
-   */
+  /** Moves to a member of the innermost object, given in display form, such as {@code .price}. */
   void member(String shown) {
     names[depth - 1] = shown;
     indexes[depth - 1] = MEMBER;

@@ -9,9 +9,7 @@ import java.util.Set;
  */
 final class JsonReader {
 
-  /**
-   * The maximum length of a number, in characters, which bounds the cost of parsing it.
-   */
+  /** The maximum length of a number, in characters, which bounds the cost of parsing it. */
   static final int NUMBER_LENGTH_MAX = 1000;
 
   private final JsonPath path;
@@ -34,9 +32,7 @@ final class JsonReader {
     }
   }
 
-  /**
-   * Consumes a {@code null} literal if one is next, and returns whether it did.
-   */
+  /** Consumes a {@code null} literal if one is next, and returns whether it did. */
   boolean nextIsNull() {
     skipWhitespace();
     if (at < text.length() && text.charAt(at) == 'n') {
@@ -67,9 +63,7 @@ final class JsonReader {
     at += literal.length();
   }
 
-  /**
-   * Reads a JSON number and returns its text.
-   */
+  /** Reads a JSON number and returns its text. */
   String number(String expected) {
     skipWhitespace();
     int start = at;
@@ -112,9 +106,7 @@ final class JsonReader {
     }
   }
 
-  /**
-   * Reads a string and resolves its escape sequences.
-   */
+  /** Reads a string and resolves its escape sequences. */
   String string(String expected) {
     skipWhitespace();
     if (at >= text.length() || text.charAt(at) != '"') {
@@ -194,7 +186,9 @@ final class JsonReader {
   }
 
   /**
-   * Enters an object or array, and returns whether it has any elements. An empty one is consumed entirely.
+   * Enters an object or array, and returns whether it has any elements. An empty one is consumed
+   * entirely.
+   *
    * @param brackets {@code "{}"} or {@code "[]"}
    */
   boolean enter(String brackets, String expected) {
@@ -229,9 +223,7 @@ final class JsonReader {
     throw unexpected("',' or '" + brackets.charAt(1) + "'");
   }
 
-  /**
-   * Reads a member's name and the following colon, and rejects a duplicate name.
-   */
+  /** Reads a member's name and the following colon, and rejects a duplicate name. */
   String name(Set<String> seen) {
     String name = string("a member's name in quotes");
     if (!seen.add(name)) {
@@ -246,9 +238,7 @@ final class JsonReader {
     return name;
   }
 
-  /**
-   * Skips a value of any type, but still validates its syntax.
-   */
+  /** Skips a value of any type, but still validates its syntax. */
   void skip() {
     skipWhitespace();
     switch (at < text.length() ? text.charAt(at) : 0) {
@@ -284,9 +274,7 @@ final class JsonReader {
     return at == text.length();
   }
 
-  /**
-   * Creates the exception for an unexpected token at the current position.
-   */
+  /** Creates the exception for an unexpected token at the current position. */
   PayloadException unexpected(String expected) {
     return path.error("%s at character %d (expected: %s)".formatted(describeToken(), at, expected));
   }

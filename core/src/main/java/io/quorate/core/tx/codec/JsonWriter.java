@@ -22,9 +22,7 @@ final class JsonWriter {
     return Arrays.copyOf(buffer, size);
   }
 
-  /**
-   * Runs {@code writing} and returns its bytes instead of adding them to the output.
-   */
+  /** Runs {@code writing} and returns its bytes instead of adding them to the output. */
   byte[] capture(Runnable writing) {
     int start = size;
     writing.run();
@@ -121,9 +119,7 @@ final class JsonWriter {
     buffer[size++] = (byte) (0x80 | (codePoint & 0x3F));
   }
 
-  /**
-   * Enforces the payload size limit before the bytes are buffered.
-   */
+  /** Enforces the payload size limit before the bytes are buffered. */
   void requireCapacity(int bytes) {
     if (bytes > Codec.BYTES_MAX - size) {
       throw path.error(

@@ -12,37 +12,34 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the fields of protocol record bodies. Numbers are big endian. Strings and byte arrays have a four-byte length prefix. An instant is eight bytes of seconds and four of nanoseconds, preceded by a presence byte if it is optional. An enum constant is a one-byte code that is stable across releases.
- * 
- * <p>Malformed input causes an {@link IOException} or {@link IllegalArgumentException}. Lengths are checked against the remaining input before memory is allocated. Stateless.
+ * Encodes the fields of protocol record bodies. Numbers are big endian. Strings and byte arrays
+ * have a four-byte length prefix. An instant is eight bytes of seconds and four of nanoseconds,
+ * preceded by a presence byte if it is optional. An enum constant is a one-byte code that is stable
+ * across releases.
+ *
+ * <p>Malformed input causes an {@link IOException} or {@link IllegalArgumentException}. Lengths are
+ * checked against the remaining input before memory is allocated. Stateless.
+ *
  * @hidden
  */
 @Internal
 public final class RecordFields {
-  /**
-   * The length, in characters, at which human-readable causes and reasons are truncated.
-   */
+  /** The length, in characters, at which human-readable causes and reasons are truncated. */
   public static final int TEXT_LENGTH_MAX = 1_000;
 
   private RecordFields() {}
 
-  /**
-   * Writes a string as UTF-8, without truncating it.
-   */
+  /** Writes a string as UTF-8, without truncating it. */
   public static void text(DataOutputStream out, String text) throws IOException {
     bytes(out, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /**
-   * Writes a human-readable string, truncated after {@value #TEXT_LENGTH_MAX} characters.
-   */
+  /** Writes a human-readable string, truncated after {@value #TEXT_LENGTH_MAX} characters. */
   public static void remark(DataOutputStream out, String text) throws IOException {
     text(out, text.length() <= TEXT_LENGTH_MAX ? text : text.substring(0, TEXT_LENGTH_MAX) + "…");
   }
 
-  /**
-   * Reads a string that was written by {@code text} or {@link #remark}.
-   */
+  /** Reads a string that was written by {@code text} or {@link #remark}. */
   public static String text(DataInputStream in) throws IOException {
     return new String(bytes(in), StandardCharsets.UTF_8);
   }
@@ -114,6 +111,7 @@ public final class RecordFields {
 
   /**
    * Reads an enum constant.
+   *
    * @param code maps each constant to its one-byte code
    */
   public static <E> E constant(E[] values, ToIntFunction<E> code, DataInputStream in)

@@ -9,7 +9,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps a record to a JSON object with its components in declaration order. The components are set after construction, so that a record type may be recursive.
+ * Maps a record to a JSON object with its components in declaration order. The components are set
+ * after construction, so that a record type may be recursive.
  */
 final class RecordShape implements Shape {
 

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Maps a value to a single JSON literal, number or string.
+ *
  * @param expected a description of the accepted JSON, for error messages
  */
 record Scalar<T>(
@@ -163,7 +164,8 @@ record Scalar<T>(
   }
 
   /**
-   * Parses a canonical UUID. {@link UUID#fromString} also accepts shortened groups, which would not round-trip.
+   * Parses a canonical UUID. {@link UUID#fromString} also accepts shortened groups, which would not
+   * round-trip.
    */
   private static UUID uuid(String text) {
     UUID uuid = UUID.fromString(text);

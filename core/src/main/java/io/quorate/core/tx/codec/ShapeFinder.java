@@ -26,14 +26,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Derives the {@link Shape} of a type recursively by reflection, or reports the part that is unsupported. It runs once, when a codec is created.
+ * Derives the {@link Shape} of a type recursively by reflection, or reports the part that is
+ * unsupported. It runs once, when a codec is created.
  */
 final class ShapeFinder {
   private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
 
-  /**
-   * The records and sealed interfaces visited so far, which makes recursive types possible.
-   */
+  /** The records and sealed interfaces visited so far, which makes recursive types possible. */
   private final Map<Class<?>, Shape> visited = new HashMap<>();
 
   Shape rootOf(Class<?> type) {

@@ -46,13 +46,15 @@ final class Variants {
 
   /**
    * One class that a sealed interface permits.
+   *
    * @param tag its simple name
    * @param shown the form of the tag in error paths
    */
   record Variant(String tag, String shown, Shape shape) {}
 
   /**
-   * Maps a sealed interface to an object with a single member, named after the variant. Variants are added after construction, so that they may refer to the interface.
+   * Maps a sealed interface to an object with a single member, named after the variant. Variants
+   * are added after construction, so that they may refer to the interface.
    */
   static final class SealedShape implements Shape {
     private final Map<Class<?>, Variant> byClass = new HashMap<>();

@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The try results of all confirmed branches. This is the result of a transaction whose branches were all known when it began ({@link Opening#closed()}). A transaction that is closed later returns the value of {@link Ask.Close} instead.
+ * The try results of all confirmed branches. This is the result of a transaction whose branches
+ * were all known when it began ({@link Opening#closed()}). A transaction that is closed later
+ * returns the value of {@link Ask.Close} instead.
+ *
  * @param byBranch the result of each try, by branch name; the arrays must not be modified
  * @hidden
  */
@@ -16,9 +19,7 @@ public record Answers(Map<String, byte[]> byBranch) {
     byBranch = Map.copyOf(byBranch);
   }
 
-  /**
-   * Encodes the value of {@code Outcome.Done}, sorted by branch so that it is deterministic.
-   */
+  /** Encodes the value of {@code Outcome.Done}, sorted by branch so that it is deterministic. */
   byte[] encode() {
     return Bodies.write(
         out -> {
@@ -33,6 +34,7 @@ public record Answers(Map<String, byte[]> byBranch) {
 
   /**
    * Decodes the value of {@code Outcome.Done}.
+   *
    * @throws IllegalArgumentException if the bytes are malformed
    */
   public static Answers decode(byte[] value) {

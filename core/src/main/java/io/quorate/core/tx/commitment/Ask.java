@@ -27,7 +27,9 @@ public sealed interface Ask {
   }
 
   /**
-   * Requests the commit: no more branches will be added, and the transaction is confirmed as soon as all tries have succeeded.
+   * Requests the commit: no more branches will be added, and the transaction is confirmed as soon
+   * as all tries have succeeded.
+   *
    * @param value the result for the caller once all branches are confirmed; must not be modified
    */
   record Close(byte[] value) implements Ask {
@@ -36,9 +38,7 @@ public sealed interface Ask {
     }
   }
 
-  /**
-   * Cancels the branches of a nested scope. The rest of the transaction continues.
-   */
+  /** Cancels the branches of a nested scope. The rest of the transaction continues. */
   record LetGo(String scope) implements Ask {
     public LetGo {
       if (scope.isEmpty()) {
@@ -47,9 +47,7 @@ public sealed interface Ask {
     }
   }
 
-  /**
-   * Encodes this request as the body of an {@code Input.Request}.
-   */
+  /** Encodes this request as the body of an {@code Input.Request}. */
   default byte[] encode() {
     return Bodies.write(
         out -> {
@@ -72,6 +70,7 @@ public sealed interface Ask {
 
   /**
    * Decodes the body of an {@code Input.Request}.
+   *
    * @throws IllegalArgumentException if the bytes are malformed
    */
   static Ask decode(byte[] bytes) {

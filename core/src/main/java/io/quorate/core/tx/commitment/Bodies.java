@@ -8,9 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.DateTimeException;
 
-/**
- * Encodes and decodes the bodies of log records and requests with in-memory data streams.
- */
+/** Encodes and decodes the bodies of log records and requests with in-memory data streams. */
 final class Bodies {
   private Bodies() {}
 

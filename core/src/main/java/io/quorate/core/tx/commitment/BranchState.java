@@ -9,14 +9,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The coordinator's view of one branch. Immutable.
+ *
  * @param status the branch's position in the protocol
  * @param attempts the number of attempts in the current phase that had an unknown outcome
  * @param notBefore the end of the current backoff, or {@code null} if there is none
  * @param call the call in flight, or {@code null}
  * @param result the result of the try, or {@code null} if none was received
  * @param detail a human-readable reason for the status, such as the last failure
- * @param tryInDoubt whether a try had an unknown outcome, so that it may have taken effect or may still do so
- * @param deliveryUnlogged whether the participant has acknowledged the decision, but no log record contains that yet
+ * @param tryInDoubt whether a try had an unknown outcome, so that it may have taken effect or may
+ *     still do so
+ * @param deliveryUnlogged whether the participant has acknowledged the decision, but no log record
+ *     contains that yet
  * @param deferral the current series of calls that did not count as attempts
  * @param crashes the count of calls during which the coordinator process stopped
  */
@@ -34,49 +37,29 @@ record BranchState(
     CrashCount crashes) {
 
   enum Status {
-    /**
-     * The try is in flight or waiting to be called.
-     */
+    /** The try is in flight or waiting to be called. */
     ASKED,
-    /**
-     * The try succeeded: the participant holds a reservation or a prepared transaction.
-     */
+    /** The try succeeded: the participant holds a reservation or a prepared transaction. */
     HELD,
-    /**
-     * The try was refused, read-only or never sent, so there is nothing to confirm or cancel.
-     */
+    /** The try was refused, read-only or never sent, so there is nothing to confirm or cancel. */
     NOTHING,
-    /**
-     * The branch must be confirmed, and the participant has not acknowledged that yet.
-     */
+    /** The branch must be confirmed, and the participant has not acknowledged that yet. */
     CONFIRMING,
-    /**
-     * The branch must be cancelled, and the participant has not acknowledged that yet.
-     */
+    /** The branch must be cancelled, and the participant has not acknowledged that yet. */
     CANCELLING,
     CONFIRMED,
     CANCELLED,
-    /**
-     * The confirm failed, and the branch waits for an operator.
-     */
+    /** The confirm failed, and the branch waits for an operator. */
     CONFIRM_PARKED,
-    /**
-     * The cancel failed, and the branch waits for an operator.
-     */
+    /** The cancel failed, and the branch waits for an operator. */
     CANCEL_PARKED,
-    /**
-     * The branch must be confirmed, but the participant reports that it was cancelled.
-     */
+    /** The branch must be confirmed, but the participant reports that it was cancelled. */
     CONFIRM_CONFLICT,
-    /**
-     * The branch must be cancelled, but the participant reports that it was confirmed.
-     */
+    /** The branch must be cancelled, but the participant reports that it was confirmed. */
     CANCEL_CONFLICT
   }
 
-  /**
-   * Creates a state without a backoff, deferrals or counted crashes.
-   */
+  /** Creates a state without a backoff, deferrals or counted crashes. */
   private BranchState(
       BranchPlan plan,
       Status status,
@@ -104,9 +87,7 @@ record BranchState(
     return new BranchState(plan, Status.ASKED, 0, null, null, "", false, false);
   }
 
-  /**
-   * Returns whether every call of the try so far was rejected before it was sent.
-   */
+  /** Returns whether every call of the try so far was rejected before it was sent. */
   boolean isUnsent() {
     return status == Status.ASKED && call == null && !tryInDoubt && deferral.isUnsent();
   }
@@ -115,9 +96,7 @@ record BranchState(
     return status == expected;
   }
 
-  /**
-   * Returns whether the branch has a final status and no call in flight.
-   */
+  /** Returns whether the branch has a final status and no call in flight. */
   boolean isFinished() {
     return switch (status) {
       case NOTHING, CONFIRMED, CANCELLED -> call == null;
@@ -144,27 +123,42 @@ record BranchState(
     };
   }
 
-  /**
-   * Returns a copy with a new status, and with the attempt count and backoff reset.
-   */
+  /** Returns a copy with a new status, and with the attempt count and backoff reset. */
   BranchState to(Status next, String why) {
     return new BranchState(plan, next, 0, call, result, why, tryInDoubt, false);
   }
 
   BranchState called(@Nullable Call now) {
     return new BranchState(
-        plan, status, attempts, null, now, result, detail, tryInDoubt, deliveryUnlogged, deferral, crashes);
+        plan,
+        status,
+        attempts,
+        null,
+        now,
+        result,
+        detail,
+        tryInDoubt,
+        deliveryUnlogged,
+        deferral,
+        crashes);
   }
 
   BranchState with(byte[] tryResult) {
     return new BranchState(
-        plan, status, attempts, notBefore, call, tryResult, detail, tryInDoubt, deliveryUnlogged, deferral,
+        plan,
+        status,
+        attempts,
+        notBefore,
+        call,
+        tryResult,
+        detail,
+        tryInDoubt,
+        deliveryUnlogged,
+        deferral,
         crashes);
   }
 
-  /**
-   * Returns the state after an attempt with an unknown outcome, to be retried at {@code next}.
-   */
+  /** Returns the state after an attempt with an unknown outcome, to be retried at {@code next}. */
   BranchState tried(int attemptsMade, Instant next, String cause) {
     return new BranchState(
         plan,
@@ -181,16 +175,28 @@ record BranchState(
   }
 
   /**
-   * Returns the state after a call that does not count as an attempt, to be repeated at {@code next}.
+   * Returns the state after a call that does not count as an attempt, to be repeated at {@code
+   * next}.
    */
   BranchState deferred(Deferral series, @Nullable Instant next, String cause) {
     boolean mayHold = tryInDoubt || (phase() == Phase.TRY && series.wasSent());
     return new BranchState(
-        plan, status, attempts, next, call, result, cause, mayHold, deliveryUnlogged, series, crashes);
+        plan,
+        status,
+        attempts,
+        next,
+        call,
+        result,
+        cause,
+        mayHold,
+        deliveryUnlogged,
+        series,
+        crashes);
   }
 
   /**
-   * Returns a copy in which the last logged call does not count as a crash, because the coordinator that made it is still running.
+   * Returns a copy in which the last logged call does not count as a crash, because the coordinator
+   * that made it is still running.
    */
   BranchState survived() {
     return new BranchState(
@@ -207,18 +213,23 @@ record BranchState(
         crashes.survived());
   }
 
-  /**
-   * Returns a copy that assumes that a previous coordinator has sent the try.
-   */
+  /** Returns a copy that assumes that a previous coordinator has sent the try. */
   BranchState withTryInDoubt() {
     return new BranchState(
-        plan, status, attempts, notBefore, call, result, detail, true, deliveryUnlogged, deferral,
+        plan,
+        status,
+        attempts,
+        notBefore,
+        call,
+        result,
+        detail,
+        true,
+        deliveryUnlogged,
+        deferral,
         crashes);
   }
 
-  /**
-   * Returns the state after the participant has acknowledged the confirm or cancel.
-   */
+  /** Returns the state after the participant has acknowledged the confirm or cancel. */
   BranchState delivered(boolean written) {
     Status done = phase() == Phase.CONFIRM ? Status.CONFIRMED : Status.CANCELLED;
     return new BranchState(plan, done, 0, call, result, "", tryInDoubt, !written);
@@ -226,7 +237,16 @@ record BranchState(
 
   BranchState written() {
     return new BranchState(
-        plan, status, attempts, notBefore, call, result, detail, tryInDoubt, false, deferral,
+        plan,
+        status,
+        attempts,
+        notBefore,
+        call,
+        result,
+        detail,
+        tryInDoubt,
+        false,
+        deferral,
         crashes);
   }
 

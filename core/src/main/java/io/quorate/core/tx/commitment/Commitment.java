@@ -41,7 +41,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The coordinator's side of atomic commitment, as a deterministic state machine. Transitions return log records and effects for the runtime to execute. See the package documentation for the states.
+ * The coordinator's side of atomic commitment, as a deterministic state machine. Transitions return
+ * log records and effects for the runtime to execute. See the package documentation for the states.
+ *
  * @hidden
  */
 public final class Commitment implements TransactionProtocol<CommitmentState>, PooledCalls {
@@ -57,6 +59,7 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
 
   /**
    * Creates the protocol for one transaction family, such as TCC or two-phase commit.
+   *
    * @param participants must include every participant of the unfinished transactions in the log
    */
   public static TransactionProtocol<?> protocol(
@@ -93,9 +96,7 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
     return transition.advance();
   }
 
-  /**
-   * Rejects duplicate branch names and unknown participants before anything is logged.
-   */
+  /** Rejects duplicate branch names and unknown participants before anything is logged. */
   private void requireUsable(List<BranchPlan> branches, Set<String> taken) {
     Set<String> names = new HashSet<>(taken);
     for (BranchPlan branch : branches) {
@@ -188,8 +189,12 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
 
   /**
    * Rebuilds a transaction from its log records and resumes it.
-   * 
-   * <p>Recovery must never contradict an outcome that a participant or caller has seen. A logged decision is therefore delivered again. A transaction without one is cancelled (presumed abort), which is safe because no confirm is sent before the commit decision is durable. The exception is a staged transaction, whose caller may have seen a commit that has no decision record. Its tries are repeated to find out whether all branches are held.
+   *
+   * <p>Recovery must never contradict an outcome that a participant or caller has seen. A logged
+   * decision is therefore delivered again. A transaction without one is cancelled (presumed abort),
+   * which is safe because no confirm is sent before the commit decision is durable. The exception
+   * is a staged transaction, whose caller may have seen a commit that has no decision record. Its
+   * tries are repeated to find out whether all branches are held.
    */
   @Override
   public Transition<CommitmentState> recover(Recovery recovery, Map<String, TxId> busyLocks)
@@ -236,7 +241,8 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
     if (state.isEnded()) {
       return afterEnd(state, input);
     }
-    TransitionBuilder transition = new TransitionBuilder(participants, registration, state, input.now());
+    TransitionBuilder transition =
+        new TransitionBuilder(participants, registration, state, input.now());
     switch (input) {
       case Input.Reply(Call call, Verdict verdict, Instant now) -> {
         int at = transition.draft.indexOf(call.ref().branch());
@@ -277,7 +283,8 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
       throw new RequestRefusedException(
           "transaction %s: %s"
               .formatted(
-                  transition.tx, draft.course == Course.CANCEL ? draft.why : "it is closed already"));
+                  transition.tx,
+                  draft.course == Course.CANCEL ? draft.why : "it is closed already"));
     }
     switch (ask) {
       case Ask.Add(List<BranchPlan> branches) -> {

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a transaction that a coordinator is running. Immutable.
+ *
  * @param seq the sequence number of the last log record
  * @param deadline when the transaction is cancelled if it is still undecided, or {@code null}
  * @param planned whether all branches were known when the transaction began
@@ -36,13 +37,12 @@ record CommitmentState(
     String why,
     boolean parked) {
 
-  /**
-   * The transaction's position in the state diagram of the package documentation.
-   */
+  /** The transaction's position in the state diagram of the package documentation. */
   enum Course {
     OPEN,
     /**
-     * Implicitly committed: the staging record is durable and all branches are held. The caller receives the result, but the decision is not logged yet.
+     * Implicitly committed: the staging record is durable and all branches are held. The caller
+     * receives the result, but the decision is not logged yet.
      */
     AGREED,
     CONFIRM,
@@ -52,23 +52,19 @@ record CommitmentState(
   }
 
   /**
-   * The progress of a staged (parallel) commit, in which a transaction is committed as soon as its staging record is durable and all of its branches are held.
+   * The progress of a staged (parallel) commit, in which a transaction is committed as soon as its
+   * staging record is durable and all of its branches are held.
    */
   enum Staging {
-    /**
-     * The transaction is not staged: only a decision record commits it.
-     */
+    /** The transaction is not staged: only a decision record commits it. */
     NONE,
-    /**
-     * The staging record is yet to be written, concurrently with the tries.
-     */
+    /** The staging record is yet to be written, concurrently with the tries. */
     PLANNED,
-    /**
-     * The staging record has been appended with an fsync.
-     */
+    /** The staging record has been appended with an fsync. */
     ON_RECORD,
     /**
-     * In doubt: recovery found a staging record but no decision. The caller may have seen a commit, so the outcome must be determined from the participants.
+     * In doubt: recovery found a staging record but no decision. The caller may have seen a commit,
+     * so the outcome must be determined from the participants.
      */
     IN_QUESTION
   }
@@ -77,9 +73,7 @@ record CommitmentState(
     return course == Course.DONE || course == Course.UNDONE;
   }
 
-  /**
-   * Returns the branch with the given name, or {@code null} if there is none.
-   */
+  /** Returns the branch with the given name, or {@code null} if there is none. */
   @Nullable BranchState branch(String name) {
     for (BranchState branch : branches) {
       if (branch.plan().name().equals(name)) {

@@ -14,7 +14,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A mutable copy of a {@link CommitmentState}, used for one transition. Logged changes go through {@link #apply}, which recovery also uses to replay the log. Changes that need not survive a crash are made to the fields directly. Not thread-safe.
+ * A mutable copy of a {@link CommitmentState}, used for one transition. Logged changes go through
+ * {@link #apply}, which recovery also uses to replay the log. Changes that need not survive a crash
+ * are made to the fields directly. Not thread-safe.
  */
 final class CommitmentStateBuilder {
   private static final byte[] NOTHING = new byte[0];
@@ -30,9 +32,7 @@ final class CommitmentStateBuilder {
   Course course;
   String why;
 
-  /**
-   * Creates the empty state that precedes a transaction's first record.
-   */
+  /** Creates the empty state that precedes a transaction's first record. */
   CommitmentStateBuilder() {
     branches = new ArrayList<>(4);
     cancelledScopes = new HashSet<>();
@@ -45,7 +45,8 @@ final class CommitmentStateBuilder {
 
   CommitmentStateBuilder(CommitmentState from) {
     branches = new ArrayList<>(from.branches());
-    cancelledScopes = from.cancelledScopes().isEmpty() ? new HashSet<>(0) : new HashSet<>(from.cancelledScopes());
+    cancelledScopes =
+        from.cancelledScopes().isEmpty() ? new HashSet<>(0) : new HashSet<>(from.cancelledScopes());
     startedAt = from.startedAt();
     deadline = from.deadline();
     planned = from.planned();
@@ -56,16 +57,15 @@ final class CommitmentStateBuilder {
     why = from.why();
   }
 
-  /**
-   * Marks a recovered staged transaction as in doubt. Any of its tries may have been sent.
-   */
+  /** Marks a recovered staged transaction as in doubt. Any of its tries may have been sent. */
   void markInDoubt() {
     staging = Staging.IN_QUESTION;
     branches.replaceAll(BranchState::withTryInDoubt);
   }
 
   /**
-   * Returns whether the transaction may already be implicitly committed. If so, only a participant's refusal may cancel it, not a cancel request or exhausted retries.
+   * Returns whether the transaction may already be implicitly committed. If so, only a
+   * participant's refusal may cancel it, not a cancel request or exhausted retries.
    */
   boolean isInDoubt() {
     return course == Course.OPEN && staging == Staging.IN_QUESTION;
@@ -160,7 +160,9 @@ final class CommitmentStateBuilder {
       change(
           branch,
           current ->
-              current.is(Status.CANCELLING) ? current : current.to(Status.CANCELLING, current.detail()));
+              current.is(Status.CANCELLING)
+                  ? current
+                  : current.to(Status.CANCELLING, current.detail()));
     }
   }
 

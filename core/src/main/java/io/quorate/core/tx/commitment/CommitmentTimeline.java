@@ -64,9 +64,7 @@ public final class CommitmentTimeline implements TimelineReader {
         events);
   }
 
-  /**
-   * Adds the timeline events for a fact that has just been applied to the state.
-   */
+  /** Adds the timeline events for a fact that has just been applied to the state. */
   private static void describe(
       Fact fact, CommitmentStateBuilder draft, List<TimelineEvent> events) {
     switch (fact) {

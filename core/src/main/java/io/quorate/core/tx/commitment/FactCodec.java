@@ -19,7 +19,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The binary encoding of the facts in a log record: a one-byte format version (1), a two-byte count, and for each fact a one-byte tag followed by its fields, encoded by {@link RecordFields}.
+ * The binary encoding of the facts in a log record: a one-byte format version (1), a two-byte
+ * count, and for each fact a one-byte tag followed by its fields, encoded by {@link RecordFields}.
  */
 final class FactCodec {
   private static final byte FORMAT = 1;
@@ -104,6 +105,7 @@ final class FactCodec {
 
   /**
    * Decodes the facts of a record.
+   *
    * @param offset the position of the format version in {@code body}
    * @throws IllegalArgumentException if the body is truncated, corrupt or in a newer format
    */

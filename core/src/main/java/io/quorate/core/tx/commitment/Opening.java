@@ -9,12 +9,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The input that a transaction begins with: its first branches, its timeout, and whether more branches may be added.
- * @param timeout the time after which an undecided transaction is cancelled, or {@code null} for no limit
+ * The input that a transaction begins with: its first branches, its timeout, and whether more
+ * branches may be added.
+ *
+ * @param timeout the time after which an undecided transaction is cancelled, or {@code null} for no
+ *     limit
  * @param branches the initial branches, which are called immediately
- * @param closed whether these are all the branches, so that the transaction commits as soon as they are held; requires at least one branch
- * @param held the results of tries that the caller has already run, in branch order, or empty if the coordinator runs the tries. If present, the first log record is also the commit decision
- * @param staged whether to use a parallel commit, as described in the package documentation. It allows neither a timeout nor scopes, and participants must be able to report reliably to a recovering coordinator whether they hold a branch
+ * @param closed whether these are all the branches, so that the transaction commits as soon as they
+ *     are held; requires at least one branch
+ * @param held the results of tries that the caller has already run, in branch order, or empty if
+ *     the coordinator runs the tries. If present, the first log record is also the commit decision
+ * @param staged whether to use a parallel commit, as described in the package documentation. It
+ *     allows neither a timeout nor scopes, and participants must be able to report reliably to a
+ *     recovering coordinator whether they hold a branch
  * @hidden
  */
 public record Opening(
@@ -57,30 +64,22 @@ public record Opening(
     }
   }
 
-  /**
-   * Creates the input of an ordinary transaction, whose tries the coordinator runs.
-   */
+  /** Creates the input of an ordinary transaction, whose tries the coordinator runs. */
   public Opening(@Nullable Duration timeout, List<BranchPlan> branches, boolean closed) {
     this(timeout, branches, closed, List.of(), false);
   }
 
-  /**
-   * Returns the input of a transaction whose tries have all succeeded, with the given results.
-   */
+  /** Returns the input of a transaction whose tries have all succeeded, with the given results. */
   public static Opening held(List<BranchPlan> branches, List<byte[]> answers) {
     return new Opening(null, branches, true, answers, false);
   }
 
-  /**
-   * Returns the input of a staged transaction, whose tries run while its branches are logged.
-   */
+  /** Returns the input of a staged transaction, whose tries run while its branches are logged. */
   public static Opening staged(List<BranchPlan> branches) {
     return new Opening(null, branches, true, List.of(), true);
   }
 
-  /**
-   * Encodes this value as the input of {@link Commitment#begin}.
-   */
+  /** Encodes this value as the input of {@link Commitment#begin}. */
   public byte[] encode() {
     return Bodies.write(
         out -> {
@@ -101,6 +100,7 @@ public record Opening(
 
   /**
    * Decodes the output of {@link #encode}.
+   *
    * @throws IllegalArgumentException if the bytes are malformed
    */
   static Opening decode(byte[] bytes) {

@@ -10,32 +10,41 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol's interface to the participants of its transactions. Implementations must be thread-safe. Methods described as pure must be deterministic and free of side effects.
+ * The protocol's interface to the participants of its transactions. Implementations must be
+ * thread-safe. Methods described as pure must be deterministic and free of side effects.
+ *
  * @hidden
  */
 public interface Participants {
 
   /**
    * Returns the timeout and retry policies for a participant. Pure.
+   *
    * @throws IllegalArgumentException if the name is unknown; the message lists the known names
    */
   Terms terms(String participant);
 
   /**
-   * Returns whether a successful try with this result needs a confirm or cancel. If not, as after a read-only vote, the branch skips the second phase. Pure.
+   * Returns whether a successful try with this result needs a confirm or cancel. If not, as after a
+   * read-only vote, the branch skips the second phase. Pure.
    */
   default boolean isHeld(String participant, byte[] result) {
     return true;
   }
 
   /**
-   * Calls a participant. This is the only method with side effects. It may block, and is interrupted when its result is no longer needed. An exception counts as {@link Verdict.Unknown}.
-   * @param held the result of the branch's try, or {@code null} if that is unknown or this call is the try
+   * Calls a participant. This is the only method with side effects. It may block, and is
+   * interrupted when its result is no longer needed. An exception counts as {@link
+   * Verdict.Unknown}.
+   *
+   * @param held the result of the branch's try, or {@code null} if that is unknown or this call is
+   *     the try
    */
   Verdict perform(BranchRef ref, BranchPlan branch, byte @Nullable [] held) throws Exception;
 
   /**
-   * Returns the retry window during which calls that were not sent, or that find an earlier call in progress, do not count as attempts. Pure.
+   * Returns the retry window during which calls that were not sent, or that find an earlier call in
+   * progress, do not count as attempts. Pure.
    */
   default Duration patience(String participant) {
     return Deferral.PATIENCE;
@@ -49,16 +58,12 @@ public interface Participants {
    */
   default void requireReadable(BranchPlan branch, byte @Nullable [] held) {}
 
-  /**
-   * Returns the concurrency limit for calls to a participant, if it has one.
-   */
+  /** Returns the concurrency limit for calls to a participant, if it has one. */
   default Optional<CallLimit> slots(String participant) {
     return Optional.empty();
   }
 
-  /**
-   * Returns whether two encoded inputs for a participant represent equal values. Pure.
-   */
+  /** Returns whether two encoded inputs for a participant represent equal values. Pure. */
   default boolean isSameInput(String participant, byte[] first, byte[] second) {
     return Arrays.equals(first, second);
   }

@@ -33,7 +33,8 @@ final class ResponseHandler {
   private static final Duration POLL_MAX = Duration.ofDays(1);
 
   /**
-   * The number of attempts after which a confirm or cancel that is still reported as in progress is parked. By then the response is more likely to be a permanent refusal.
+   * The number of attempts after which a confirm or cancel that is still reported as in progress is
+   * parked. By then the response is more likely to be a permanent refusal.
    */
   private static final int IN_PROGRESS_MAX = 20;
 
@@ -43,9 +44,7 @@ final class ResponseHandler {
     this.transition = transition;
   }
 
-  /**
-   * Handles the response to the in-flight call of the branch at the given index.
-   */
+  /** Handles the response to the in-flight call of the branch at the given index. */
   void handle(int index, Call call, Verdict response) {
     set(index, transition.draft.branches.get(index).called(null));
     transition.resetCrashCount(transition.draft.branches.get(index));
@@ -69,19 +68,21 @@ final class ResponseHandler {
     }
   }
 
-  /**
-   * Schedules the same attempt again. Returns false if the retry window has expired.
-   */
+  /** Schedules the same attempt again. Returns false if the retry window has expired. */
   private boolean defer(int index, Call call, Verdict.Unknown verdict) {
     BranchState branch = branch(index);
     Deferral series = branch.deferral().plus(verdict, transition.now);
-    Duration backoff = series.backoff(verdict, transition.now, transition.patience(branch), transition.seed(branch));
+    Duration backoff =
+        series.backoff(
+            verdict, transition.now, transition.patience(branch), transition.seed(branch));
     set(
         index,
-        branch.deferred(series, backoff == null ? null : transition.now.plus(backoff), verdict.cause()));
+        branch.deferred(
+            series, backoff == null ? null : transition.now.plus(backoff), verdict.cause()));
     if (backoff != null) {
       transition.emit(new TxEvent.Answered(transition.tx, call.ref(), verdict));
-      transition.emit(new TxEvent.RetryScheduled(transition.tx, call.ref(), backoff, verdict.cause()));
+      transition.emit(
+          new TxEvent.RetryScheduled(transition.tx, call.ref(), backoff, verdict.cause()));
     }
     return backoff != null;
   }
@@ -104,7 +105,8 @@ final class ResponseHandler {
                   ? branch.to(Status.HELD, "").with(result)
                   : branch.to(Status.NOTHING, "holds nothing"));
       case Verdict.No(String reason) -> onTryRefused(index, branch, name + " refused: " + reason);
-      case Verdict.Conflict(String fact) -> onTryRefused(index, branch, name + " is in conflict: " + fact);
+      case Verdict.Conflict(String fact) ->
+          onTryRefused(index, branch, name + " is in conflict: " + fact);
       case Verdict.Unknown unknown -> {
         String cause = unknown.cause();
         int attempt = call.ref().attempt();
@@ -126,21 +128,22 @@ final class ResponseHandler {
       case Verdict.Ongoing(Duration pollAfter) ->
           set(
               index,
-              branch.tried(branch.attempts(), transition.now.plus(poll(pollAfter)), "still in progress"));
+              branch.tried(
+                  branch.attempts(), transition.now.plus(poll(pollAfter)), "still in progress"));
     }
   }
 
   /**
-   * Handles a refused try by cancelling its scope. The refusing branch needs a cancel only if an earlier attempt had an unknown outcome: that request may still arrive, and would create a reservation that is never released.
+   * Handles a refused try by cancelling its scope. The refusing branch needs a cancel only if an
+   * earlier attempt had an unknown outcome: that request may still arrive, and would create a
+   * reservation that is never released.
    */
   private void onTryRefused(int index, BranchState branch, String why) {
     set(index, branch.to(branch.tryInDoubt() ? Status.CANCELLING : Status.NOTHING, why));
     transition.cancelScope(branch.plan().scope(), why);
   }
 
-  /**
-   * Handles the response to a try whose branch was cancelled while the call was in flight.
-   */
+  /** Handles the response to a try whose branch was cancelled while the call was in flight. */
   private void onLateTryResponse(int index, BranchState branch, Verdict verdict) {
     switch (verdict) {
       case Verdict.Ok(byte[] result) -> set(index, branch.with(result));
@@ -173,7 +176,8 @@ final class ResponseHandler {
         Retry deliveries = transition.terms(branch).deliveries();
         if (deliveries.allowsAfter(attempt) && (!isInProgress || attempt < IN_PROGRESS_MAX)) {
           transition.addFact(
-              new Fact.Tried(name, attempt, transition.now.plus(pause(deliveries, call, cause)), cause));
+              new Fact.Tried(
+                  name, attempt, transition.now.plus(pause(deliveries, call, cause)), cause));
         } else {
           transition.park(branch, attempt, cause);
         }
@@ -181,7 +185,10 @@ final class ResponseHandler {
       case Verdict.Ongoing(Duration pollAfter) ->
           transition.addFact(
               new Fact.Tried(
-                  name, branch.attempts(), transition.now.plus(poll(pollAfter)), "still in progress"));
+                  name,
+                  branch.attempts(),
+                  transition.now.plus(poll(pollAfter)),
+                  "still in progress"));
     }
   }
 

@@ -52,9 +52,7 @@ final class Standings {
     };
   }
 
-  /**
-   * Returns the outcome to report to a caller in the current state.
-   */
+  /** Returns the outcome to report to a caller in the current state. */
   static Outcome<byte[]> outcome(TxId tx, CommitmentStateBuilder draft) {
     return switch (draft.course) {
       case DONE -> done(tx, draft);
@@ -63,9 +61,7 @@ final class Standings {
     };
   }
 
-  /**
-   * Returns the outcome of a transaction that is fully confirmed or implicitly committed.
-   */
+  /** Returns the outcome of a transaction that is fully confirmed or implicitly committed. */
   static Outcome<byte[]> done(TxId tx, CommitmentStateBuilder draft) {
     return new Outcome.Done<>(tx, draft.planned ? answers(draft) : draft.value);
   }

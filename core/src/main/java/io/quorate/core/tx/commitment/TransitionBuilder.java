@@ -22,7 +22,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds one transition of the state machine. The protocol first applies an input, and then calls {@link #advance} to derive the decisions and calls that follow from it. The result is the next state, at most one log record, and the effects that the runtime executes after writing that record. Each instance is used once.
+ * Builds one transition of the state machine. The protocol first applies an input, and then calls
+ * {@link #advance} to derive the decisions and calls that follow from it. The result is the next
+ * state, at most one log record, and the effects that the runtime executes after writing that
+ * record. Each instance is used once.
  */
 final class TransitionBuilder {
   private static final byte[] NOTHING = new byte[0];
@@ -40,13 +43,12 @@ final class TransitionBuilder {
   private final List<Effect> effects = new ArrayList<>(4);
 
   /**
-   * Whether the transaction is suspected of crashing its coordinators, so that calls are logged before they are made; see {@link CrashCount}.
+   * Whether the transaction is suspected of crashing its coordinators, so that calls are logged
+   * before they are made; see {@link CrashCount}.
    */
   boolean isSuspect;
 
-  /**
-   * Starts a transition from the state of a running transaction.
-   */
+  /** Starts a transition from the state of a running transaction. */
   TransitionBuilder(
       Participants participants, Registration registration, CommitmentState state, Instant now) {
     this(
@@ -90,9 +92,7 @@ final class TransitionBuilder {
     return participants.patience(branch.plan().participant());
   }
 
-  /**
-   * Returns the seed for the jitter of a branch's backoff.
-   */
+  /** Returns the seed for the jitter of a branch's backoff. */
   long seed(BranchState branch) {
     return tx.value().hashCode() * 31L + branch.plan().name().hashCode();
   }
@@ -110,9 +110,7 @@ final class TransitionBuilder {
     }
   }
 
-  /**
-   * Begins the transaction. {@code opening} is the decoded form of {@code input}.
-   */
+  /** Begins the transaction. {@code opening} is the decoded form of {@code input}. */
   void begin(Opening opening, byte[] input) {
     facts.add(new Fact.Began(input, now));
     draft.begin(opening, now);
@@ -128,7 +126,8 @@ final class TransitionBuilder {
   }
 
   /**
-   * Decides to abort. Every branch whose try may have been sent is cancelled, even if it has not responded, because the try may have taken effect.
+   * Decides to abort. Every branch whose try may have been sent is cancelled, even if it has not
+   * responded, because the try may have taken effect.
    */
   void cancel(String why) {
     List<String> cancels = new ArrayList<>();
@@ -143,9 +142,7 @@ final class TransitionBuilder {
     emit(new TxEvent.Decided(tx, false, why));
   }
 
-  /**
-   * Cancels the branches of a nested scope, or the whole transaction if {@code scope} is empty.
-   */
+  /** Cancels the branches of a nested scope, or the whole transaction if {@code scope} is empty. */
   void cancelScope(String scope, String why) {
     if (scope.isEmpty()) {
       cancel(why);
@@ -161,9 +158,7 @@ final class TransitionBuilder {
     }
   }
 
-  /**
-   * Makes the decisions and starts the calls that the state allows, and returns the transition.
-   */
+  /** Makes the decisions and starts the calls that the state allows, and returns the transition. */
   Transition<CommitmentState> advance() {
     if (draft.course == Course.AGREED) {
       confirm();
@@ -187,7 +182,8 @@ final class TransitionBuilder {
   }
 
   /**
-   * Runs the first phase: enforces the deadline, starts the tries that are due, and commits once the transaction is closed and no try is outstanding.
+   * Runs the first phase: enforces the deadline, starts the tries that are due, and commits once
+   * the transaction is closed and no try is outstanding.
    */
   private void advanceUndecided() {
     if (draft.deadline != null && !now.isBefore(draft.deadline)) {
@@ -217,8 +213,12 @@ final class TransitionBuilder {
 
   /**
    * Reports the commit of a staged transaction before the decision is logged.
-   * 
-   * <p>The staging record is durable and all branches are held, so a recovering coordinator would query the participants and also commit (parallel commits; Taft et al., 2020). The confirms must still wait for the decision record, which the next transition writes. A confirmed branch is no longer held, and without that record recovery could mistake it for a failed try and cancel the others.
+   *
+   * <p>The staging record is durable and all branches are held, so a recovering coordinator would
+   * query the participants and also commit (parallel commits; Taft et al., 2020). The confirms must
+   * still wait for the decision record, which the next transition writes. A confirmed branch is no
+   * longer held, and without that record recovery could mistake it for a failed try and cancel the
+   * others.
    */
   private void commitImplicitly() {
     draft.course = Course.AGREED;
@@ -259,7 +259,8 @@ final class TransitionBuilder {
   }
 
   /**
-   * Returns whether the branch's {@link CrashCount} allows a confirm or cancel now. Tries are not counted, because recovery cancels an undecided transaction unless it is staged.
+   * Returns whether the branch's {@link CrashCount} allows a confirm or cancel now. Tries are not
+   * counted, because recovery cancels an undecided transaction unless it is staged.
    */
   private boolean mayCall(BranchState branch) {
     String name = branch.plan().name();
@@ -287,9 +288,7 @@ final class TransitionBuilder {
     effects.add(new Effect.Answer(Standings.outcome(tx, draft)));
   }
 
-  /**
-   * Builds the transition from the facts and effects collected so far.
-   */
+  /** Builds the transition from the facts and effects collected so far. */
   Transition<CommitmentState> finish() {
     boolean ended = draft.isEnded();
     Instant wakeAt = ended ? null : wakeAt();
@@ -338,7 +337,9 @@ final class TransitionBuilder {
   }
 
   /**
-   * Piggybacks unlogged acknowledgements on the record being written. Losing one is safe, because confirm and cancel are idempotent. Logging them keeps recovery from calling all participants again while one of them has a long outage.
+   * Piggybacks unlogged acknowledgements on the record being written. Losing one is safe, because
+   * confirm and cancel are idempotent. Logging them keeps recovery from calling all participants
+   * again while one of them has a long outage.
    */
   private void writeDeliveries() {
     for (int i = 0; i < draft.branches.size(); i++) {
@@ -351,7 +352,9 @@ final class TransitionBuilder {
   }
 
   /**
-   * Returns whether another transition must follow immediately, to write the staging or decision record of a staged commit. Writing it separately keeps its fsync from delaying this transition's effects.
+   * Returns whether another transition must follow immediately, to write the staging or decision
+   * record of a staged commit. Writing it separately keeps its fsync from delaying this
+   * transition's effects.
    */
   private boolean needsFollowUp() {
     return draft.course == Course.AGREED
@@ -371,9 +374,7 @@ final class TransitionBuilder {
     return earliest;
   }
 
-  /**
-   * Returns whether no call is in flight and at least one branch needs an operator.
-   */
+  /** Returns whether no call is in flight and at least one branch needs an operator. */
   private boolean isStuck() {
     boolean anyNeedsOperator = false;
     for (BranchState branch : draft.branches) {
@@ -435,8 +436,13 @@ final class TransitionBuilder {
 
   /**
    * Returns whether a fact must be fsynced before the transition's effects run.
-   * 
-   * <p>Atomicity requires that recovery reaches the same decision as the one that any participant has received. Recovery cancels a transaction without a decision record (presumed abort; Mohan, Lindsay and Obermarck, 1986). A commit decision must therefore be durable before the first confirm, or a crash could leave one branch confirmed and the others cancelled. An abort decision may be lost, because recovery repeats it. Once a staging record exists, recovery no longer presumes an abort, so both decisions need an fsync.
+   *
+   * <p>Atomicity requires that recovery reaches the same decision as the one that any participant
+   * has received. Recovery cancels a transaction without a decision record (presumed abort; Mohan,
+   * Lindsay and Obermarck, 1986). A commit decision must therefore be durable before the first
+   * confirm, or a crash could leave one branch confirmed and the others cancelled. An abort
+   * decision may be lost, because recovery repeats it. Once a staging record exists, recovery no
+   * longer presumes an abort, so both decisions need an fsync.
    */
   private boolean isForced(Fact fact) {
     return switch (fact) {
@@ -459,16 +465,12 @@ final class TransitionBuilder {
     };
   }
 
-  /**
-   * Returns whether a successful try with this result needs a confirm or cancel.
-   */
+  /** Returns whether a successful try with this result needs a confirm or cancel. */
   boolean isHeld(BranchState branch, byte[] result) {
     return participants.isHeld(branch.plan().participant(), result);
   }
 
-  /**
-   * Reports an outcome to the callers that are currently waiting.
-   */
+  /** Reports an outcome to the callers that are currently waiting. */
   void answer(Outcome<byte[]> outcome) {
     effects.add(new Effect.Answer(outcome));
   }

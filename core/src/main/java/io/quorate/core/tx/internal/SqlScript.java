@@ -23,15 +23,14 @@ import java.util.regex.Pattern;
  */
 public final class SqlScript {
 
-  /**
-   * The table names and prefixes that are safe to concatenate into SQL.
-   */
+  /** The table names and prefixes that are safe to concatenate into SQL. */
   private static final Pattern IDENTIFIER = Pattern.compile("[a-z][a-z0-9_]{0,39}");
 
   private static final int CLASHES_MAX = 20;
 
   /**
-   * The SQLSTATEs for a name that already exists: as a table or index (PostgreSQL and H2), or as the row type that PostgreSQL creates with each table.
+   * The SQLSTATEs for a name that already exists: as a table or index (PostgreSQL and H2), or as
+   * the row type that PostgreSQL creates with each table.
    */
   private static final Set<String> NAME_TAKEN = Set.of("42P07", "42S01", "42710");
 
@@ -46,6 +45,7 @@ public final class SqlScript {
 
   /**
    * Reads the resource {@code name} from the package of {@code home}.
+   *
    * @param values the replacement for each <code>${key}</code>
    */
   public static SqlScript of(Class<?> home, String name, Map<String, String> values) {
@@ -84,7 +84,9 @@ public final class SqlScript {
   }
 
   /**
-   * Runs the statements whose objects are missing, so that a complete schema needs no DDL privileges. Processes may do so concurrently: a statement that loses the race to create an object is retried.
+   * Runs the statements whose objects are missing, so that a complete schema needs no DDL
+   * privileges. Processes may do so concurrently: a statement that loses the race to create an
+   * object is retried.
    */
   public void run(Connection connection) throws SQLException {
     run(connection, "");

@@ -13,22 +13,19 @@ import java.nio.charset.StandardCharsets;
 @Internal
 public final class ForeignText {
 
-  /**
-   * The maximum length of a reason, in characters.
-   */
+  /** The maximum length of a reason, in characters. */
   public static final int REASON_LENGTH_MAX = 500;
 
   private ForeignText() {}
 
-  /**
-   * Sanitizes a reason to one {@link #line} of at most {@value #REASON_LENGTH_MAX} characters.
-   */
+  /** Sanitizes a reason to one {@link #line} of at most {@value #REASON_LENGTH_MAX} characters. */
   public static String reason(String text) {
     return line(text, REASON_LENGTH_MAX);
   }
 
   /**
-   * Decodes and sanitizes a UTF-8 reason. Malformed bytes are replaced, because the text is only displayed.
+   * Decodes and sanitizes a UTF-8 reason. Malformed bytes are replaced, because the text is only
+   * displayed.
    */
   public static String reason(byte[] utf8) {
     // A character takes at most four bytes, so any further input would be truncated anyway.
@@ -36,9 +33,7 @@ public final class ForeignText {
     return reason(new String(utf8, 0, bytes, StandardCharsets.UTF_8));
   }
 
-  /**
-   * Returns an exception's class name and message as a sanitized reason.
-   */
+  /** Returns an exception's class name and message as a sanitized reason. */
   public static String reason(Throwable thrown) {
     String message = thrown.getMessage();
     String name = thrown.getClass().getSimpleName();

@@ -10,20 +10,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PollAfter {
 
-  /**
-   * The delay if the participant specifies none, or an invalid one.
-   */
+  /** The delay if the participant specifies none, or an invalid one. */
   public static final Duration DEFAULT = Duration.ofSeconds(1);
 
-  /**
-   * The maximum delay, to which longer requests are capped.
-   */
+  /** The maximum delay, to which longer requests are capped. */
   public static final Duration MAX = Duration.ofHours(1);
 
   private PollAfter() {}
 
   /**
-   * Parses a decimal delay and caps it at {@link #MAX}. Returns {@link #DEFAULT} for any other input, including an HTTP date, which would require synchronized clocks.
+   * Parses a decimal delay and caps it at {@link #MAX}. Returns {@link #DEFAULT} for any other
+   * input, including an HTTP date, which would require synchronized clocks.
+   *
    * @param unit the unit of the number; at least 1 ms
    */
   public static Duration parse(@Nullable String digits, Duration unit) {

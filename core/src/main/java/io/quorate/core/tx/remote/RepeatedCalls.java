@@ -13,15 +13,14 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class RepeatedCalls {
   /**
-   * The repeated calls in flight. The map is static because the application code between a coordinator and a client passes on only the {@link BranchRef}.
+   * The repeated calls in flight. The map is static because the application code between a
+   * coordinator and a client passes on only the {@link BranchRef}.
    */
   private static final Map<BranchRef, Integer> RUNNING = new ConcurrentHashMap<>();
 
   private RepeatedCalls() {}
 
-  /**
-   * Runs a call and marks it as a repeat for its duration. Used by coordinators.
-   */
+  /** Runs a call and marks it as a repeat for its duration. Used by coordinators. */
   public static <T> T run(BranchRef ref, Callable<T> call) throws Exception {
     RUNNING.merge(ref, 1, Integer::sum);
     try {
@@ -31,9 +30,7 @@ public final class RepeatedCalls {
     }
   }
 
-  /**
-   * Returns whether the participant may have received the running call before. Used by clients.
-   */
+  /** Returns whether the participant may have received the running call before. Used by clients. */
   public static boolean isRepeated(BranchRef ref) {
     return ref.attempt() > 1 || RUNNING.containsKey(ref);
   }

@@ -63,9 +63,7 @@ public final class TxHeaders {
   public static final List<String> NAMES =
       List.of(ID, BRANCH, PHASE, ATTEMPT, EPOCH, EPOCH_OWNER, STARTED, IDEMPOTENCY_KEY);
 
-  /**
-   * Exceeds the length of every valid value, and bounds the cost of parsing an invalid one.
-   */
+  /** Exceeds the length of every valid value, and bounds the cost of parsing an invalid one. */
   private static final int VALUE_LENGTH_MAX = 512;
 
   private TxHeaders() {}
@@ -105,7 +103,8 @@ public final class TxHeaders {
           ATTEMPT, attempt + " (expected: 1.." + Integer.MAX_VALUE + ")");
     }
     long number = parseDigits(EPOCH, singleValue(EPOCH, values));
-    Epoch epoch = checked(EPOCH_OWNER, singleValue(EPOCH_OWNER, values), owner -> new Epoch(owner, number));
+    Epoch epoch =
+        checked(EPOCH_OWNER, singleValue(EPOCH_OWNER, values), owner -> new Epoch(owner, number));
     Instant startedAt = instant(singleValue(STARTED, values));
     return checked(
         BRANCH, branch, name -> new BranchRef(tx, name, phase, (int) attempt, epoch, startedAt));

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Accesses PostgreSQL's JDBC driver by reflection, to avoid a dependency on it.
+ *
  * @hidden
  */
 @Internal
@@ -35,7 +36,9 @@ public final class PostgresDriver {
   }
 
   /**
-   * Returns the backend process ID that the driver received when it connected, or 0 if it is unknown. On a direct connection it equals {@code pg_backend_pid()}; a transaction pooler reports a synthetic one.
+   * Returns the backend process ID that the driver received when it connected, or 0 if it is
+   * unknown. On a direct connection it equals {@code pg_backend_pid()}; a transaction pooler
+   * reports a synthetic one.
    */
   public static int processId(Connection connection) {
     Object physical = physical(connection);

@@ -21,17 +21,13 @@ public enum SqlFailures {
    * unless it was COMMIT.
    */
   CONNECTION,
-  /**
-   * A deadlock or serialization failure, which can be retried immediately.
-   */
+  /** A deadlock or serialization failure, which can be retried immediately. */
   CONTENTION,
   /** Another transaction held a lock on a row for longer than the lock timeout. */
   BLOCKED,
   /** A key exists already. */
   DUPLICATE,
-  /**
-   * Any other failure, which a retry alone does not fix.
-   */
+  /** Any other failure, which a retry alone does not fix. */
   OTHER;
 
   /** The SQLSTATE of a write to a standby, or to a server that was demoted. */
@@ -40,14 +36,10 @@ public enum SqlFailures {
   /** H2: connection broken, database closed, object closed, called at shutdown. */
   private static final Set<Integer> H2_CONNECTION = Set.of(90067, 90098, 90007, 90121);
 
-  /**
-   * Concurrent update (H2), deadlock (InnoDB), and row changed since the snapshot (MariaDB).
-   */
+  /** Concurrent update (H2), deadlock (InnoDB), and row changed since the snapshot (MariaDB). */
   private static final Set<Integer> CONTENTION_CODES = Set.of(90131, 1213, 1020);
 
-  /**
-   * Lock timeout (H2 and InnoDB), and a failed NOWAIT (MySQL).
-   */
+  /** Lock timeout (H2 and InnoDB), and a failed NOWAIT (MySQL). */
   private static final Set<Integer> BLOCKED_CODES = Set.of(50200, 1205, 3572);
 
   private static final int MARIADB_DUPLICATE = 1062;
@@ -65,7 +57,8 @@ public enum SqlFailures {
   }
 
   /**
-   * Classifies a failure by the first recognized exception among itself, its causes and its chained exceptions.
+   * Classifies a failure by the first recognized exception among itself, its causes and its chained
+   * exceptions.
    */
   public static SqlFailures of(SQLException failure) {
     for (Throwable each : failure) {
@@ -79,7 +72,8 @@ public enum SqlFailures {
   }
 
   /**
-   * Returns whether an exception from COMMIT proves that the server rolled the transaction back. After any other exception, the outcome is unknown.
+   * Returns whether an exception from COMMIT proves that the server rolled the transaction back.
+   * After any other exception, the outcome is unknown.
    */
   public static boolean commitWasRefused(SQLException failure) {
     @Nullable String state = failure.getSQLState();
@@ -90,7 +84,8 @@ public enum SqlFailures {
   }
 
   /**
-   * Evicts a connection to a read-only server, which its pool would otherwise keep reusing. Returns whether {@code failure} was a read-only error.
+   * Evicts a connection to a read-only server, which its pool would otherwise keep reusing. Returns
+   * whether {@code failure} was a read-only error.
    */
   public static boolean evictIfReadOnly(Connection connection, SQLException failure) {
     if (!isReadOnly(failure)) {

@@ -1,6 +1,4 @@
-/**
- * Classification of database failures, shared by logs, barriers and coordinators.
- */
+/** Classification of database failures, shared by logs, barriers and coordinators. */
 @NullMarked
 package io.quorate.core.tx.sql;
 

@@ -15,9 +15,7 @@ import java.util.Random;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/**
- * Property tests with random values and bytes. A failure reports the seed that reproduces it.
- */
+/** Property tests with random values and bytes. A failure reports the seed that reproduces it. */
 class CodecProperties {
   private static final int SEEDS = 3_000;
 

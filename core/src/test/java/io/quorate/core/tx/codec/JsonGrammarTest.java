@@ -12,7 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests strict parsing of RFC 8259. {@code Empty} skips every member, so it accepts any valid object.
+ * Tests strict parsing of RFC 8259. {@code Empty} skips every member, so it accepts any valid
+ * object.
  */
 class JsonGrammarTest {
   private final Codec<Empty> skipping = Codec.of(Empty.class);

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that an unsupported type is rejected when its codec is created, before any value is encoded.
+ * Tests that an unsupported type is rejected when its codec is created, before any value is
+ * encoded.
  */
 class UnsupportedPayloadTest {
 

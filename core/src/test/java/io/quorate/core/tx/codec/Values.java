@@ -30,9 +30,7 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Generates random values from a seed, biased towards boundary cases.
- */
+/** Generates random values from a seed, biased towards boundary cases. */
 final class Values {
   private static final long[] LONGS = {
     0, 1, -1, Long.MAX_VALUE, Long.MIN_VALUE, 1L << 53, -(1L << 53) - 1, Integer.MAX_VALUE
@@ -72,7 +70,9 @@ final class Values {
         letter(),
         (int) nextLong(),
         nextBigInteger(),
-        new BigDecimal(nextBigInteger(), (int) (random.nextInt(4) == 0 ? nextLong() : random.nextInt(40) - 20)),
+        new BigDecimal(
+            nextBigInteger(),
+            (int) (random.nextInt(4) == 0 ? nextLong() : random.nextInt(40) - 20)),
         text());
   }
 

@@ -11,16 +11,15 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Calls that were not sent, are in progress, or were interrupted by a crash do not count as attempts.
+ * Calls that were not sent, are in progress, or were interrupted by a crash do not count as
+ * attempts.
  */
 class AttemptCountingTest {
   private static final Verdict NOT_SENT = Verdict.Unknown.notSent("too many calls");
   private static final Verdict IN_PROGRESS = Verdict.Unknown.inProgress("HTTP 409");
   private static final Duration BACKOFF_MAX = Duration.ofSeconds(2);
 
-  /**
-   * Replies with the same verdict for one minute, which exhausts the retry window.
-   */
+  /** Replies with the same verdict for one minute, which exhausts the retry window. */
   private static TxDriver forAMinute(TxDriver tx, String branch, Verdict verdict) {
     List<String> calls = tx.calls();
     for (int i = 0; i < 30; i++) {
@@ -54,7 +53,8 @@ class AttemptCountingTest {
 
   @Test
   void the_timeout_ends_the_wait_and_cancels_only_what_may_have_been_sent() {
-    TxDriver tx = TxDriver.open(Duration.ofSeconds(5)).ask(new Ask.Add(TxDriver.plans("a", "b", "c")));
+    TxDriver tx =
+        TxDriver.open(Duration.ofSeconds(5)).ask(new Ask.Add(TxDriver.plans("a", "b", "c")));
 
     tx.reply("a", NOT_SENT).reply("b", IN_PROGRESS).advanceTime(Duration.ofSeconds(5));
     tx.reply("c", NOT_SENT);
@@ -79,7 +79,10 @@ class AttemptCountingTest {
       assertThat(tx.advanceTime(Duration.ofSeconds(16)).calls()).containsExactly("CONFIRM a");
     }
 
-    assertThat(tx.restart().outcomes()).singleElement().asString().contains("Parked", "keeps stopping");
+    assertThat(tx.restart().outcomes())
+        .singleElement()
+        .asString()
+        .contains("Parked", "keeps stopping");
     assertThat(tx.resolve("a", Resolution.Action.RETRY).calls()).containsExactly("CONFIRM a");
   }
 

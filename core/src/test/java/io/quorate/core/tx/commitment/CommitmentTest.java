@@ -18,7 +18,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks the calls, log records and outcomes that the protocol produces for each input. A question mark after a record's kind means that it is written without an fsync.
+ * Checks the calls, log records and outcomes that the protocol produces for each input. A question
+ * mark after a record's kind means that it is written without an fsync.
  */
 class CommitmentTest {
   private static final byte[] VALUE = {1, 2, 3};
@@ -71,13 +72,16 @@ class CommitmentTest {
   void a_read_only_branch_needs_no_confirm_and_no_fsync() {
     TxDriver tx = TxDriver.lazy("a", "b").reply("a", READ_ONLY).reply("b", OK);
     assertThat(tx.calls()).containsExactly("CONFIRM b");
-    assertThat(TxDriver.lazy("a").reply("a", READ_ONLY).records()).containsExactly("BEGIN?", "END?");
+    assertThat(TxDriver.lazy("a").reply("a", READ_ONLY).records())
+        .containsExactly("BEGIN?", "END?");
   }
 
   @Test
   void an_open_transaction_accepts_branches_until_it_is_closed() {
     TxDriver tx = TxDriver.open(Duration.ofSeconds(20));
-    tx.ask(new Ask.Add(TxDriver.plans("a"))).reply("a", OK).ask(new Ask.Add(TxDriver.plans("b", "c")));
+    tx.ask(new Ask.Add(TxDriver.plans("a")))
+        .reply("a", OK)
+        .ask(new Ask.Add(TxDriver.plans("b", "c")));
     assertThat(tx.calls()).containsExactly("TRY b", "TRY c");
     assertThatThrownBy(() -> tx.ask(new Ask.Add(TxDriver.plans("a"))))
         .hasMessage("branch: a twice (expected: once)");
@@ -96,7 +100,8 @@ class CommitmentTest {
 
   @Test
   void the_deadline_cancels_only_an_undecided_transaction() {
-    TxDriver tx = TxDriver.open(Duration.ofSeconds(20)).ask(new Ask.Add(TxDriver.plans("a"))).reply("a", OK);
+    TxDriver tx =
+        TxDriver.open(Duration.ofSeconds(20)).ask(new Ask.Add(TxDriver.plans("a"))).reply("a", OK);
     tx.advanceTime(Duration.ofSeconds(20));
     assertThat(tx.calls()).containsExactly("CANCEL a");
     assertThatThrownBy(() -> tx.ask(new Ask.Close(VALUE)))
@@ -125,13 +130,15 @@ class CommitmentTest {
   void recovery_cancels_an_undecided_transaction_and_confirms_a_committed_one() throws Exception {
     TxDriver tx = TxDriver.closed("a", "b").reply("a", OK).restart();
     assertThat(tx.calls()).containsExactly("CANCEL a", "CANCEL b");
-    TxDriver decided = TxDriver.closed("a", "b").reply("a", OK).reply("b", OK).reply("a", OK).restart();
+    TxDriver decided =
+        TxDriver.closed("a", "b").reply("a", OK).reply("b", OK).reply("a", OK).restart();
     assertThat(decided.calls()).containsExactly("CONFIRM a", "CONFIRM b");
   }
 
   @Test
   void recovering_a_finished_transaction_makes_no_calls_and_keeps_its_results() throws Exception {
-    TxDriver tx = TxDriver.closed("a", "b").reply("a", OK).reply("b", OK).reply("a", OK).reply("b", OK);
+    TxDriver tx =
+        TxDriver.closed("a", "b").reply("a", OK).reply("b", OK).reply("a", OK).reply("b", OK);
     tx.restart();
     assertThat(tx.calls()).isEmpty();
     assertThat(tx.standing().outcome())
@@ -141,7 +148,8 @@ class CommitmentTest {
                 assertThat(Answers.decode((byte[]) done.value()).byBranch())
                     .containsOnlyKeys("a", "b")
                     .containsEntry("a", new byte[] {7}));
-    TxDriver undone = TxDriver.closed("a", "b").reply("a", OK).reply("b", NO).reply("a", OK).restart();
+    TxDriver undone =
+        TxDriver.closed("a", "b").reply("a", OK).reply("b", NO).reply("a", OK).restart();
     assertThat(undone.calls()).isEmpty();
   }
 
@@ -158,7 +166,8 @@ class CommitmentTest {
 
   @Test
   void recovery_does_not_repeat_confirms_whose_acknowledgement_was_logged() throws Exception {
-    TxDriver tx = TxDriver.closed("a", "b").reply("a", OK).reply("b", OK).reply("a", OK).reply("b", LOST);
+    TxDriver tx =
+        TxDriver.closed("a", "b").reply("a", OK).reply("b", OK).reply("a", OK).reply("b", LOST);
     assertThat(tx.records()).containsExactly("BEGIN", "DECIDE", "STEP?");
     tx.restart().advanceTime(Duration.ofSeconds(1));
     assertThat(tx.calls()).containsExactly("CONFIRM b");
@@ -168,7 +177,8 @@ class CommitmentTest {
   void a_refused_confirm_is_parked_until_an_operator_resolves_it() throws Exception {
     TxDriver tx = TxDriver.closed("a").reply("a", OK).reply("a", NO);
     assertThat(tx.records()).endsWith("PARK");
-    assertThat(tx.outcomes()).containsExactly(new Outcome.Parked<>(TxDriver.TX, "a", "refused: no", 1));
+    assertThat(tx.outcomes())
+        .containsExactly(new Outcome.Parked<>(TxDriver.TX, "a", "refused: no", 1));
     assertThatThrownBy(() -> tx.resolve("a", Resolution.Action.TAKE_AS_UNDONE))
         .isInstanceOf(ResolutionRefusedException.class)
         .hasMessage("transaction tx/1: TAKE_AS_UNDONE of a: it is to be confirmed");
@@ -214,7 +224,12 @@ class CommitmentTest {
   @Test
   void recovery_of_a_staged_transaction_repeats_its_tries_and_ignores_cancel_requests()
       throws Exception {
-    TxDriver tx = TxDriver.staged("a", "b").advanceTime(Duration.ZERO).reply("a", OK).reply("b", OK).restart();
+    TxDriver tx =
+        TxDriver.staged("a", "b")
+            .advanceTime(Duration.ZERO)
+            .reply("a", OK)
+            .reply("b", OK)
+            .restart();
     assertThat(tx.calls()).containsExactly("TRY a", "TRY b");
     tx.cancel().reply("a", OK);
     for (int attempt = 0; attempt < 9; attempt++) {

@@ -28,7 +28,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives one transaction through the protocol step by step, without a real log or threads. Time moves only through {@link #advanceTime}.
+ * Drives one transaction through the protocol step by step, without a real log or threads. Time
+ * moves only through {@link #advanceTime}.
  */
 final class TxDriver {
   static final TxId TX = new TxId("tx/1");
@@ -36,9 +37,7 @@ final class TxDriver {
   static final Verdict NO = new Verdict.No("no");
   static final Verdict LOST = new Verdict.Unknown("lost");
 
-  /**
-   * The vote of a read-only participant.
-   */
+  /** The vote of a read-only participant. */
   static final Verdict READ_ONLY = new Verdict.Ok(new byte[0]);
 
   private static final Participants ANY =
@@ -87,9 +86,7 @@ final class TxDriver {
     return new TxDriver(Registration.FORCED, new Opening(null, plans(branches), true));
   }
 
-  /**
-   * Begins a transaction whose tries have all succeeded already.
-   */
+  /** Begins a transaction whose tries have all succeeded already. */
   static TxDriver held(String... branches) {
     List<byte[]> held = new ArrayList<>();
     for (String branch : branches) {
@@ -102,9 +99,7 @@ final class TxDriver {
     return new TxDriver(Registration.LAZY, new Opening(null, plans(branches), true));
   }
 
-  /**
-   * Begins a transaction that uses a staged (parallel) commit.
-   */
+  /** Begins a transaction that uses a staged (parallel) commit. */
   static TxDriver staged(String... branches) {
     return new TxDriver(Registration.LAZY, Opening.staged(plans(branches)));
   }
@@ -176,9 +171,7 @@ final class TxDriver {
     return wakeAt == null || wakeAt.isAfter(now) ? this : process(new Input.Tick(now));
   }
 
-  /**
-   * Like {@link #restart}, but as if several coordinators had crashed without making progress.
-   */
+  /** Like {@link #restart}, but as if several coordinators had crashed without making progress. */
   TxDriver restartRepeatedly() throws UnreadableHistoryException {
     inFlight.clear();
     epoch++;
@@ -194,27 +187,21 @@ final class TxDriver {
     return this;
   }
 
-  /**
-   * Returns the phase and branch of each call in flight.
-   */
+  /** Returns the phase and branch of each call in flight. */
   List<String> calls() {
     return inFlight.values().stream()
         .map(call -> call.ref().phase() + " " + call.ref().branch())
         .toList();
   }
 
-  /**
-   * Returns the kind of each log record, followed by a question mark if it needs no fsync.
-   */
+  /** Returns the kind of each log record, followed by a question mark if it needs no fsync. */
   List<String> records() {
     return history.stream()
         .map(record -> record.kind() + (record.force() == LogRecord.Force.LAZY ? "?" : ""))
         .toList();
   }
 
-  /**
-   * Returns the outcomes reported to callers so far.
-   */
+  /** Returns the outcomes reported to callers so far. */
   List<Outcome<byte[]>> outcomes() {
     return outcomes;
   }

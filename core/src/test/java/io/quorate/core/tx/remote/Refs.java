@@ -7,9 +7,7 @@ import io.quorate.core.tx.TxId;
 import java.time.Instant;
 import java.util.Random;
 
-/**
- * Branch references for tests.
- */
+/** Branch references for tests. */
 public final class Refs {
   private Refs() {}
 
@@ -23,9 +21,7 @@ public final class Refs {
         Instant.parse("2026-01-31T12:00:00.000000001Z"));
   }
 
-  /**
-   * Returns a random branch reference, determined by the seed.
-   */
+  /** Returns a random branch reference, determined by the seed. */
   static BranchRef drawn(long seed) {
     Random random = new Random(seed);
     Instant[] instants = {

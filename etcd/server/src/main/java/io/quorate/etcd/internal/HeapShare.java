@@ -9,40 +9,35 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Tracks the heap usage of one cluster, and rejects writes before they exhaust the JVM's heap.
- * 
- * <p>The key-value stores of all nodes in a JVM may together use half of the maximum heap. A cluster's usage is estimated as its node count times its largest store, because a killed or lagging node will grow to that size when it catches up. Thread-safe.
+ *
+ * <p>The key-value stores of all nodes in a JVM may together use half of the maximum heap. A
+ * cluster's usage is estimated as its node count times its largest store, because a killed or
+ * lagging node will grow to that size when it catches up. Thread-safe.
  */
 public final class HeapShare implements ServerOptions.Heap {
-  /**
-   * All clusters that have a running node. Static, because they share the JVM's heap.
-   */
+  /** All clusters that have a running node. Static, because they share the JVM's heap. */
   private static final Set<HeapShare> ALL = ConcurrentHashMap.newKeySet();
 
   private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
   /**
-   * A conservative estimate of G1's threshold for humongous objects, which is half a region. G1 allocates whole regions for such an array, so it can occupy up to twice its size.
+   * A conservative estimate of G1's threshold for humongous objects, which is half a region. G1
+   * allocates whole regions for such an array, so it can occupy up to twice its size.
    */
   private static final long HUMONGOUS_BYTES = Math.max(512 << 10, HEAP_BYTES / 4096);
 
   private final int nodes;
   private final Map<Long, KeySpace> running = new ConcurrentHashMap<>();
 
-  /**
-   * The total size of humongous writes, which are counted twice.
-   */
+  /** The total size of humongous writes, which are counted twice. */
   private final AtomicLong humongousBytes = new AtomicLong();
 
-  /**
-   * Creates the accounting for a cluster with the given number of nodes in this JVM.
-   */
+  /** Creates the accounting for a cluster with the given number of nodes in this JVM. */
   public HeapShare(int nodes) {
     this.nodes = nodes;
   }
 
-  /**
-   * Starts tracking the store of a node.
-   */
+  /** Starts tracking the store of a node. */
   public void started(long node, KeySpace keys) {
     running.put(node, keys);
     ALL.add(this);

@@ -6,7 +6,9 @@ import java.time.Duration;
 
 /**
  * The limits of one member.
- * @param txnOperationsMax the maximum number of comparisons, or of operations per branch, in a transaction
+ *
+ * @param txnOperationsMax the maximum number of comparisons, or of operations per branch, in a
+ *     transaction
  * @param requestBytesMax the maximum size of a write request
  * @param progressInterval see {@link Watches#progressInterval}
  * @param heap a limit on heap usage, which applies in addition to the member's storage quota
@@ -22,6 +24,7 @@ public record ServerOptions(
 
     /**
      * Returns whether a write may be proposed.
+     *
      * @param inFlightBytes the total size of the member's unapplied writes, including this one
      */
     boolean admit(long requestBytes, long inFlightBytes);

@@ -11,6 +11,7 @@ import java.util.Set;
 
 /**
  * The active alarms of the cluster. An alarm stays active until an operator disarms it.
+ *
  * @hidden
  */
 @Internal
@@ -19,25 +20,19 @@ public final class AlarmTable {
 
   AlarmTable() {}
 
-  /**
-   * Returns the active alarms of a type, or all of them for {@link AlarmType#NONE}.
-   */
+  /** Returns the active alarms of a type, or all of them for {@link AlarmType#NONE}. */
   public List<AlarmMember> all(AlarmType type) {
     return raised.stream()
         .filter(each -> type == AlarmType.NONE || each.getAlarm() == type)
         .toList();
   }
 
-  /**
-   * Returns whether any member has raised an alarm of this type.
-   */
+  /** Returns whether any member has raised an alarm of this type. */
   public boolean isRaised(AlarmType type) {
     return raised.stream().anyMatch(each -> each.getAlarm() == type);
   }
 
-  /**
-   * Applies a request. As in etcd, the response lists the affected alarms and has no header.
-   */
+  /** Applies a request. As in etcd, the response lists the affected alarms and has no header. */
   AlarmResponse handle(AlarmRequest request) {
     AlarmMember alarm =
         AlarmMember.newBuilder()

@@ -19,7 +19,9 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
 /**
- * Encodes requests as commands for the Raft log. A command is one byte for its kind, followed by the protobuf encoding of the etcd request. {@link #EXPIRE} has the leader's term and the lease's renewal count between the two.
+ * Encodes requests as commands for the Raft log. A command is one byte for its kind, followed by
+ * the protobuf encoding of the etcd request. {@link #EXPIRE} has the leader's term and the lease's
+ * renewal count between the two.
  */
 public final class Command {
   static final int PUT = 1;
@@ -29,16 +31,12 @@ public final class Command {
   static final int LEASE_GRANT = 5;
   static final int LEASE_REVOKE = 6;
 
-  /**
-   * Revokes an expired lease, unless the term has changed or the lease has been renewed since.
-   */
+  /** Revokes an expired lease, unless the term has changed or the lease has been renewed since. */
   static final int EXPIRE = 7;
 
   static final int LEASE_RENEW = 8;
 
-  /**
-   * A read-only command with which a follower queries the leader, which tracks lease deadlines.
-   */
+  /** A read-only command with which a follower queries the leader, which tracks lease deadlines. */
   static final int LEASE_TIME_TO_LIVE = 9;
 
   static final int PUBLISH = 10;
@@ -46,78 +44,62 @@ public final class Command {
 
   private Command() {}
 
-  /**
-   * Encodes a put.
-   */
+  /** Encodes a put. */
   public static byte[] of(PutRequest request) {
     return encode(PUT, request);
   }
 
-  /**
-   * Encodes the deletion of a key range.
-   */
+  /** Encodes the deletion of a key range. */
   public static byte[] of(DeleteRangeRequest request) {
     return encode(DELETE_RANGE, request);
   }
 
-  /**
-   * Encodes a transaction.
-   */
+  /** Encodes a transaction. */
   public static byte[] of(TxnRequest request) {
     return encode(TXN, request);
   }
 
-  /**
-   * Encodes a compaction.
-   */
+  /** Encodes a compaction. */
   public static byte[] of(CompactionRequest request) {
     return encode(COMPACT, request);
   }
 
   /**
-   * Encodes a lease grant. The caller must already have chosen the id and the TTL, so that every node applies the same values.
+   * Encodes a lease grant. The caller must already have chosen the id and the TTL, so that every
+   * node applies the same values.
    */
   public static byte[] of(LeaseGrantRequest request) {
     return encode(LEASE_GRANT, request);
   }
 
-  /**
-   * Encodes a lease revocation.
-   */
+  /** Encodes a lease revocation. */
   public static byte[] of(LeaseRevokeRequest request) {
     return encode(LEASE_REVOKE, request);
   }
 
-  /**
-   * Encodes a lease renewal.
-   */
+  /** Encodes a lease renewal. */
   public static byte[] of(LeaseKeepAliveRequest request) {
     return encode(LEASE_RENEW, request);
   }
 
-  /**
-   * Encodes a query for the remaining TTL of a lease.
-   */
+  /** Encodes a query for the remaining TTL of a lease. */
   public static byte[] of(LeaseTimeToLiveRequest request) {
     return encode(LEASE_TIME_TO_LIVE, request);
   }
 
-  /**
-   * Encodes a command that publishes a member's name and URLs to the cluster.
-   */
+  /** Encodes a command that publishes a member's name and URLs to the cluster. */
   public static byte[] of(Member member) {
     return encode(PUBLISH, member);
   }
 
-  /**
-   * Encodes a command that raises or disarms an alarm.
-   */
+  /** Encodes a command that raises or disarms an alarm. */
   public static byte[] of(AlarmRequest request) {
     return encode(ALARM, request);
   }
 
   /**
    * Encodes the conditional revocation of an expired lease.
+   *
    * @param term the term of the leader that detected the expiry
    * @param renewals the lease's renewal count at that time
    */

@@ -7,14 +7,13 @@ import io.quorate.etcd.store.Store;
 import io.quorate.etcd.store.Version;
 import java.util.Arrays;
 
-/**
- * Evaluates the comparisons that select the branch of a transaction.
- */
+/** Evaluates the comparisons that select the branch of a transaction. */
 final class Comparisons {
   private Comparisons() {}
 
   /**
-   * Returns whether a comparison holds for every key in its range. If the range has no keys, the version, revisions and lease compare as 0, and every comparison of the value fails.
+   * Returns whether a comparison holds for every key in its range. If the range has no keys, the
+   * version, revisions and lease compare as 0, and every comparison of the value fails.
    */
   static boolean holds(Store store, Compare condition) {
     KeyRange range =
@@ -47,9 +46,7 @@ final class Comparisons {
     };
   }
 
-  /**
-   * Returns the numeric operand, or 0 if the request sets the operand of a different target.
-   */
+  /** Returns the numeric operand, or 0 if the request sets the operand of a different target. */
   private static long operand(Compare condition) {
     return switch (condition.getTarget()) {
       case VERSION -> condition.getVersion();

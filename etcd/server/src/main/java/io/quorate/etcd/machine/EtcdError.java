@@ -5,7 +5,9 @@ import io.grpc.StatusRuntimeException;
 import io.quorate.core.internal.Internal;
 
 /**
- * The errors with which etcd rejects a request. The messages must match etcd's exactly, because clients identify an error by its text.
+ * The errors with which etcd rejects a request. The messages must match etcd's exactly, because
+ * clients identify an error by its text.
+ *
  * @hidden
  */
 @Internal
@@ -32,9 +34,7 @@ public enum EtcdError {
   BAD_LEADER_TRANSFEREE(20, Status.Code.FAILED_PRECONDITION, "bad leader transferee"),
   INVALID_SORT_OPTION(21, Status.Code.INVALID_ARGUMENT, "invalid sort option");
 
-  /**
-   * Identifies the error in results sent between nodes, so it must never change.
-   */
+  /** Identifies the error in results sent between nodes, so it must never change. */
   private final int number;
 
   private final Status.Code code;
@@ -59,16 +59,12 @@ public enum EtcdError {
     throw new IllegalArgumentException("error: %d (expected: a known one)".formatted(number));
   }
 
-  /**
-   * Returns the gRPC exception that reports this error to a client.
-   */
+  /** Returns the gRPC exception that reports this error to a client. */
   public StatusRuntimeException exception() {
     return code.toStatus().withDescription(text).asRuntimeException();
   }
 
-  /**
-   * Thrown when a request fails with an {@link EtcdError}.
-   */
+  /** Thrown when a request fails with an {@link EtcdError}. */
   public static final class Refused extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -79,17 +75,13 @@ public enum EtcdError {
       this.why = why;
     }
 
-    /**
-     * Returns the error.
-     */
+    /** Returns the error. */
     public EtcdError why() {
       return why;
     }
   }
 
-  /**
-   * Returns an exception that rejects a request with this error.
-   */
+  /** Returns an exception that rejects a request with this error. */
   public Refused refused() {
     return new Refused(this);
   }

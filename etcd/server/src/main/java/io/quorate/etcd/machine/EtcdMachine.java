@@ -31,25 +31,31 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Raft state machine of one node. It combines the replicated {@link EtcdState} with the node's local watchers and lease deadlines. It owns no thread or clock: methods are called on the state machine's thread, except that any thread may read {@link #keys}.
- * 
- * <p><b>Lease expiry.</b> A lease must not expire within its TTL of an acknowledged renewal, or a client would lose a lock that it still relies on. The leader detects an expiry on its own clock and proposes a revocation, which can race with a renewal. The command therefore carries the leader's term and the lease's renewal count. It has no effect if it is appended in another term, whose leader may have renewed the lease, or if a renewal precedes it in the log.
- * 
- * <p><b>Recovery.</b> A restarted node has the state of its last snapshot, and cannot determine on its own which later log entries are committed. Serving that state would make revisions go backwards. The node has recovered once a linearizable read succeeds, because it has then applied at least everything that it had applied before the restart.
+ * The Raft state machine of one node. It combines the replicated {@link EtcdState} with the node's
+ * local watchers and lease deadlines. It owns no thread or clock: methods are called on the state
+ * machine's thread, except that any thread may read {@link #keys}.
+ *
+ * <p><b>Lease expiry.</b> A lease must not expire within its TTL of an acknowledged renewal, or a
+ * client would lose a lock that it still relies on. The leader detects an expiry on its own clock
+ * and proposes a revocation, which can race with a renewal. The command therefore carries the
+ * leader's term and the lease's renewal count. It has no effect if it is appended in another term,
+ * whose leader may have renewed the lease, or if a renewal precedes it in the log.
+ *
+ * <p><b>Recovery.</b> A restarted node has the state of its last snapshot, and cannot determine on
+ * its own which later log entries are committed. Serving that state would make revisions go
+ * backwards. The node has recovered once a linearizable read succeeds, because it has then applied
+ * at least everything that it had applied before the restart.
+ *
  * @hidden
  */
 @Internal
 public final class EtcdMachine implements StateMachine {
   private static final int SNAPSHOT_VERSION = 1;
 
-  /**
-   * The batch size for revoking expired leases in one tick.
-   */
+  /** The batch size for revoking expired leases in one tick. */
   private static final int REVOKE_BATCH = 100;
 
-  /**
-   * The maximum number of changes that one tick processes to free memory after a compaction.
-   */
+  /** The maximum number of changes that one tick processes to free memory after a compaction. */
   private static final int RECLAIM_BATCH = 20_000;
 
   private final EtcdState state =
@@ -71,17 +77,13 @@ public final class EtcdMachine implements StateMachine {
   private final LongSupplier nanos;
   private final long electionNanos;
 
-  /**
-   * The leases whose revocation is in flight.
-   */
+  /** The leases whose revocation is in flight. */
   private final Set<Long> revoking = new HashSet<>();
 
   private @Nullable Group group;
   private RoleChange role = new RoleChange(Role.FOLLOWER, 0, 0);
 
-  /**
-   * Whether this node is the leader and has applied all commands of earlier terms.
-   */
+  /** Whether this node is the leader and has applied all commands of earlier terms. */
   private boolean isReady;
 
   /** Whether the read of {@link #catchUp} is in flight. */
@@ -91,8 +93,10 @@ public final class EtcdMachine implements StateMachine {
 
   /**
    * Creates a state machine with an empty state.
+   *
    * @param nanos the monotonic clock for lease deadlines
-   * @param electionNanos the election timeout, which a new leader adds to every lease as a grace period
+   * @param electionNanos the election timeout, which a new leader adds to every lease as a grace
+   *     period
    */
   public EtcdMachine(LongSupplier nanos, long electionNanos) {
     this.nanos = nanos;
@@ -108,44 +112,32 @@ public final class EtcdMachine implements StateMachine {
     }
   }
 
-  /**
-   * Sets the group that replicates this state. Call it before the first {@link #roleChanged}.
-   */
+  /** Sets the group that replicates this state. Call it before the first {@link #roleChanged}. */
   public void join(Group itsGroup) {
     group = itsGroup;
   }
 
-  /**
-   * Returns the key space. Any thread may read its latest store.
-   */
+  /** Returns the key space. Any thread may read its latest store. */
   public KeySpace keys() {
     return state.keys();
   }
 
-  /**
-   * Returns the watchers of this node.
-   */
+  /** Returns the watchers of this node. */
   public Watches watches() {
     return watches;
   }
 
-  /**
-   * Returns the lease table.
-   */
+  /** Returns the lease table. */
   public LeaseTable leases() {
     return state.leases();
   }
 
-  /**
-   * Returns the alarm table.
-   */
+  /** Returns the alarm table. */
   public AlarmTable alarms() {
     return state.alarms();
   }
 
-  /**
-   * Returns the members that have published their names and URLs.
-   */
+  /** Returns the members that have published their names and URLs. */
   public List<Member> members() {
     return state.members();
   }
@@ -166,7 +158,9 @@ public final class EtcdMachine implements StateMachine {
   }
 
   /**
-   * Applies a TTL query. Only the leader has authoritative deadlines, so the result differs between nodes. That is safe because the command changes no state, and the proposer receives the result of the node to which it forwarded the command.
+   * Applies a TTL query. Only the leader has authoritative deadlines, so the result differs between
+   * nodes. That is safe because the command changes no state, and the proposer receives the result
+   * of the node to which it forwarded the command.
    */
   private byte[] timeToLive(ByteBuffer command) {
     if (!isReady) {
@@ -205,16 +199,12 @@ public final class EtcdMachine implements StateMachine {
     var unused = recovered.thenRun(task);
   }
 
-  /**
-   * Drops the published members, when a new cluster is restored from this state.
-   */
+  /** Drops the published members, when a new cluster is restored from this state. */
   public void forgetMembers() {
     state.replaceMembers(List.of());
   }
 
-  /**
-   * Returns whether this node is a leader that has caught up, and so manages lease expiry.
-   */
+  /** Returns whether this node is a leader that has caught up, and so manages lease expiry. */
   public boolean isReady() {
     return isReady;
   }
@@ -224,8 +214,13 @@ public final class EtcdMachine implements StateMachine {
   }
 
   /**
-   * Renews a lease locally, without a log entry. The caller must just have confirmed leadership with a linearizable read; otherwise a deposed leader could acknowledge a renewal that its successor does not honor. An expired lease is never renewed locally, because its revocation may already be in flight.
-   * @return false if this node is not a ready leader, or the lease is expired or unknown; the renewal must then go through the log
+   * Renews a lease locally, without a log entry. The caller must just have confirmed leadership
+   * with a linearizable read; otherwise a deposed leader could acknowledge a renewal that its
+   * successor does not honor. An expired lease is never renewed locally, because its revocation may
+   * already be in flight.
+   *
+   * @return false if this node is not a ready leader, or the lease is expired or unknown; the
+   *     renewal must then go through the log
    */
   public boolean renewHere(long id) {
     LeaseTable.Lease lease = state.leases().get(id);
@@ -236,9 +231,7 @@ public final class EtcdMachine implements StateMachine {
     return true;
   }
 
-  /**
-   * Handles a change of this node's role, term or leader.
-   */
+  /** Handles a change of this node's role, term or leader. */
   public void roleChanged(RoleChange next) {
     boolean begins =
         next.role() == Role.LEADER && (role.role() != Role.LEADER || role.term() != next.term());
@@ -288,15 +281,14 @@ public final class EtcdMachine implements StateMachine {
     return recovered.complete(null);
   }
 
-  /**
-   * Returns whether any lease has expired but has not been revoked yet.
-   */
+  /** Returns whether any lease has expired but has not been revoked yet. */
   public boolean hasEndedLeases() {
     return !clock.expiredIds(nanos.getAsLong(), 1).isEmpty();
   }
 
   /**
-   * Runs periodic work: frees compacted history, sends watch progress notifications and, on the leader, revokes expired leases.
+   * Runs periodic work: frees compacted history, sends watch progress notifications and, on the
+   * leader, revokes expired leases.
    */
   public void tick() {
     state.keys().reclaim(RECLAIM_BATCH);

@@ -28,53 +28,43 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * The replicated state: keys, leases, alarms and members. Commands are deterministic, so they have the same result on every node. A rejected command changes nothing.
+ * The replicated state: keys, leases, alarms and members. Commands are deterministic, so they have
+ * the same result on every node. A rejected command changes nothing.
+ *
  * @hidden
  */
 @Internal
 public final class EtcdState {
-  /**
-   * The maximum TTL of a lease.
-   */
+  /** The maximum TTL of a lease. */
   public static final long TTL_SECONDS_MAX = 9_000_000_000L;
 
   private final KeySpace keys = new KeySpace();
   private final LeaseTable leases;
   private final AlarmTable alarms = new AlarmTable();
 
-  /**
-   * The published names and URLs of the members, by member id.
-   */
+  /** The published names and URLs of the members, by member id. */
   private final TreeMap<Long, Member> members = new TreeMap<>(Long::compareUnsigned);
 
   public EtcdState(LeaseTable.Timer timer) {
     leases = new LeaseTable(timer);
   }
 
-  /**
-   * Returns the key space.
-   */
+  /** Returns the key space. */
   public KeySpace keys() {
     return keys;
   }
 
-  /**
-   * Returns the lease table.
-   */
+  /** Returns the lease table. */
   public LeaseTable leases() {
     return leases;
   }
 
-  /**
-   * Returns the alarm table.
-   */
+  /** Returns the alarm table. */
   public AlarmTable alarms() {
     return alarms;
   }
 
-  /**
-   * Returns the members that have published their names and URLs.
-   */
+  /** Returns the members that have published their names and URLs. */
   public List<Member> members() {
     return List.copyOf(members.values());
   }
@@ -86,6 +76,7 @@ public final class EtcdState {
 
   /**
    * Applies a committed command.
+   *
    * @param term the term of the command's log entry
    * @return the encoded result, which {@link Result#read} decodes
    */
@@ -146,7 +137,8 @@ public final class EtcdState {
   }
 
   /**
-   * Rejects a write during a {@code NOSPACE} alarm. Deletions and compactions skip this check, since they are how an operator frees space.
+   * Rejects a write during a {@code NOSPACE} alarm. Deletions and compactions skip this check,
+   * since they are how an operator frees space.
    */
   private void requireSpace() {
     if (alarms.isRaised(AlarmType.NOSPACE)) {
@@ -154,9 +146,7 @@ public final class EtcdState {
     }
   }
 
-  /**
-   * Executes a read-only transaction. Any thread may call this.
-   */
+  /** Executes a read-only transaction. Any thread may call this. */
   public static TxnResponse read(Store store, TxnRequest request) {
     return new Execution(Changes.on(store), id -> false).txn(request);
   }

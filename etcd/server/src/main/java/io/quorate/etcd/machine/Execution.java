@@ -20,7 +20,8 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes one put, delete or transaction. Writes are staged in {@link Changes}, which the caller commits only on success, so a rejected request never takes partial effect.
+ * Executes one put, delete or transaction. Writes are staged in {@link Changes}, which the caller
+ * commits only on success, so a rejected request never takes partial effect.
  */
 final class Execution {
   private final Changes changes;
@@ -28,6 +29,7 @@ final class Execution {
 
   /**
    * Creates the execution of one request.
+   *
    * @param leaseExists tests whether a lease id exists
    */
   Execution(Changes changes, LongPredicate leaseExists) {
@@ -116,7 +118,9 @@ final class Execution {
   }
 
   /**
-   * The branch chosen for a transaction and for its nested transactions. All comparisons are evaluated before the first write.
+   * The branch chosen for a transaction and for its nested transactions. All comparisons are
+   * evaluated before the first write.
+   *
    * @param inner for each operation, its decision if it is a nested transaction, otherwise null
    */
   private record Decision(

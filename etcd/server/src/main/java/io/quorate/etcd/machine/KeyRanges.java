@@ -8,9 +8,7 @@ import java.util.TreeMap;
 
 /** A union of ranges. */
 final class KeyRanges {
-  /**
-   * Disjoint ranges, as a map from start key to exclusive end. An empty end means unbounded.
-   */
+  /** Disjoint ranges, as a map from start key to exclusive end. An empty end means unbounded. */
   private final TreeMap<Key, Optional<Key>> ends = new TreeMap<>();
 
   void add(KeyRange range) {

@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Tracks lease deadlines on this node's monotonic clock. Deadlines are not replicated, and only the leader acts on them. A new leader restarts the full TTL of every lease, because it has no record of the renewals that its predecessor acknowledged locally.
+ * Tracks lease deadlines on this node's monotonic clock. Deadlines are not replicated, and only the
+ * leader acts on them. A new leader restarts the full TTL of every lease, because it has no record
+ * of the renewals that its predecessor acknowledged locally.
  */
 final class LeaseClock {
   private static final long SECOND_NANOS = 1_000_000_000;
@@ -23,9 +25,7 @@ final class LeaseClock {
   private final Map<Long, Deadline> deadlines = new HashMap<>();
   private final TreeSet<Deadline> order = new TreeSet<>();
 
-  /**
-   * Sets the deadline of a lease to {@code now} plus its TTL plus {@code extraNanos}.
-   */
+  /** Sets the deadline of a lease to {@code now} plus its TTL plus {@code extraNanos}. */
   void begin(long lease, long ttlSeconds, long now, long extraNanos) {
     end(lease);
     // Cap the TTL at about 68 years, so that differences of deadlines cannot overflow.
@@ -47,25 +47,19 @@ final class LeaseClock {
     order.clear();
   }
 
-  /**
-   * Returns whether a lease has expired or does not exist.
-   */
+  /** Returns whether a lease has expired or does not exist. */
   boolean isExpired(long lease, long now) {
     Deadline end = deadlines.get(lease);
     return end == null || end.nanos - now <= 0;
   }
 
-  /**
-   * Returns the remaining TTL, rounded down to seconds.
-   */
+  /** Returns the remaining TTL, rounded down to seconds. */
   long secondsLeft(long lease, long now) {
     Deadline end = deadlines.get(lease);
     return end == null ? 0 : Math.max(0, (end.nanos - now) / SECOND_NANOS);
   }
 
-  /**
-   * Returns the ids of up to {@code max} expired leases, earliest deadline first.
-   */
+  /** Returns the ids of up to {@code max} expired leases, earliest deadline first. */
   List<Long> expiredIds(long now, int max) {
     List<Long> expiredIds = new ArrayList<>();
     for (Deadline each : order) {

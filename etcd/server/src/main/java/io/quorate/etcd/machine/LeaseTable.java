@@ -14,15 +14,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated leases and the keys attached to them. Deadlines are local to each node, and are tracked by a {@link Timer}.
+ * The replicated leases and the keys attached to them. Deadlines are local to each node, and are
+ * tracked by a {@link Timer}.
+ *
  * @hidden
  */
 @Internal
 public final class LeaseTable {
 
-  /**
-   * The replicated state of one lease.
-   */
+  /** The replicated state of one lease. */
   public static final class Lease {
     private final long id;
     private final long ttlSeconds;
@@ -35,47 +35,36 @@ public final class LeaseTable {
       this.renewals = renewals;
     }
 
-    /**
-     * Returns the lease id.
-     */
+    /** Returns the lease id. */
     public long id() {
       return id;
     }
 
-    /**
-     * Returns the TTL, which restarts with each renewal.
-     */
+    /** Returns the TTL, which restarts with each renewal. */
     public long ttlSeconds() {
       return ttlSeconds;
     }
 
     /**
-     * Returns the number of renewals applied from the log. The leader's local renewals do not count.
+     * Returns the number of renewals applied from the log. The leader's local renewals do not
+     * count.
      */
     public long renewals() {
       return renewals;
     }
 
-    /**
-     * Returns the attached keys in key order. They are deleted when the lease is revoked.
-     */
+    /** Returns the attached keys in key order. They are deleted when the lease is revoked. */
     public List<byte[]> keys() {
       return keys.stream().sorted().map(Key::bytes).toList();
     }
   }
 
-  /**
-   * A listener that tracks lease deadlines.
-   */
+  /** A listener that tracks lease deadlines. */
   public interface Timer {
-    /**
-     * Called when a lease is granted, renewed or restored from a snapshot.
-     */
+    /** Called when a lease is granted, renewed or restored from a snapshot. */
     void begins(Lease lease);
 
-    /**
-     * Called when a lease is revoked.
-     */
+    /** Called when a lease is revoked. */
     void ends(Lease lease);
   }
 
@@ -86,16 +75,12 @@ public final class LeaseTable {
     this.timer = timer;
   }
 
-  /**
-   * Returns the lease with this id, or null if there is none.
-   */
+  /** Returns the lease with this id, or null if there is none. */
   public @Nullable Lease get(long id) {
     return leases.get(id);
   }
 
-  /**
-   * Returns all leases, ordered by id.
-   */
+  /** Returns all leases, ordered by id. */
   public Collection<Lease> all() {
     return leases.values();
   }

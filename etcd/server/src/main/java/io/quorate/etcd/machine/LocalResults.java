@@ -36,13 +36,12 @@ public final class LocalResults implements StateMachine {
   private final long origin;
   private final AtomicLong lastNumber = new AtomicLong();
 
-  /**
-   * Pending proposals by sequence number. The Raft node's admission limits bound their count.
-   */
+  /** Pending proposals by sequence number. The Raft node's admission limits bound their count. */
   private final Map<Long, CompletableFuture<byte[]>> waiting = new ConcurrentHashMap<>();
 
   /**
    * Wraps the state machine of a node.
+   *
    * @param origin an id that is unique to this start of this node
    */
   public LocalResults(StateMachine machine, long origin) {
@@ -93,7 +92,8 @@ public final class LocalResults implements StateMachine {
   }
 
   /**
-   * Reports a failed read as an unknown outcome. If it looked like a rejected proposal, the caller would retry a command that may be committed, and apply it twice.
+   * Reports a failed read as an unknown outcome. If it looked like a rejected proposal, the caller
+   * would retry a command that may be committed, and apply it twice.
    */
   private static RaftException unknown(Throwable readFailure) {
     return new RaftException.Unknown("this node has not applied the command", readFailure);

@@ -8,39 +8,33 @@ import java.util.List;
 
 /**
  * Estimates how much memory a request adds to the state, for enforcing the storage quota.
+ *
  * @hidden
  */
 @Internal
 public final class Quota {
-  /**
-   * The estimated overhead per key, in addition to the bytes of the key and the value.
-   */
+  /** The estimated overhead per key, in addition to the bytes of the key and the value. */
   private static final int KEY_BYTES = 256;
 
-  /**
-   * The estimated size of a lease.
-   */
+  /** The estimated size of a lease. */
   public static final long LEASE_BYTES = 64;
 
   private Quota() {}
 
   /**
-   * Returns the default quota: 2 GiB as in etcd, capped at half of the maximum heap. The other half is left for requests, and for holding two states while a snapshot is installed.
+   * Returns the default quota: 2 GiB as in etcd, capped at half of the maximum heap. The other half
+   * is left for requests, and for holding two states while a snapshot is installed.
    */
   public static long defaultBytes() {
     return Math.min(2L << 30, Runtime.getRuntime().maxMemory() / 2);
   }
 
-  /**
-   * Returns the estimated number of bytes that a put adds.
-   */
+  /** Returns the estimated number of bytes that a put adds. */
   public static long bytesOf(PutRequest request) {
     return (long) KEY_BYTES + request.getKey().size() + request.getValue().size();
   }
 
-  /**
-   * Returns the estimated number of bytes that the larger branch adds; 0 if there are no puts.
-   */
+  /** Returns the estimated number of bytes that the larger branch adds; 0 if there are no puts. */
   public static long bytesOf(TxnRequest request) {
     return Math.max(bytesOf(request.getSuccessList()), bytesOf(request.getFailureList()));
   }

@@ -18,6 +18,7 @@ import java.util.List;
 
 /**
  * Executes range requests against a store. Any thread may call it.
+ *
  * @hidden
  */
 @Internal
@@ -26,6 +27,7 @@ public final class Ranges {
 
   /**
    * Executes a range request.
+   *
    * @throws EtcdError.Refused if the requested revision is compacted or in the future
    */
   public static RangeResponse range(Store store, RangeRequest request) {
@@ -63,9 +65,7 @@ public final class Ranges {
     return ResponseHeader.newBuilder().setRevision(store.revision()).build();
   }
 
-  /**
-   * Converts a version to the API's {@code KeyValue}, without copying its bytes.
-   */
+  /** Converts a version to the API's {@code KeyValue}, without copying its bytes. */
   public static KeyValue keyValue(Version version, boolean isKeyOnly) {
     KeyValue.Builder builder =
         KeyValue.newBuilder()
@@ -83,9 +83,7 @@ public final class Ranges {
     return builder.build();
   }
 
-  /**
-   * Collects the keys of a range that pass the request's filters.
-   */
+  /** Collects the keys of a range that pass the request's filters. */
   private static final class Matches {
     private final RangeRequest request;
     private final List<Version> keys = new ArrayList<>();

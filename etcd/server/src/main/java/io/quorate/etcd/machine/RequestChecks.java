@@ -15,18 +15,15 @@ import java.util.Set;
 
 /**
  * Stateless validation of requests, which runs before they are proposed.
+ *
  * @hidden
  */
 @Internal
 public final class RequestChecks {
-  /**
-   * The default limit on the comparisons, and on the operations per branch, of a transaction.
-   */
+  /** The default limit on the comparisons, and on the operations per branch, of a transaction. */
   public static final int TXN_OPERATIONS_MAX = 128;
 
-  /**
-   * The default limit on the size of a command: 1.5 MiB.
-   */
+  /** The default limit on the size of a command: 1.5 MiB. */
   public static final int REQUEST_BYTES_MAX = 3 << 19;
 
   private static final ByteString NO_END = ByteString.copyFrom(new byte[1]);
@@ -39,16 +36,12 @@ public final class RequestChecks {
     }
   }
 
-  /**
-   * Returns the command, or rejects it if it exceeds {@link #REQUEST_BYTES_MAX}.
-   */
+  /** Returns the command, or rejects it if it exceeds {@link #REQUEST_BYTES_MAX}. */
   public static byte[] requireSize(byte[] command) {
     return requireSize(command, REQUEST_BYTES_MAX);
   }
 
-  /**
-   * Returns the command, or rejects it if it exceeds {@code bytesMax}.
-   */
+  /** Returns the command, or rejects it if it exceeds {@code bytesMax}. */
   public static byte[] requireSize(byte[] command, int bytesMax) {
     if (command.length > bytesMax) {
       throw EtcdError.REQUEST_TOO_LARGE.refused();
@@ -58,6 +51,7 @@ public final class RequestChecks {
 
   /**
    * Validates a request.
+   *
    * @throws EtcdError.Refused if the request is invalid
    */
   public static void check(RangeRequest request) {
@@ -70,6 +64,7 @@ public final class RequestChecks {
 
   /**
    * Validates a request.
+   *
    * @throws EtcdError.Refused if the request is invalid
    */
   public static void check(PutRequest request) {
@@ -84,6 +79,7 @@ public final class RequestChecks {
 
   /**
    * Validates a request.
+   *
    * @throws EtcdError.Refused if the request is invalid
    */
   public static void check(DeleteRangeRequest request) {
@@ -92,15 +88,14 @@ public final class RequestChecks {
 
   /**
    * Validates a request.
+   *
    * @throws EtcdError.Refused if the request is invalid
    */
   public static void check(TxnRequest request) {
     checkWithin(request, TXN_OPERATIONS_MAX);
   }
 
-  /**
-   * Validates a transaction with a custom limit in place of {@link #TXN_OPERATIONS_MAX}.
-   */
+  /** Validates a transaction with a custom limit in place of {@link #TXN_OPERATIONS_MAX}. */
   public static void checkWithin(TxnRequest request, int operationsMax) {
     check(request, operationsMax);
     checkWriteSet(request.getSuccessList());
@@ -136,13 +131,12 @@ public final class RequestChecks {
     }
   }
 
-  /**
-   * The keys that a list of operations may put, and the ranges that it may delete.
-   */
+  /** The keys that a list of operations may put, and the ranges that it may delete. */
   private record WriteSet(Set<ByteString> puts, KeyRanges deletes) {}
 
   /**
-   * Computes the write set, and rejects a key that is put twice or is both put and deleted. Both branches of a nested transaction may write the same key, since only one of them runs.
+   * Computes the write set, and rejects a key that is put twice or is both put and deleted. Both
+   * branches of a nested transaction may write the same key, since only one of them runs.
    */
   private static WriteSet checkWriteSet(List<RequestOp> operations) {
     WriteSet all = new WriteSet(new HashSet<>(), new KeyRanges());

@@ -5,7 +5,8 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 
 /**
- * Encodes the result of a command: either a zero byte followed by the protobuf response, or a single byte that identifies an {@link EtcdError}.
+ * Encodes the result of a command: either a zero byte followed by the protobuf response, or a
+ * single byte that identifies an {@link EtcdError}.
  */
 public final class Result {
   private Result() {}
@@ -22,6 +23,7 @@ public final class Result {
 
   /**
    * Decodes the response in a result.
+   *
    * @throws EtcdError.Refused if the command was rejected
    */
   public static <T> T read(byte[] result, Parser<T> parser) {

@@ -17,8 +17,11 @@ import java.util.Set;
 
 /**
  * The watchers that are multiplexed on one watch stream. Confined to the state machine's thread.
- * 
- * <p>Events are never buffered for a slow client. Its watchers become <em>unsynced</em>, and catch up from the store's history when the client is ready again. A watcher must not skip an event silently, so it is cancelled if the history that it needs has been compacted by then.
+ *
+ * <p>Events are never buffered for a slow client. Its watchers become <em>unsynced</em>, and catch
+ * up from the store's history when the client is ready again. A watcher must not skip an event
+ * silently, so it is cancelled if the history that it needs has been compacted by then.
+ *
  * @hidden
  */
 @Internal
@@ -26,28 +29,18 @@ public final class WatchStream {
   private static final byte[] FIRST_KEY = {0};
   private static final long NO_WATCHER = -1;
 
-  /**
-   * The size at which a batch of events is ended, at the next revision boundary.
-   */
+  /** The size at which a batch of events is ended, at the next revision boundary. */
   private static final int RESPONSE_BYTES = 1 << 20;
 
-  /**
-   * The number of changes to scan before yielding the thread to commands; takes about 1 ms.
-   */
+  /** The number of changes to scan before yielding the thread to commands; takes about 1 ms. */
   private static final int CHANGES_MAX = 20_000;
 
-  /**
-   * The sink that delivers a stream's responses to its client.
-   */
+  /** The sink that delivers a stream's responses to its client. */
   public interface Outlet {
-    /**
-     * Returns whether flow control allows another response to be sent.
-     */
+    /** Returns whether flow control allows another response to be sent. */
     boolean isReady();
 
-    /**
-     * Sends a response, whose header contains only the revision.
-     */
+    /** Sends a response, whose header contains only the revision. */
     void send(WatchResponse response);
   }
 
@@ -55,24 +48,16 @@ public final class WatchStream {
   private final Outlet outlet;
   private final Map<Long, Watcher> watchers = new HashMap<>();
 
-  /**
-   * The watchers that may have unsent events. All others are up to date.
-   */
+  /** The watchers that may have unsent events. All others are up to date. */
   private final Set<Watcher> unsynced = new LinkedHashSet<>();
 
-  /**
-   * The ids of watchers cancelled by a compaction, reserved until the client cancels them too.
-   */
+  /** The ids of watchers cancelled by a compaction, reserved until the client cancels them too. */
   private final Set<Long> compactedIds = new HashSet<>();
 
-  /**
-   * Whether a progress request is pending. It waits until all watchers are synced.
-   */
+  /** Whether a progress request is pending. It waits until all watchers are synced. */
   private boolean wantsProgress;
 
-  /**
-   * Whether a history scan has yielded the thread and is scheduled to resume.
-   */
+  /** Whether a history scan has yielded the thread and is scheduled to resume. */
   private boolean isScanScheduled;
 
   private long nextId;
@@ -82,9 +67,7 @@ public final class WatchStream {
     this.outlet = outlet;
   }
 
-  /**
-   * Handles a create, cancel or progress request.
-   */
+  /** Handles a create, cancel or progress request. */
   public void request(WatchRequest request) {
     switch (request.getRequestUnionCase()) {
       case CREATE_REQUEST -> create(request.getCreateRequest());
@@ -171,7 +154,8 @@ public final class WatchStream {
   }
 
   /**
-   * Marks a watcher as unsynced because of an event. If it was synced until now, it has no earlier unsent events, so its scan can start at this revision.
+   * Marks a watcher as unsynced because of an event. If it was synced until now, it has no earlier
+   * unsent events, so its scan can start at this revision.
    */
   void markUnsynced(Watcher watcher, long revision) {
     if (unsynced.add(watcher)) {
@@ -181,6 +165,7 @@ public final class WatchStream {
 
   /**
    * Sends the events that the watchers missed because a snapshot replaced the state.
+   *
    * @param seen the latest revision before the snapshot was installed
    */
   void resync(long seen) {
@@ -195,9 +180,7 @@ public final class WatchStream {
     send();
   }
 
-  /**
-   * Sends pending events, round-robin among the watchers, for as long as flow control allows.
-   */
+  /** Sends pending events, round-robin among the watchers, for as long as flow control allows. */
   public void send() {
     if (isScanScheduled) {
       return;
@@ -239,9 +222,7 @@ public final class WatchStream {
     send();
   }
 
-  /**
-   * Sends a watcher's next batch of events, if any. Returns the number of changes scanned.
-   */
+  /** Sends a watcher's next batch of events, if any. Returns the number of changes scanned. */
   private int sendNext(Watcher watcher, int changesMax) {
     Store store = watches.store();
     if (watcher.next < store.compacted()) {
@@ -289,9 +270,7 @@ public final class WatchStream {
     return seen[0];
   }
 
-  /**
-   * Sends a batch of events, in fragments if it is too large and the client allows that.
-   */
+  /** Sends a batch of events, in fragments if it is too large and the client allows that. */
   private void sendAll(Watcher watcher, List<Event> events) {
     WatchResponse.Builder next = response(watcher.id);
     int bytes = 0;
@@ -308,9 +287,7 @@ public final class WatchStream {
     outlet.send(next.build());
   }
 
-  /**
-   * Closes the stream and removes its watchers.
-   */
+  /** Closes the stream and removes its watchers. */
   public void close() {
     watchers.values().forEach(watches.index()::remove);
     watchers.clear();

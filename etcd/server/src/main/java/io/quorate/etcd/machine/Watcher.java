@@ -7,23 +7,17 @@ import io.quorate.etcd.store.KeyRange;
 import io.quorate.etcd.store.Store;
 import io.quorate.etcd.store.Version;
 
-/**
- * One watch on a key range: its options and its position in the history.
- */
+/** One watch on a key range: its options and its position in the history. */
 final class Watcher {
   final WatchStream stream;
   final long id;
   final KeyRange range;
   final WatchCreateRequest spec;
 
-  /**
-   * The next revision to send. All earlier events have been sent.
-   */
+  /** The next revision to send. All earlier events have been sent. */
   long next;
 
-  /**
-   * The time of the last response, for scheduling progress notifications.
-   */
+  /** The time of the last response, for scheduling progress notifications. */
   long lastSentNanos;
 
   Watcher(WatchStream stream, long id, KeyRange range, WatchCreateRequest spec, long next) {
@@ -34,9 +28,7 @@ final class Watcher {
     this.next = next;
   }
 
-  /**
-   * Returns whether a change is unsent, in the watched range, and not filtered out.
-   */
+  /** Returns whether a change is unsent, in the watched range, and not filtered out. */
   boolean matches(Version change) {
     FilterType excludingFilter = change.isLive() ? FilterType.NOPUT : FilterType.NODELETE;
     return change.modified() >= next

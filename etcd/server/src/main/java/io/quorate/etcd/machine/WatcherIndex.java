@@ -14,14 +14,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An index from a key to its watchers. Single-key watchers take one hash lookup, and prefix watchers take one for each distinct prefix length. Only watchers of other ranges are scanned linearly.
+ * An index from a key to its watchers. Single-key watchers take one hash lookup, and prefix
+ * watchers take one for each distinct prefix length. Only watchers of other ranges are scanned
+ * linearly.
  */
 final class WatcherIndex {
   private final Map<Key, Set<Watcher>> keys = new HashMap<>();
 
-  /**
-   * The prefix watchers, by prefix length and then by prefix.
-   */
+  /** The prefix watchers, by prefix length and then by prefix. */
   private final NavigableMap<Integer, Map<Key, Set<Watcher>>> prefixes = new TreeMap<>();
 
   private final Set<Watcher> others = new LinkedHashSet<>();
@@ -66,16 +66,15 @@ final class WatcherIndex {
     }
   }
 
-  /**
-   * Visits the watchers that match a change.
-   */
+  /** Visits the watchers that match a change. */
   void forEachMatching(Version change, Consumer<Watcher> visitor) {
     visitMatching(keys.get(new Key(change.key())), change, visitor);
     prefixes
         .headMap(change.key().length, true)
         .forEach(
             (length, ofLength) ->
-                visitMatching(ofLength.get(new Key(Arrays.copyOf(change.key(), length))), change, visitor));
+                visitMatching(
+                    ofLength.get(new Key(Arrays.copyOf(change.key(), length))), change, visitor));
     visitMatching(others, change, visitor);
   }
 

@@ -26,13 +26,12 @@ public final class Watches {
   private final WatcherIndex index = new WatcherIndex();
   private final Set<WatchStream> streams = new LinkedHashSet<>();
 
-  /**
-   * The latest revision that has been dispatched to the watchers.
-   */
+  /** The latest revision that has been dispatched to the watchers. */
   private long dispatchedRevision;
 
   /**
    * Creates an empty set of watchers.
+   *
    * @param progressNanos the initial {@link #progressInterval}
    * @param later queues a task on the state machine's thread, so that commands can run in between
    */
@@ -49,9 +48,7 @@ public final class Watches {
     progressNanos = interval.toNanos();
   }
 
-  /**
-   * Opens a stream, which the caller must {@link WatchStream#close close}.
-   */
+  /** Opens a stream, which the caller must {@link WatchStream#close close}. */
   public WatchStream open(WatchStream.Outlet outlet) {
     WatchStream stream = new WatchStream(this, outlet);
     streams.add(stream);
@@ -78,9 +75,7 @@ public final class Watches {
     later.execute(task);
   }
 
-  /**
-   * Dispatches newly applied changes to their watchers.
-   */
+  /** Dispatches newly applied changes to their watchers. */
   void applied() {
     Store store = keys.latest();
     if (store.revision() == dispatchedRevision) {
@@ -102,9 +97,7 @@ public final class Watches {
     affected.forEach(WatchStream::send);
   }
 
-  /**
-   * Resynchronizes all watchers after a snapshot has replaced the state.
-   */
+  /** Resynchronizes all watchers after a snapshot has replaced the state. */
   void restored() {
     long before = dispatchedRevision;
     dispatchedRevision = keys.latest().revision();

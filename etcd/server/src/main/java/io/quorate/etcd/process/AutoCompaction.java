@@ -6,16 +6,15 @@ import java.util.ArrayDeque;
 import java.util.OptionalLong;
 
 /**
- * Schedules automatic compaction, which retains either a period of history or a number of revisions. Not thread-safe.
+ * Schedules automatic compaction, which retains either a period of history or a number of
+ * revisions. Not thread-safe.
  */
 final class AutoCompaction {
   private static final long HOUR_NANOS = Duration.ofHours(1).toNanos();
   private static final long CHECK_NANOS = Duration.ofMinutes(5).toNanos();
   private static final int SAMPLES = 10;
 
-  /**
-   * The revision that was current at a point in time.
-   */
+  /** The revision that was current at a point in time. */
   private record Sample(long nanos, long revision) {}
 
   private final long retentionNanos;
@@ -29,9 +28,7 @@ final class AutoCompaction {
     lastNanos = now;
   }
 
-  /**
-   * Creates the schedule from the flags. A retention of 0 disables compaction.
-   */
+  /** Creates the schedule from the flags. A retention of 0 disables compaction. */
   static AutoCompaction of(Flags flags, long now) {
     return switch (flags.get(Flags.COMPACTION_MODE)) {
       case "periodic" -> new AutoCompaction(duration(flags).toNanos(), 0, now);
@@ -40,9 +37,7 @@ final class AutoCompaction {
     };
   }
 
-  /**
-   * Parses the retention, which is a number of hours or a duration such as 1h30m.
-   */
+  /** Parses the retention, which is a number of hours or a duration such as 1h30m. */
   private static Duration duration(Flags flags) {
     String text = flags.get(Flags.COMPACTION_RETENTION);
     return text.matches("\\d{1,6}")
@@ -59,9 +54,7 @@ final class AutoCompaction {
         : OptionalLong.empty();
   }
 
-  /**
-   * Returns the revision to compact to, or 0 if no compaction is due.
-   */
+  /** Returns the revision to compact to, or 0 if no compaction is due. */
   long due(long now, long revision) {
     if (retentionRevisions > 0) {
       if (now - lastNanos < CHECK_NANOS) {

@@ -12,6 +12,7 @@ import java.util.Map;
 
 /**
  * The initial cluster configuration, as given by the flags.
+ *
  * @param id the cluster id
  * @param self the id of this member
  * @param members all members, with their names and peer URLs
@@ -49,7 +50,8 @@ record Cluster(long id, long self, List<Member> members) {
     urls.forEach(
         (each, peerUrls) -> {
           long id = MemberIds.member(peerUrls, token);
-          members.put(id, Member.newBuilder().setID(id).setName(each).addAllPeerURLs(peerUrls).build());
+          members.put(
+              id, Member.newBuilder().setID(id).setName(each).addAllPeerURLs(peerUrls).build());
         });
     if (members.size() < urls.size()) {
       throw flags.wrong(Flags.CLUSTER, "different URLs for each member");
@@ -60,9 +62,7 @@ record Cluster(long id, long self, List<Member> members) {
         List.copyOf(members.values()));
   }
 
-  /**
-   * Returns a copy in which this member has the given name.
-   */
+  /** Returns a copy in which this member has the given name. */
   Cluster renamed(String name) {
     return new Cluster(
         id,

@@ -18,7 +18,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's data directory during startup. It is either empty, or contains a log and a {@link MemberFile}, or contains only a log because an earlier release wrote it.
+ * A member's data directory during startup. It is either empty, or contains a log and a {@link
+ * MemberFile}, or contains only a log because an earlier release wrote it.
  */
 final class DataDirectory {
   private final Path path;
@@ -93,7 +94,9 @@ final class DataDirectory {
   }
 
   /**
-   * Adds the {@link MemberFile} to a directory that an earlier release wrote. Skipped if the cluster has other members but {@code --initial-cluster} is not set, since the file would then omit them.
+   * Adds the {@link MemberFile} to a directory that an earlier release wrote. Skipped if the
+   * cluster has other members but {@code --initial-cluster} is not set, since the file would then
+   * omit them.
    */
   void upgrade(RaftNode node) throws IOException {
     if (file == null

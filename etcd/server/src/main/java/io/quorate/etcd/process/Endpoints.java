@@ -47,9 +47,7 @@ final class Endpoints {
         .build();
   }
 
-  /**
-   * Fails fast unless the certificate names this member, since its peers would reject it.
-   */
+  /** Fails fast unless the certificate names this member, since its peers would reject it. */
   private static void requireName(Flags flags, Path certificate, String name) throws IOException {
     try (InputStream pem = Files.newInputStream(certificate)) {
       X509Certificate own =

@@ -132,9 +132,7 @@ public final class EtcdProcess implements AutoCloseable {
     var unused = timer.scheduleWithFixedDelay(everySecond, 1, 1, SECONDS);
   }
 
-  /**
-   * Completes with a message for the operator once a majority has rejected this member.
-   */
+  /** Completes with a message for the operator once a majority has rejected this member. */
   CompletableFuture<String> excluded() {
     return refusals.excluded();
   }

@@ -16,7 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Determines the lineage of a member that starts on an empty directory. The lineage identifies the backup from which the cluster was restored, and is empty if there was none. The flags do not contain it, so the member queries its peers.
+ * Determines the lineage of a member that starts on an empty directory. The lineage identifies the
+ * backup from which the cluster was restored, and is empty if there was none. The flags do not
+ * contain it, so the member queries its peers.
  */
 final class FirstStart {
   private static final Logger log = LoggerFactory.getLogger(FirstStart.class);
@@ -26,8 +28,11 @@ final class FirstStart {
   private FirstStart() {}
 
   /**
-   * Returns the member file to store in the data directory. A member that joins an existing cluster waits until a peer responds.
-   * @throws IOException if the member is to bootstrap a cluster, but some peers were restored from a backup and no lineage has a majority
+   * Returns the member file to store in the data directory. A member that joins an existing cluster
+   * waits until a peer responds.
+   *
+   * @throws IOException if the member is to bootstrap a cluster, but some peers were restored from
+   *     a backup and no lineage has a majority
    */
   static MemberFile decide(Flags flags, boolean isFounder, GrpcTransport transport, int peers)
       throws IOException {

@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The command-line flags of a node. Names, defaults and environment variables are the same as etcd's. A flag takes precedence over its environment variable.
+ * The command-line flags of a node. Names, defaults and environment variables are the same as
+ * etcd's. A flag takes precedence over its environment variable.
  */
 final class Flags {
   static final String NAME = "name";

@@ -41,9 +41,7 @@ record MemberFile(int version, Map<String, String> flags, String lineage) {
     return new MemberFile(VERSION, kept, lineage);
   }
 
-  /**
-   * Reads the file from a data directory; returns null if it does not exist.
-   */
+  /** Reads the file from a data directory; returns null if it does not exist. */
   static @Nullable MemberFile read(Path directory) throws IOException {
     Path file = directory.resolve(NAME);
     if (!Files.exists(file)) {
@@ -76,6 +74,7 @@ record MemberFile(int version, Map<String, String> flags, String lineage) {
 
   /**
    * Returns the given flags, overridden by the stored ones.
+   *
    * @throws IllegalArgumentException if the given flags describe another member of the cluster
    */
   Flags applyTo(Flags given) {

@@ -13,7 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that peers reject this member because they belong to a different cluster, and reports the likely causes to the operator.
+ * Detects that peers reject this member because they belong to a different cluster, and reports the
+ * likely causes to the operator.
  */
 final class RefusalWatch {
   private static final Logger log = LoggerFactory.getLogger(RefusalWatch.class);

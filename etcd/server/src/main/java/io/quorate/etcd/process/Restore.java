@@ -23,14 +23,13 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 
 /**
- * The {@code restore} command, which creates a member's data directory from a snapshot file. All members of the new cluster must be restored from the same snapshot.
+ * The {@code restore} command, which creates a member's data directory from a snapshot file. All
+ * members of the new cluster must be restored from the same snapshot.
  */
 final class Restore {
   private Restore() {}
 
-  /**
-   * Runs the command and returns a summary to print.
-   */
+  /** Runs the command and returns a summary to print. */
   static String run(List<String> arguments) throws IOException {
     Flags flags = Flags.read(arguments, Map.of(), "FILE");
     Path file = Path.of(flags.operands().getFirst());

@@ -50,9 +50,7 @@ record Urls(List<URI> all, boolean isEncrypted) {
     return all.stream().map(url -> new InetSocketAddress(host(url), url.getPort())).toList();
   }
 
-  /**
-   * Returns the host of a URL, without the brackets of an IPv6 address.
-   */
+  /** Returns the host of a URL, without the brackets of an IPv6 address. */
   static String host(URI url) {
     String host = url.getHost();
     return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;

@@ -14,9 +14,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Builds response headers and completes gRPC calls, for all services.
- */
+/** Builds response headers and completes gRPC calls, for all services. */
 final class Calls {
   private static final Logger log = LoggerFactory.getLogger(Calls.class);
 
@@ -30,9 +28,7 @@ final class Calls {
     this.term = term;
   }
 
-  /**
-   * Adds the cluster id, member id and term to a header that has only the revision.
-   */
+  /** Adds the cluster id, member id and term to a header that has only the revision. */
   ResponseHeader header(ResponseHeader revision) {
     return header(revision.getRevision());
   }
@@ -46,24 +42,22 @@ final class Calls {
         .build();
   }
 
-  /**
-   * Returns a future that completes when the call is cancelled or its client disconnects.
-   */
+  /** Returns a future that completes when the call is cancelled or its client disconnects. */
   static CompletableFuture<Void> cancellation(StreamObserver<?> caller) {
     CompletableFuture<Void> cancellation = new CompletableFuture<>();
     ((ServerCallStreamObserver<?>) caller).setOnCancelHandler(() -> cancellation.complete(null));
     return cancellation;
   }
 
-  /**
-   * Completes a unary call with the result of {@code call}, or with its error.
-   */
+  /** Completes a unary call with the result of {@code call}, or with its error. */
   <T> void respond(StreamObserver<T> caller, Supplier<CompletableFuture<T>> call) {
     respond(caller, call, Calls::error);
   }
 
   /**
-   * Like {@code respond}, but reports every error with status {@code UNKNOWN} and its original message. etcd's lock and election services do this, because they are implemented as etcd clients.
+   * Like {@code respond}, but reports every error with status {@code UNKNOWN} and its original
+   * message. etcd's lock and election services do this, because they are implemented as etcd
+   * clients.
    */
   <T> void respondWithUnknownErrors(StreamObserver<T> caller, Supplier<CompletableFuture<T>> call) {
     respond(

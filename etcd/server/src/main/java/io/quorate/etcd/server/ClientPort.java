@@ -31,7 +31,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the server that listens for clients. Like etcd, it serves two protocols on each port: a connection that begins with the HTTP/2 preface is gRPC, and any other is HTTP/1.1.
+ * Builds the server that listens for clients. Like etcd, it serves two protocols on each port: a
+ * connection that begins with the HTTP/2 preface is gRPC, and any other is HTTP/1.1.
  */
 final class ClientPort extends ForwardingServerBuilder<ClientPort> {
   /** How long a connection may be silent before its first request, or between HTTP requests. */
@@ -161,7 +162,8 @@ final class ClientPort extends ForwardingServerBuilder<ClientPort> {
   }
 
   /**
-   * Returns a TLS handler that prefers HTTP/1.1 in ALPN. gRPC clients offer only HTTP/2, whereas clients such as curl offer both and need the HTTP/1.1 handlers.
+   * Returns a TLS handler that prefers HTTP/1.1 in ALPN. gRPC clients offer only HTTP/2, whereas
+   * clients such as curl offer both and need the HTTP/1.1 handlers.
    */
   private static SslHandler tlsHandler(SslContext tls, Channel connection) {
     SslHandler handler = tls.newHandler(connection.alloc());

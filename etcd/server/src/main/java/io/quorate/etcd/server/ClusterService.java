@@ -21,18 +21,14 @@ import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Implements etcd's Cluster service, which lists and changes the membership.
- */
+/** Implements etcd's Cluster service, which lists and changes the membership. */
 final class ClusterService extends ClusterGrpc.ClusterImplBase {
   private final MemberTable members;
   private final Group group;
   private final Calls calls;
   private final Executor threads;
 
-  /**
-   * Null if the membership is fixed, as it is in an in-process cluster.
-   */
+  /** Null if the membership is fixed, as it is in an in-process cluster. */
   private volatile @Nullable MemberChanges changes;
 
   ClusterService(MemberTable members, Group group, Calls calls, Executor threads) {
@@ -42,9 +38,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     this.calls = calls;
   }
 
-  /**
-   * Lists the members. As in etcd, the response header has no revision.
-   */
+  /** Lists the members. As in etcd, the response header has no revision. */
   @Override
   public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> caller) {
     calls.respond(
@@ -90,7 +84,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
               .asException());
     } else {
       calls.respond(
-          caller, () -> linearizableMembers().thenApplyAsync(all -> change.apply(allowed, all), threads));
+          caller,
+          () -> linearizableMembers().thenApplyAsync(all -> change.apply(allowed, all), threads));
     }
   }
 

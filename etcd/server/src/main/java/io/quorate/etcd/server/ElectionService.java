@@ -27,7 +27,8 @@ import io.quorate.etcd.store.Version;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Implements etcd's Election service: leader election among clients. The leader is the oldest candidate in a {@link LockQueue}.
+ * Implements etcd's Election service: leader election among clients. The leader is the oldest
+ * candidate in a {@link LockQueue}.
  */
 final class ElectionService extends ElectionGrpc.ElectionImplBase {
   private final EtcdMachine machine;
@@ -70,7 +71,8 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         waiter.value().equals(request.getValue())
             ? CompletableFuture.completedFuture(null)
             : proclaim(leader, request.getValue());
-    return proclaimed.thenCompose(done -> queue.await(request.getName(), waiter, cancellation))
+    return proclaimed
+        .thenCompose(done -> queue.await(request.getName(), waiter, cancellation))
         .whenComplete(
             (revision, failed) -> {
               if (failed != null) {
@@ -169,9 +171,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         .build();
   }
 
-  /**
-   * Streams changes of the leader and its value. A slow client skips intermediate states.
-   */
+  /** Streams changes of the leader and its value. A slow client skips intermediate states. */
   @Override
   public void observe(LeaderRequest request, StreamObserver<LeaderResponse> caller) {
     new Observer(request.getName(), (ServerCallStreamObserver<LeaderResponse>) caller).begin();

@@ -29,16 +29,12 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class EtcdMember implements AutoCloseable {
-  /**
-   * The id of the Raft group that replicates the state.
-   */
+  /** The id of the Raft group that replicates the state. */
   public static final int GROUP = 0;
 
   private static final long TICK_MILLIS = 100;
 
-  /**
-   * The allowance for a command's framing, in addition to the request.
-   */
+  /** The allowance for a command's framing, in addition to the request. */
   private static final int COMMAND_OVERHEAD_BYTES = 64;
 
   private final RaftServer raft;
@@ -48,9 +44,7 @@ public final class EtcdMember implements AutoCloseable {
   private final EtcdServer server;
   private final ScheduledExecutorService timer;
 
-  /**
-   * The latch that blocks the state machine's thread while paused; otherwise null.
-   */
+  /** The latch that blocks the state machine's thread while paused; otherwise null. */
   private volatile @Nullable CountDownLatch paused;
 
   private EtcdMember(
@@ -67,6 +61,7 @@ public final class EtcdMember implements AutoCloseable {
 
   /**
    * Starts a member with the default limits.
+   *
    * @param raft the Raft server, which the member owns and closes
    * @param core the configuration of the Raft node
    * @param voters the initial members
@@ -82,9 +77,7 @@ public final class EtcdMember implements AutoCloseable {
     return start(identity, raft, core, voters, socket, ServerOptions.defaults());
   }
 
-  /**
-   * Starts a member with the given limits.
-   */
+  /** Starts a member with the given limits. */
   public static EtcdMember start(
       EtcdServer.Identity identity,
       RaftServer raft,
@@ -138,37 +131,27 @@ public final class EtcdMember implements AutoCloseable {
             MILLISECONDS);
   }
 
-  /**
-   * Returns the member's Raft node.
-   */
+  /** Returns the member's Raft node. */
   public RaftNode node() {
     return node;
   }
 
-  /**
-   * Returns the member's state machine.
-   */
+  /** Returns the member's state machine. */
   public EtcdMachine machine() {
     return machine;
   }
 
-  /**
-   * Returns the member's interface to the Raft group.
-   */
+  /** Returns the member's interface to the Raft group. */
   public ServerGroup group() {
     return group;
   }
 
-  /**
-   * Returns the server that handles client requests.
-   */
+  /** Returns the server that handles client requests. */
   public EtcdServer server() {
     return server;
   }
 
-  /**
-   * Stops serving clients and applying commands until {@link #resume} is called.
-   */
+  /** Stops serving clients and applying commands until {@link #resume} is called. */
   public void pause() {
     CountDownLatch end = new CountDownLatch(1);
     paused = end;
@@ -183,9 +166,7 @@ public final class EtcdMember implements AutoCloseable {
         });
   }
 
-  /**
-   * Resumes after {@link #pause}.
-   */
+  /** Resumes after {@link #pause}. */
   public void resume() {
     CountDownLatch end = paused;
     if (end != null) {

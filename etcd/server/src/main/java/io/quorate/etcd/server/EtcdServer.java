@@ -24,24 +24,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The client-facing server of a member: the gRPC services, JSON gateway and status pages.
+ *
  * @hidden
  */
 @Internal
 public final class EtcdServer implements AutoCloseable {
-  /**
-   * The margin by which a gRPC message may exceed the request size limit, as in etcd.
-   */
+  /** The margin by which a gRPC message may exceed the request size limit, as in etcd. */
   private static final int OVERHEAD_BYTES = 512 << 10;
 
   static final int CLOSE_SECONDS = 5;
 
-  /**
-   * The number of election timeouts without a leader after which streams that require one fail.
-   */
+  /** The number of election timeouts without a leader after which streams that require one fail. */
   private static final int ROUNDS_WITHOUT_LEADER = 3;
 
   /**
    * The identity and basic settings of a member.
+   *
    * @param cluster the cluster id
    * @param id the member id
    * @param members the initial members, with their names and peer URLs
@@ -50,9 +48,7 @@ public final class EtcdServer implements AutoCloseable {
    */
   public record Identity(
       long cluster, long id, List<Member> members, Duration electionTimeout, long quotaBytes) {
-    /**
-     * Returns the minimum lease TTL: as in etcd, 1.5 election timeouts, rounded up to seconds.
-     */
+    /** Returns the minimum lease TTL: as in etcd, 1.5 election timeouts, rounded up to seconds. */
     long ttlSecondsMin() {
       return electionTimeout.multipliedBy(3).dividedBy(2).plusMillis(999).toSeconds();
     }
@@ -63,9 +59,7 @@ public final class EtcdServer implements AutoCloseable {
   private final WatchService watches;
   private final ClusterService cluster;
 
-  /**
-   * Runs slow or blocking work. Other handlers run directly on the network threads.
-   */
+  /** Runs slow or blocking work. Other handlers run directly on the network threads. */
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
   private final Gate gate = new Gate(Runnable::run);
@@ -79,9 +73,7 @@ public final class EtcdServer implements AutoCloseable {
 
   private final long noLeaderTimeoutNanos;
 
-  /**
-   * The time at which the leader was lost; meaningful only while {@code isLeaderless}.
-   */
+  /** The time at which the leader was lost; meaningful only while {@code isLeaderless}. */
   private long leaderLostNanos;
 
   private boolean isLeaderless;
@@ -147,6 +139,7 @@ public final class EtcdServer implements AutoCloseable {
 
   /**
    * Creates a server with the default limits, but does not {@link #start} it.
+   *
    * @param builder the gRPC builder that determines the transport
    * @param readers runs range scans, which may be slow
    */
@@ -159,9 +152,7 @@ public final class EtcdServer implements AutoCloseable {
     return of(builder, identity, machine, group, readers, ServerOptions.defaults());
   }
 
-  /**
-   * Creates a server with the given limits, but does not {@link #start} it.
-   */
+  /** Creates a server with the given limits, but does not {@link #start} it. */
   public static EtcdServer of(
       ServerBuilder<?> builder,
       Identity identity,
@@ -174,15 +165,14 @@ public final class EtcdServer implements AutoCloseable {
 
   /**
    * Returns a builder that serves gRPC and HTTP/1.1 on the given addresses.
+   *
    * @param tls the TLS context, or null for plaintext
    */
   public static ServerBuilder<?> sockets(List<InetSocketAddress> all, @Nullable SslContext tls) {
     return new ClientPort(all, tls);
   }
 
-  /**
-   * Starts accepting client connections.
-   */
+  /** Starts accepting client connections. */
   public void start() throws IOException {
     try {
       server.start();
@@ -192,16 +182,16 @@ public final class EtcdServer implements AutoCloseable {
     }
   }
 
-  /**
-   * Sets the client URLs that this member publishes to the cluster.
-   */
+  /** Sets the client URLs that this member publishes to the cluster. */
   public void advertise(List<String> clientUrls) {
     members.setClientUrls(clientUrls);
   }
 
   /**
    * Enables membership changes through the Cluster service.
-   * @param isFounder whether this is an initial member, which can compute the cluster id from its flags; other members read the id from the replicated state
+   *
+   * @param isFounder whether this is an initial member, which can compute the cluster id from its
+   *     flags; other members read the id from the replicated state
    */
   public void allow(MemberChanges changes, boolean isFounder) {
     cluster.allow(changes);
@@ -211,9 +201,7 @@ public final class EtcdServer implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the client port.
-   */
+  /** Returns the client port. */
   public int port() {
     return server.getPort();
   }
@@ -233,7 +221,8 @@ public final class EtcdServer implements AutoCloseable {
   }
 
   /**
-   * Runs periodic work on the state machine's thread: fails watch streams that require a leader if there has been none for too long, and publishes this member's name and URLs.
+   * Runs periodic work on the state machine's thread: fails watch streams that require a leader if
+   * there has been none for too long, and publishes this member's name and URLs.
    */
   public void tick(long nanos) {
     members.refresh();
@@ -254,16 +243,12 @@ public final class EtcdServer implements AutoCloseable {
     }
   }
 
-  /**
-   * Suspends all calls until {@link #resume}, as if the process were frozen.
-   */
+  /** Suspends all calls until {@link #resume}, as if the process were frozen. */
   public void pause() {
     gate.close();
   }
 
-  /**
-   * Resumes after {@link #pause}.
-   */
+  /** Resumes after {@link #pause}. */
   public void resume() {
     gate.open();
   }

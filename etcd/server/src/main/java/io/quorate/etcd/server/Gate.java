@@ -6,16 +6,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A pausable executor: it delegates tasks while open, and queues them while closed.
- */
+/** A pausable executor: it delegates tasks while open, and queues them while closed. */
 final class Gate implements Executor {
   private final Executor delegate;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /**
-   * The queued tasks; null while the gate is open.
-   */
+  /** The queued tasks; null while the gate is open. */
   private volatile @Nullable Queue<Runnable> waiting;
 
   Gate(Executor delegate) {

@@ -125,9 +125,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
   }
 
-  /**
-   * Cancels the call of a disconnected client, so that it does not keep waiting for a lock.
-   */
+  /** Cancels the call of a disconnected client, so that it does not keep waiting for a lock. */
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     if (inFlight != null) {

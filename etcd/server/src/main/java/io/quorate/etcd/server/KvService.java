@@ -30,7 +30,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Implements etcd's KV service. Writes go through the Raft log. Reads use an immutable {@link Store}, so they can run while later commands are applied.
+ * Implements etcd's KV service. Writes go through the Raft log. Reads use an immutable {@link
+ * Store}, so they can run while later commands are applied.
  */
 final class KvService extends KVGrpc.KVImplBase {
   private final EtcdMachine machine;
@@ -42,6 +43,7 @@ final class KvService extends KVGrpc.KVImplBase {
 
   /**
    * Creates the service.
+   *
    * @param readers runs range scans and read-only transactions, which may be slow
    */
   KvService(
@@ -67,10 +69,13 @@ final class KvService extends KVGrpc.KVImplBase {
 
   /**
    * Runs a query against the latest store.
-   * @param isSerializable true for a serializable read, which may be stale; false for a linearizable read
+   *
+   * @param isSerializable true for a serializable read, which may be stale; false for a
+   *     linearizable read
    * @param executor runs the query: inline for a single key, otherwise {@code readers}
    */
-  private <T> CompletableFuture<T> read(boolean isSerializable, Executor executor, Function<Store, T> query) {
+  private <T> CompletableFuture<T> read(
+      boolean isSerializable, Executor executor, Function<Store, T> query) {
     CompletableFuture<Store> store =
         isSerializable
             ? CompletableFuture.completedFuture(machine.keys().latest())
@@ -79,7 +84,8 @@ final class KvService extends KVGrpc.KVImplBase {
   }
 
   /**
-   * Runs a query, and retries it on the latest store if a compaction ran concurrently. Compaction unlinks old versions in place, so the first result could silently lack keys.
+   * Runs a query, and retries it on the latest store if a compaction ran concurrently. Compaction
+   * unlinks old versions in place, so the first result could silently lack keys.
    */
   private <T> T query(Store store, Function<Store, T> query) {
     T found = query.apply(store);
@@ -147,9 +153,7 @@ final class KvService extends KVGrpc.KVImplBase {
     return operations(request).allMatch(each -> each.getRequestRange().getSerializable());
   }
 
-  /**
-   * Returns the operations of both branches, with nested transactions flattened.
-   */
+  /** Returns the operations of both branches, with nested transactions flattened. */
   private static Stream<RequestOp> operations(TxnRequest request) {
     return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
         .flatMap(each -> each.hasRequestTxn() ? operations(each.getRequestTxn()) : Stream.of(each));

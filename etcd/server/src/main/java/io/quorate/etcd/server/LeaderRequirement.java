@@ -9,7 +9,8 @@ import io.grpc.ServerInterceptor;
 import io.quorate.etcd.machine.EtcdError;
 
 /**
- * Implements etcd's require-leader option: a call with the {@code hasleader} header is rejected while this member has no leader, so that the client can fail over to another member.
+ * Implements etcd's require-leader option: a call with the {@code hasleader} header is rejected
+ * while this member has no leader, so that the client can fail over to another member.
  */
 final class LeaderRequirement implements ServerInterceptor {
   private static final Metadata.Key<String> HEADER =
@@ -22,9 +23,7 @@ final class LeaderRequirement implements ServerInterceptor {
     this.group = group;
   }
 
-  /**
-   * Returns whether the current call requires a leader.
-   */
+  /** Returns whether the current call requires a leader. */
   static boolean isRequired() {
     return REQUIRED.get() != null;
   }

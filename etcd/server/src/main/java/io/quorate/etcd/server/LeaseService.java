@@ -24,9 +24,7 @@ import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * Implements etcd's Lease service.
- */
+/** Implements etcd's Lease service. */
 final class LeaseService extends LeaseGrpc.LeaseImplBase {
   private final EtcdMachine machine;
   private final Group group;
@@ -37,6 +35,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
   /**
    * Creates the service.
+   *
    * @param ttlSecondsMin the minimum TTL, to which shorter ones are raised
    */
   LeaseService(
@@ -126,9 +125,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     return new KeepAliveStream(caller);
   }
 
-  /**
-   * One keep-alive stream. Renewals run concurrently, but responses keep the request order.
-   */
+  /** One keep-alive stream. Renewals run concurrently, but responses keep the request order. */
   private final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     private final StreamObserver<LeaseKeepAliveResponse> caller;
     private final AtomicBoolean hasFailed = new AtomicBoolean();
@@ -164,7 +161,10 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
   }
 
   /**
-   * Renews a lease. The leader does so without a log entry, after a linearizable read has confirmed its leadership with a quorum. A follower proposes a command instead. So does the leader if the lease is past its deadline: a revocation may be in flight, and the log order must decide between the two, so that an acknowledged renewal is never undone by an earlier expiry.
+   * Renews a lease. The leader does so without a log entry, after a linearizable read has confirmed
+   * its leadership with a quorum. A follower proposes a command instead. So does the leader if the
+   * lease is past its deadline: a revocation may be in flight, and the log order must decide
+   * between the two, so that an acknowledged renewal is never undone by an earlier expiry.
    */
   private CompletableFuture<LeaseKeepAliveResponse> renew(LeaseKeepAliveRequest request) {
     return group

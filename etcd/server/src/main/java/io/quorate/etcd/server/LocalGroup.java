@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 
 /**
  * A single-node group without Raft or a log. Commands are applied directly and are not stored.
+ *
  * @hidden
  */
 @Internal
@@ -23,6 +24,7 @@ public final class LocalGroup implements ServerGroup {
 
   /**
    * Creates the group and makes the node its leader.
+   *
    * @param thread a serial executor that acts as the state machine's thread
    */
   public LocalGroup(EtcdMachine machine, Executor thread) {

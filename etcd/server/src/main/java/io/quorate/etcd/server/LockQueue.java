@@ -32,14 +32,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The FIFO queue behind locks and elections, following etcd's lock recipe.
- * 
- * <p>Each waiter creates a key under a common prefix, attached to its lease. The key with the lowest create revision holds the lock until it is deleted or its lease expires. Revisions only increase, so a later waiter cannot overtake the holder. Each waiter watches its predecessor rather than the holder, so a release wakes only one of them and causes no thundering herd.
+ *
+ * <p>Each waiter creates a key under a common prefix, attached to its lease. The key with the
+ * lowest create revision holds the lock until it is deleted or its lease expires. Revisions only
+ * increase, so a later waiter cannot overtake the holder. Each waiter watches its predecessor
+ * rather than the holder, so a release wakes only one of them and causes no thundering herd.
  */
 final class LockQueue {
   private static final int LEASE_SECONDS = 60;
 
   /**
    * An entry in the queue.
+   *
    * @param created the create revision of the key, which determines the queue order
    * @param entered the store's revision when the caller joined or rejoined
    * @param value the value of the key
@@ -57,9 +61,7 @@ final class LockQueue {
     this.group = group;
   }
 
-  /**
-   * Returns the start of a queue's key range; {@link #to} returns its exclusive end.
-   */
+  /** Returns the start of a queue's key range; {@link #to} returns its exclusive end. */
   static ByteString from(ByteString name) {
     return name.concat(ByteString.copyFromUtf8("/"));
   }
@@ -74,6 +76,7 @@ final class LockQueue {
 
   /**
    * Joins the queue. A caller that retries with the same lease keeps its position.
+   *
    * @param lease the caller's lease, or 0 to grant a new one with a TTL of 60 s
    */
   CompletableFuture<Waiter> enter(ByteString name, long lease, ByteString value) {
@@ -136,12 +139,16 @@ final class LockQueue {
 
   /**
    * Waits until a waiter is at the head of the queue.
-   * 
-   * <p>The deletion of the predecessor does not prove ownership: that waiter may have left while an older one still holds the lock, or the caller's own lease may have expired. Both are therefore checked with a linearizable read after every wake-up.
+   *
+   * <p>The deletion of the predecessor does not prove ownership: that waiter may have left while an
+   * older one still holds the lock, or the caller's own lease may have expired. Both are therefore
+   * checked with a linearizable read after every wake-up.
+   *
    * @param cancellation aborts the wait when it completes
    * @return the revision at which the waiter was found to be first; fails if its key was deleted
    */
-  CompletableFuture<Long> await(ByteString name, Waiter waiter, CompletableFuture<Void> cancellation) {
+  CompletableFuture<Long> await(
+      ByteString name, Waiter waiter, CompletableFuture<Void> cancellation) {
     return group
         .read(() -> predecessor(name, waiter))
         .thenCompose(
@@ -154,6 +161,7 @@ final class LockQueue {
 
   /**
    * The waiter immediately ahead of another in the queue.
+   *
    * @param key its key, or empty if there is no predecessor
    * @param revision the revision at which the queue was read
    */
@@ -207,9 +215,7 @@ final class LockQueue {
         .build();
   }
 
-  /**
-   * Completes when the predecessor's key or the caller's own key is deleted.
-   */
+  /** Completes when the predecessor's key or the caller's own key is deleted. */
   private CompletableFuture<Void> deletion(
       Predecessor predecessor, ByteString own, CompletableFuture<Void> cancellation) {
     CompletableFuture<Void> result = new CompletableFuture<>();

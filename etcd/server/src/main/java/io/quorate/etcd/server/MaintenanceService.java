@@ -51,6 +51,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
   /**
    * Creates the service.
+   *
    * @param members tests whether a member id exists
    * @param readers computes hashes and streams snapshots, which may be slow
    */
@@ -99,9 +100,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     return response.build();
   }
 
-  /**
-   * Does nothing: the store is in memory, where the garbage collector reclaims compacted data.
-   */
+  /** Does nothing: the store is in memory, where the garbage collector reclaims compacted data. */
   @Override
   public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> caller) {
     caller.onNext(DefragmentResponse.getDefaultInstance());

@@ -19,7 +19,9 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds, promotes and removes members through the Raft operator service, and translates its failures to etcd's errors. Methods block.
+ * Adds, promotes and removes members through the Raft operator service, and translates its failures
+ * to etcd's errors. Methods block.
+ *
  * @hidden
  */
 @Internal
@@ -32,6 +34,7 @@ public final class MemberChanges {
 
   /**
    * Creates an instance for one member.
+   *
    * @param ids computes the id that a new member will derive from its peer URLs
    */
   public MemberChanges(RaftNode node, RaftOperator operator, ToLongFunction<List<String>> ids) {
@@ -48,9 +51,7 @@ public final class MemberChanges {
     return status.withDescription("etcdserver: " + text).asRuntimeException();
   }
 
-  /**
-   * Validates a request and returns the member that it describes, without adding it.
-   */
+  /** Validates a request and returns the member that it describes, without adding it. */
   Member newMember(MemberAddRequest request, Collection<Member> all) {
     List<String> urls = request.getPeerURLsList();
     List<PeerAddress> addresses =

@@ -10,20 +10,20 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The names and URLs of the cluster's members. It merges the initial configuration with the attributes that members have published through the log.
+ * The names and URLs of the cluster's members. It merges the initial configuration with the
+ * attributes that members have published through the log.
  */
 final class MemberTable {
   /**
-   * The id of a pseudo-member whose name stores the cluster id. The cluster id is a hash of the initial membership, so members that join later cannot compute it and read it from this entry.
+   * The id of a pseudo-member whose name stores the cluster id. The cluster id is a hash of the
+   * initial membership, so members that join later cannot compute it and read it from this entry.
    */
   private static final long CLUSTER_ID_ENTRY = 0;
 
   private final EtcdMachine machine;
   private final List<Member> initial;
 
-  /**
-   * This member. Its client URLs are added once the port is bound.
-   */
+  /** This member. Its client URLs are added once the port is bound. */
   private volatile Member localMember;
 
   private volatile List<Member> published = List.of();
@@ -73,15 +73,14 @@ final class MemberTable {
   }
 
   /**
-   * Returns whether etcd's API reports a member as a learner. A new voter is a Raft learner while it catches up, but is reported as a voter.
+   * Returns whether etcd's API reports a member as a learner. A new voter is a Raft learner while
+   * it catches up, but is reported as a voter.
    */
   static boolean isLearner(Membership membership, long id) {
     return membership.learners().contains(id) && !membership.promoting().contains(id);
   }
 
-  /**
-   * Caches the published members for other threads. Call on the state machine's thread.
-   */
+  /** Caches the published members for other threads. Call on the state machine's thread. */
   void refresh() {
     published = machine.members();
     if (learnsCluster && !published.isEmpty() && published.getFirst().getID() == CLUSTER_ID_ENTRY) {
@@ -101,9 +100,7 @@ final class MemberTable {
     return Member.newBuilder().setID(CLUSTER_ID_ENTRY).setName(Long.toString(cluster)).build();
   }
 
-  /**
-   * Returns whether the replicated state has this member's current name and URLs.
-   */
+  /** Returns whether the replicated state has this member's current name and URLs. */
   boolean isPublished() {
     return machine.members().contains(localMember);
   }

@@ -21,8 +21,11 @@ import java.util.function.Supplier;
 
 /**
  * Adapts a Raft node to {@link ServerGroup}, adding timeouts, retries and etcd's errors.
- * 
- * <p>Like etcd, a call waits through a leader election until it times out. Commands are not idempotent, so a proposal is retried only if it certainly had no effect: it was rejected, or its log entry was superseded. An unknown outcome is reported to the client as a timeout.
+ *
+ * <p>Like etcd, a call waits through a leader election until it times out. Commands are not
+ * idempotent, so a proposal is retried only if it certainly had no effect: it was rejected, or its
+ * log entry was superseded. An unknown outcome is reported to the client as a timeout.
+ *
  * @hidden
  */
 @Internal
@@ -36,6 +39,7 @@ public final class RaftGroup implements ServerGroup {
 
   /**
    * Creates the adapter.
+   *
    * @param timeout the timeout of a call, including its retries
    */
   public RaftGroup(RaftNode node, Ticker ticker, Duration timeout) {

@@ -71,9 +71,7 @@ final class RecoveryHold implements ServerInterceptor {
     return new ServerCall.Listener<>() {};
   }
 
-  /**
-   * Defers the events of a held call, and delivers them in order once its handler has started.
-   */
+  /** Defers the events of a held call, and delivers them in order once its handler has started. */
   private final class Held<Q> extends ServerCall.Listener<Q> {
     private final Context context = Context.current();
     private final ServerCall<Q, ?> call;

@@ -20,8 +20,13 @@ import java.util.HexFormat;
 
 /**
  * The initial state of a cluster that is restored from a backup.
- * 
- * <p>The restored log restarts at index 1 and term 1, possibly with the old member ids. Raft assumes that entries with the same index and term are identical (Log Matching, Raft paper §5.3), so restored and unrestored members could diverge undetected if they communicated. To prevent that, a restored member has a {@link #lineage}, a hash of the backup, and the transport rejects peers with a different one.
+ *
+ * <p>The restored log restarts at index 1 and term 1, possibly with the old member ids. Raft
+ * assumes that entries with the same index and term are identical (Log Matching, Raft paper §5.3),
+ * so restored and unrestored members could diverge undetected if they communicated. To prevent
+ * that, a restored member has a {@link #lineage}, a hash of the backup, and the transport rejects
+ * peers with a different one.
+ *
  * @hidden
  */
 @Internal
@@ -33,6 +38,7 @@ public final class Restoration {
 
   /**
    * Reads a backup.
+   *
    * @param state a serialized snapshot of {@link EtcdMachine}
    * @param voters the members of the new cluster
    */
@@ -47,9 +53,7 @@ public final class Restoration {
     return machine.keys().latest();
   }
 
-  /**
-   * Returns a hash of the backup and the voters, which is equal on all members of one restore.
-   */
+  /** Returns a hash of the backup and the voters, which is equal on all members of one restore. */
   public String lineage() throws IOException {
     MessageDigest digest = SnapshotFormat.digest();
     try (StateMachine.View state = machine.snapshot();

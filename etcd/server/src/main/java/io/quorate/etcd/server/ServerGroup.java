@@ -7,25 +7,23 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Extends {@link Group} with the Raft status and leadership operations that the services need.
+ *
  * @hidden
  */
 @Internal
 public interface ServerGroup extends Group {
   /**
    * A node's progress in the Raft log.
+   *
    * @param committed the commit index
    * @param applied the index of the last applied entry
    */
   record Position(long committed, long applied) {}
 
-  /**
-   * Returns this node's role, its term and the current leader.
-   */
+  /** Returns this node's role, its term and the current leader. */
   RoleChange role();
 
-  /**
-   * Returns this node's commit index and applied index.
-   */
+  /** Returns this node's commit index and applied index. */
   CompletableFuture<Position> position();
 
   /** Returns whether this node is a learner that has to be promoted before it votes. */
@@ -33,8 +31,6 @@ public interface ServerGroup extends Group {
     return CompletableFuture.completedFuture(false);
   }
 
-  /**
-   * Transfers leadership to another member. Must be called on the leader.
-   */
+  /** Transfers leadership to another member. Must be called on the leader. */
   CompletableFuture<Void> moveLeader(long to);
 }

@@ -6,9 +6,7 @@ import io.quorate.etcd.api.WatchResponse;
 import io.quorate.etcd.machine.WatchStream;
 import io.quorate.etcd.machine.Watches;
 
-/**
- * An internal watch for locks and elections, which runs a callback when a watched key changes.
- */
+/** An internal watch for locks and elections, which runs a callback when a watched key changes. */
 final class Signal implements WatchStream.Outlet {
   private final Runnable changed;
 
@@ -18,6 +16,7 @@ final class Signal implements WatchStream.Outlet {
 
   /**
    * Starts watching until the returned stream is closed. Call on the state machine's thread.
+   *
    * @param changed the callback, which runs on that thread
    */
   static WatchStream on(Watches watches, Runnable changed, WatchCreateRequest... requests) {

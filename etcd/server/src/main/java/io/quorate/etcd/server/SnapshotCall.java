@@ -10,7 +10,8 @@ import java.io.OutputStream;
 import java.util.concurrent.Semaphore;
 
 /**
- * An output stream that sends a snapshot to a gRPC client. Writes block under flow control. Not thread-safe.
+ * An output stream that sends a snapshot to a gRPC client. Writes block under flow control. Not
+ * thread-safe.
  */
 final class SnapshotCall extends OutputStream {
   private static final int RESPONSE_BYTES = 64 << 10;

@@ -12,7 +12,9 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * The format of a backup file: the state, zero-padded to a multiple of 512 bytes, followed by its SHA-256. {@code etcdctl} accepts only files of such a length. The contents are not compatible with etcd's own snapshots.
+ * The format of a backup file: the state, zero-padded to a multiple of 512 bytes, followed by its
+ * SHA-256. {@code etcdctl} accepts only files of such a length. The contents are not compatible
+ * with etcd's own snapshots.
  *
  * <pre>
  *   "QUORATE1" | state… | zeros | SHA-256 of all that 32
@@ -30,9 +32,7 @@ public final class SnapshotFormat {
 
   private SnapshotFormat() {}
 
-  /**
-   * Returns a new SHA-256 digest, the checksum algorithm of the file.
-   */
+  /** Returns a new SHA-256 digest, the checksum algorithm of the file. */
   public static MessageDigest digest() {
     try {
       return MessageDigest.getInstance("SHA-256");
@@ -41,9 +41,7 @@ public final class SnapshotFormat {
     }
   }
 
-  /**
-   * Returns the size of the snapshot file for a state.
-   */
+  /** Returns the size of the snapshot file for a state. */
   static long bytes(StateMachine.View state) throws IOException {
     Counter counter = new Counter();
     state.writeTo(counter);
@@ -66,7 +64,8 @@ public final class SnapshotFormat {
   }
 
   /**
-   * Checks the magic number and returns the stream positioned for {@link StateMachine#restore}. The caller must have verified the checksum.
+   * Checks the magic number and returns the stream positioned for {@link StateMachine#restore}. The
+   * caller must have verified the checksum.
    */
   public static InputStream state(InputStream file) throws IOException {
     if (new DataInputStream(file).readLong() != MAGIC) {

@@ -12,7 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Enforces the storage quota. A member that receives a write which would exceed it raises the replicated {@code NOSPACE} alarm. All members then reject puts and lease grants until an operator disarms the alarm.
+ * Enforces the storage quota. A member that receives a write which would exceed it raises the
+ * replicated {@code NOSPACE} alarm. All members then reject puts and lease grants until an operator
+ * disarms the alarm.
  */
 final class SpaceGuard {
   private final EtcdMachine machine;
@@ -35,6 +37,7 @@ final class SpaceGuard {
 
   /**
    * Proposes a command, or fails with {@link EtcdError#NO_SPACE} if it would exceed the quota.
+   *
    * @param bytes the estimated growth of the state
    */
   CompletableFuture<byte[]> propose(long bytes, byte[] command) {

@@ -23,9 +23,7 @@ import java.util.function.Supplier;
 final class StatusPages {
   private static final int TIMEOUT_SECONDS = 1;
 
-  /**
-   * The longer timeout during startup, which lets a health probe wait for the first election.
-   */
+  /** The longer timeout during startup, which lets a health probe wait for the first election. */
   private static final int STARTING_TIMEOUT_SECONDS = 3;
 
   private final EtcdMachine machine;

@@ -11,22 +11,19 @@ import java.util.stream.Stream;
 
 /**
  * Creates and deletes temporary directories.
+ *
  * @hidden
  */
 @Internal
 public final class Trash {
   private Trash() {}
 
-  /**
-   * Creates a temporary directory.
-   */
+  /** Creates a temporary directory. */
   public static Path directory() throws IOException {
     return Files.createTempDirectory("quorate-etcd-");
   }
 
-  /**
-   * Deletes a directory recursively, if it exists.
-   */
+  /** Deletes a directory recursively, if it exists. */
   public static void delete(Path directory) {
     if (!Files.exists(directory)) {
       return;

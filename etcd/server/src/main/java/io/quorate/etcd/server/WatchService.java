@@ -16,16 +16,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements etcd's Watch service. Streams are handled on the state machine's thread, between commands, so their state needs no locking.
+ * Implements etcd's Watch service. Streams are handled on the state machine's thread, between
+ * commands, so their state needs no locking.
  */
 final class WatchService extends WatchGrpc.WatchImplBase {
   private final EtcdMachine machine;
   private final Group group;
   private final Calls calls;
 
-  /**
-   * The streams that were opened with the require-leader option.
-   */
+  /** The streams that were opened with the require-leader option. */
   private final Set<Client> needLeader = new HashSet<>();
 
   WatchService(EtcdMachine machine, Group group, Calls calls) {
@@ -34,9 +33,7 @@ final class WatchService extends WatchGrpc.WatchImplBase {
     this.calls = calls;
   }
 
-  /**
-   * Fails the streams that require a leader. Call on the state machine's thread.
-   */
+  /** Fails the streams that require a leader. Call on the state machine's thread. */
   void onLeaderLost() {
     List.copyOf(needLeader).forEach(client -> client.fail(EtcdError.NO_LEADER));
   }
@@ -53,7 +50,8 @@ final class WatchService extends WatchGrpc.WatchImplBase {
     private @Nullable WatchStream stream;
 
     /**
-     * Whether reading requests is suspended until the client consumes its responses. Requests produce responses, which would otherwise be buffered without bound.
+     * Whether reading requests is suspended until the client consumes its responses. Requests
+     * produce responses, which would otherwise be buffered without bound.
      */
     private boolean isBackpressured;
 

@@ -4,8 +4,10 @@ import java.util.Arrays;
 
 /**
  * An append-only list of versions in write order, from which watchers read the history.
- * 
- * <p>Appending returns a new log that shares its arrays with the old one. The new element lies beyond the old log's end, so readers of the old log see no change. Only the latest log may be appended to; otherwise elements of a newer log would be overwritten.
+ *
+ * <p>Appending returns a new log that shares its arrays with the old one. The new element lies
+ * beyond the old log's end, so readers of the old log see no change. Only the latest log may be
+ * appended to; otherwise elements of a newer log would be overwritten.
  */
 final class ChangeLog {
   private static final int CHUNK = 1024;

@@ -6,7 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The uncommitted writes of one request, which all get the same revision. The request reads its own writes; other readers see them only after {@link KeySpace#commit}.
+ * The uncommitted writes of one request, which all get the same revision. The request reads its own
+ * writes; other readers see them only after {@link KeySpace#commit}.
  */
 public final class Changes {
   private final Store before;
@@ -16,9 +17,7 @@ public final class Changes {
   private ChangeLog log;
   private long bytes;
 
-  /**
-   * Returns an instance for a read-only request, which is never committed.
-   */
+  /** Returns an instance for a read-only request, which is never committed. */
   public static Changes on(Store store) {
     return new Changes(store);
   }
@@ -31,16 +30,12 @@ public final class Changes {
     bytes = before.bytes();
   }
 
-  /**
-   * Returns a view of the store that includes the writes so far.
-   */
+  /** Returns a view of the store that includes the writes so far. */
   public Store store() {
     return written.isEmpty() ? before : new Store(keys, log, revision, before.compacted(), bytes);
   }
 
-  /**
-   * Returns the versions written so far, in order.
-   */
+  /** Returns the versions written so far, in order. */
   public List<Version> written() {
     return written;
   }
@@ -52,9 +47,7 @@ public final class Changes {
     write(Version.put(newest == null ? key : newest.key(), value, lease, revision, newest));
   }
 
-  /**
-   * Deletes the keys of a range, and returns their previous versions.
-   */
+  /** Deletes the keys of a range, and returns their previous versions. */
   public List<Version> delete(KeyRange range) {
     List<Version> found = new ArrayList<>();
     KeyTree.visit(

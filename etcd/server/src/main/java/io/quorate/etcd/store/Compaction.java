@@ -4,9 +4,12 @@ import io.quorate.etcd.store.KeyTree.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frees the versions that a compaction has made unreadable. For each key, these are all versions older than the one that is current at the compacted revision, and that one too if it is a tombstone. The work is incremental, because a million versions take about a second.
- * 
- * <p>The change log is scanned backwards, so that a key's current version is visited before its older ones.
+ * Frees the versions that a compaction has made unreadable. For each key, these are all versions
+ * older than the one that is current at the compacted revision, and that one too if it is a
+ * tombstone. The work is incremental, because a million versions take about a second.
+ *
+ * <p>The change log is scanned backwards, so that a key's current version is visited before its
+ * older ones.
  */
 final class Compaction {
   private final long revision;
@@ -19,6 +22,7 @@ final class Compaction {
 
   /**
    * Processes up to {@code count} changes.
+   *
    * @return the store without the freed versions; its change log is truncated only in the last step
    */
   Store step(Store store, int count) {
@@ -46,9 +50,7 @@ final class Compaction {
     return remaining == 0;
   }
 
-  /**
-   * Unlinks a tombstone, and removes its key from the tree if the key has no newer version.
-   */
+  /** Unlinks a tombstone, and removes its key from the tree if the key has no newer version. */
   private static @Nullable Node without(@Nullable Node keys, Version tombstone) {
     Version newest = KeyTree.get(keys, tombstone.key());
     if (newest == tombstone) {

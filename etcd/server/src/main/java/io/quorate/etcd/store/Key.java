@@ -3,9 +3,7 @@ package io.quorate.etcd.store;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Wraps a key's bytes with value equality and ordering. The array must not be modified.
- */
+/** Wraps a key's bytes with value equality and ordering. The array must not be modified. */
 public record Key(byte[] bytes) implements Comparable<Key> {
   @Override
   public boolean equals(@Nullable Object other) {

@@ -20,21 +20,15 @@ public final class KeySpace {
   private volatile Store latest = Store.EMPTY;
   private @Nullable Compaction compaction;
 
-  /**
-   * The number of pinned stores. No history is freed while it is positive.
-   */
+  /** The number of pinned stores. No history is freed while it is positive. */
   private final AtomicInteger pins = new AtomicInteger();
 
-  /**
-   * Returns the latest committed store.
-   */
+  /** Returns the latest committed store. */
   public Store latest() {
     return latest;
   }
 
-  /**
-   * Starts the writes of a request. Only one request may be in progress at a time.
-   */
+  /** Starts the writes of a request. Only one request may be in progress at a time. */
   public Changes change() {
     return new Changes(latest);
   }
@@ -44,9 +38,7 @@ public final class KeySpace {
     latest = changes.store();
   }
 
-  /**
-   * Replaces the store with one that was read from a snapshot.
-   */
+  /** Replaces the store with one that was read from a snapshot. */
   public void restore(Store store) {
     latest = store;
     compaction = null;
@@ -70,6 +62,7 @@ public final class KeySpace {
 
   /**
    * Frees memory after a compaction, unless a store is pinned.
+   *
    * @param changes the maximum number of changes to process
    * @return whether another call could free more now
    */
@@ -93,9 +86,7 @@ public final class KeySpace {
     return latest;
   }
 
-  /**
-   * Unpins a store that {@link #keep} returned. Any thread may call this.
-   */
+  /** Unpins a store that {@link #keep} returned. Any thread may call this. */
   public void release() {
     pins.decrementAndGet();
   }

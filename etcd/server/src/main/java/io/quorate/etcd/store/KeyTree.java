@@ -16,18 +16,14 @@ final class KeyTree {
   private static final int DELTA = 3;
   private static final int RATIO = 2;
 
-  /**
-   * A node with the newest version of one key, and the subtrees of smaller and larger keys.
-   */
+  /** A node with the newest version of one key, and the subtrees of smaller and larger keys. */
   static final class Node {
     final Version newest;
     final @Nullable Node left;
     final @Nullable Node right;
     final int size;
 
-    /**
-     * The number of keys in this subtree, excluding tombstones.
-     */
+    /** The number of keys in this subtree, excluding tombstones. */
     final int live;
 
     Node(Version newest, @Nullable Node left, @Nullable Node right) {
@@ -137,7 +133,8 @@ final class KeyTree {
   }
 
   /**
-   * Visits the newest version of each key in a range, in key order and including tombstones. Stops and returns false as soon as the visitor does.
+   * Visits the newest version of each key in a range, in key order and including tombstones. Stops
+   * and returns false as soon as the visitor does.
    */
   static boolean visit(@Nullable Node tree, KeyRange range, Predicate<Version> visitor) {
     if (tree == null) {
@@ -151,9 +148,7 @@ final class KeyTree {
         && (!isBeforeEnd || visit(tree.right, range, visitor));
   }
 
-  /**
-   * Returns the number of live keys less than {@code key}, or of all live keys if it is null.
-   */
+  /** Returns the number of live keys less than {@code key}, or of all live keys if it is null. */
   static int liveBefore(@Nullable Node tree, byte @Nullable [] key) {
     if (key == null) {
       return live(tree);

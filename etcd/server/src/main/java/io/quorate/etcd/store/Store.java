@@ -6,9 +6,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An MVCC snapshot: all keys as of one revision, with their history since the last compaction. Any thread may read it.
- * 
- * <p>The store is immutable, except that a later compaction unlinks old versions in place. A concurrent read of a past revision may therefore miss keys, and its result must be discarded if {@link KeySpace#isCompacted} is true for that revision afterwards.
+ * An MVCC snapshot: all keys as of one revision, with their history since the last compaction. Any
+ * thread may read it.
+ *
+ * <p>The store is immutable, except that a later compaction unlinks old versions in place. A
+ * concurrent read of a past revision may therefore miss keys, and its result must be discarded if
+ * {@link KeySpace#isCompacted} is true for that revision afterwards.
  */
 public final class Store {
   static final Store EMPTY = new Store(null, ChangeLog.EMPTY, 1, -1, 0);
@@ -27,37 +30,27 @@ public final class Store {
     this.bytes = bytes;
   }
 
-  /**
-   * Returns the latest revision, which starts at 1.
-   */
+  /** Returns the latest revision, which starts at 1. */
   public long revision() {
     return revision;
   }
 
-  /**
-   * Returns the compacted revision, before which nothing can be read; -1 if there is none.
-   */
+  /** Returns the compacted revision, before which nothing can be read; -1 if there is none. */
   public long compacted() {
     return compacted;
   }
 
-  /**
-   * Returns the estimated memory usage of the keys and their history.
-   */
+  /** Returns the estimated memory usage of the keys and their history. */
   public long bytes() {
     return bytes;
   }
 
-  /**
-   * Returns the number of keys at the latest revision.
-   */
+  /** Returns the number of keys at the latest revision. */
   public int size() {
     return KeyTree.live(keys);
   }
 
-  /**
-   * Returns the current version of a key, or null if the key does not exist.
-   */
+  /** Returns the current version of a key, or null if the key does not exist. */
   public @Nullable Version get(byte[] key) {
     Version newest = KeyTree.get(keys, key);
     return newest == null || !newest.isLive() ? null : newest;
@@ -65,6 +58,7 @@ public final class Store {
 
   /**
    * Visits the keys that existed at a revision, in order, until the visitor returns false.
+   *
    * @param at the revision, which must be neither compacted nor in the future
    */
   public void visit(KeyRange range, long at, Predicate<Version> visitor) {
@@ -77,9 +71,7 @@ public final class Store {
         });
   }
 
-  /**
-   * Counts the keys of a range at the latest revision, in logarithmic time.
-   */
+  /** Counts the keys of a range at the latest revision, in logarithmic time. */
   public int count(KeyRange range) {
     return range.isEmpty()
         ? 0
@@ -87,7 +79,10 @@ public final class Store {
   }
 
   /**
-   * Visits the changes to a range in write order, until the visitor returns false. Changes outside the range may be visited too, so the visitor must filter. For a single key, it normally follows the key's version chain and avoids scanning the change log.
+   * Visits the changes to a range in write order, until the visitor returns false. Changes outside
+   * the range may be visited too, so the visitor must filter. For a single key, it normally follows
+   * the key's version chain and avoids scanning the change log.
+   *
    * @param from the first revision, which must not be compacted
    */
   public void visitChanges(KeyRange range, long from, Predicate<Version> visitor) {
@@ -111,6 +106,7 @@ public final class Store {
 
   /**
    * Visits all changes in write order, until the visitor returns false.
+   *
    * @param from the first revision, which must not be compacted
    */
   public void visitChanges(long from, Predicate<Version> visitor) {
@@ -122,7 +118,9 @@ public final class Store {
   }
 
   /**
-   * Returns the key's version before the revision of a change, or null if the key did not exist or that version is compacted. Differs from {@link #before} if one transaction changed the key twice.
+   * Returns the key's version before the revision of a change, or null if the key did not exist or
+   * that version is compacted. Differs from {@link #before} if one transaction changed the key
+   * twice.
    */
   public @Nullable Version beforeRevision(Version change) {
     Version first = change;
@@ -134,9 +132,7 @@ public final class Store {
     return before(first);
   }
 
-  /**
-   * Returns the version that a change replaced, or null if there was none or it is compacted.
-   */
+  /** Returns the version that a change replaced, or null if there was none or it is compacted. */
   public @Nullable Version before(Version change) {
     long last = change.modified() - 1;
     Version older = last < compacted ? null : change.older();

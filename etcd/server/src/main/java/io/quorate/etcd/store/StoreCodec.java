@@ -13,9 +13,9 @@ import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes a store: the latest and the compacted revision, then the keys that were last written before the compacted
- * revision, then all later changes in order. Equal stores give equal bytes, whether or not memory
- * was reclaimed meanwhile.
+ * Serializes a store: the latest and the compacted revision, then the keys that were last written
+ * before the compacted revision, then all later changes in order. Equal stores give equal bytes,
+ * whether or not memory was reclaimed meanwhile.
  *
  * <pre>
  *   revision 8 | compacted 8 | count 4 | keys… | count 4 | changes…
@@ -32,15 +32,15 @@ public final class StoreCodec {
 
   private StoreCodec() {}
 
-  /**
-   * Serializes a store, which must be pinned with {@link KeySpace#keep}.
-   */
+  /** Serializes a store, which must be pinned with {@link KeySpace#keep}. */
   public static void write(Store store, DataOutputStream out) throws IOException {
     write(store, store.revision(), out);
   }
 
   /**
-   * Returns a checksum of the history up to a revision. It is equal on all nodes that have the same compacted revision.
+   * Returns a checksum of the history up to a revision. It is equal on all nodes that have the same
+   * compacted revision.
+   *
    * @param store a store pinned with {@link KeySpace#keep}
    */
   public static int hash(Store store, long upTo) {
@@ -111,9 +111,7 @@ public final class StoreCodec {
     }
   }
 
-  /**
-   * Deserializes a store that {@link #write} has written.
-   */
+  /** Deserializes a store that {@link #write} has written. */
   public static Store read(DataInputStream in) throws IOException {
     long revision = in.readLong();
     long compacted = in.readLong();

@@ -5,17 +5,14 @@ import static java.util.Objects.requireNonNull;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One version of a key, linked to its predecessors through {@link #older}. A deletion is a version without a value, called a tombstone. The arrays must not be modified.
+ * One version of a key, linked to its predecessors through {@link #older}. A deletion is a version
+ * without a value, called a tombstone. The arrays must not be modified.
  */
 public final class Version {
-  /**
-   * The estimated memory overhead per version: its objects, tree node and change log entry.
-   */
+  /** The estimated memory overhead per version: its objects, tree node and change log entry. */
   static final int OVERHEAD_BYTES = 140;
 
-  /**
-   * A sentinel for {@code older} that marks a version as dropped by compaction.
-   */
+  /** A sentinel for {@code older} that marks a version as dropped by compaction. */
   private static final Version DROPPED = new Version(new byte[0], null, 0, 0, 0, 0, null);
 
   private final byte[] key;
@@ -26,12 +23,14 @@ public final class Version {
   private final long lease;
 
   /**
-   * The previous version. {@link Compaction} clears it without synchronization, so readers must check that the revision they read is not compacted.
+   * The previous version. {@link Compaction} clears it without synchronization, so readers must
+   * check that the revision they read is not compacted.
    */
   private @Nullable Version older;
 
   /**
    * Creates a version.
+   *
    * @param value the value, or null for a tombstone
    * @param number the number of writes to the key since its creation
    */
@@ -52,9 +51,7 @@ public final class Version {
     this.older = older;
   }
 
-  /**
-   * Returns the version that a put creates on top of {@code before}.
-   */
+  /** Returns the version that a put creates on top of {@code before}. */
   static Version put(
       byte[] key, byte[] value, long lease, long revision, @Nullable Version before) {
     Version replaced = before != null && before.isLive() ? before : null;
@@ -68,58 +65,45 @@ public final class Version {
         before);
   }
 
-  /**
-   * Returns a tombstone that succeeds this version.
-   */
+  /** Returns a tombstone that succeeds this version. */
   Version deleted(long revision) {
     return new Version(key, null, 0, revision, 0, 0, this);
   }
 
-  /**
-   * Returns the key.
-   */
+  /** Returns the key. */
   public byte[] key() {
     return key;
   }
 
-  /**
-   * Returns the value. Must not be called on a tombstone.
-   */
+  /** Returns the value. Must not be called on a tombstone. */
   public byte[] value() {
     return requireNonNull(value, "value");
   }
 
-  /**
-   * Returns true unless this version is a tombstone.
-   */
+  /** Returns true unless this version is a tombstone. */
   public boolean isLive() {
     return value != null;
   }
 
-  /**
-   * Returns the revision at which the key was created; 0 for a tombstone.
-   */
+  /** Returns the revision at which the key was created; 0 for a tombstone. */
   public long created() {
     return created;
   }
 
-  /**
-   * Returns the revision at which this version was written.
-   */
+  /** Returns the revision at which this version was written. */
   public long modified() {
     return modified;
   }
 
   /**
-   * Returns etcd's {@code version}, the number of writes since the key's creation; 0 for a tombstone.
+   * Returns etcd's {@code version}, the number of writes since the key's creation; 0 for a
+   * tombstone.
    */
   public long number() {
     return number;
   }
 
-  /**
-   * Returns the id of the attached lease, or 0 if there is none.
-   */
+  /** Returns the id of the attached lease, or 0 if there is none. */
   public long lease() {
     return lease;
   }

@@ -36,9 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Tests the state machine with a manual clock and a fake group that commits immediately.
- */
+/** Tests the state machine with a manual clock and a fake group that commits immediately. */
 class EtcdMachineTest {
   private static final long LEASE = 7;
   private static final int TTL_SECONDS = 10;
@@ -48,9 +46,7 @@ class EtcdMachineTest {
   private long term = 1;
   private long index;
 
-  /**
-   * While set, proposals are collected in {@code held} instead of being applied.
-   */
+  /** While set, proposals are collected in {@code held} instead of being applied. */
   private boolean holdsProposals;
 
   /** While set, linearizable reads fail. */
@@ -58,9 +54,7 @@ class EtcdMachineTest {
 
   private final List<byte[]> held = new ArrayList<>();
 
-  /**
-   * The tasks queued for the state machine's thread, which the test runs by hand.
-   */
+  /** The tasks queued for the state machine's thread, which the test runs by hand. */
   private final Deque<Runnable> tasks = new ArrayDeque<>();
 
   private final EtcdMachine machine = new EtcdMachine(() -> nanos, ELECTION.toNanos());
@@ -170,9 +164,7 @@ class EtcdMachineTest {
     assertThat(exists("leased")).isFalse();
   }
 
-  /**
-   * The leader has proposed the expiry, but the renewal is committed first.
-   */
+  /** The leader has proposed the expiry, but the renewal is committed first. */
   @Test
   void an_expiry_has_no_effect_after_a_concurrent_renewal() {
     holdsProposals = true;

@@ -17,18 +17,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Compares the store with a reference model that keeps one sorted map per revision.
- */
+/** Compares the store with a reference model that keeps one sorted map per revision. */
 class KeySpaceTest {
   private static final int REVISIONS = 1_500;
   private static final int KEYS = 60;
 
   private final KeySpace keys = new KeySpace();
 
-  /**
-   * For each revision, the expected value, create revision, version and lease of each key.
-   */
+  /** For each revision, the expected value, create revision, version and lease of each key. */
   private final List<TreeMap<String, String>> model =
       new ArrayList<>(List.of(new TreeMap<>(), new TreeMap<>()));
 

@@ -8,9 +8,7 @@ import java.util.List;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 
-/**
- * Formats responses as JSON, in the same way as etcd's HTTP gateway.
- */
+/** Formats responses as JSON, in the same way as etcd's HTTP gateway. */
 final class GatewayJson {
   private GatewayJson() {}
 
@@ -46,7 +44,8 @@ final class GatewayJson {
   }
 
   /**
-   * Masks the values that differ between servers: ids, terms, sizes, hashes and addresses. Also expands the abbreviated header of recorded responses, and unwraps streamed ones.
+   * Masks the values that differ between servers: ids, terms, sizes, hashes and addresses. Also
+   * expands the abbreviated header of recorded responses, and unwraps streamed ones.
    */
   static String normalized(String json) {
     return json.replaceAll("\"rev=(\\d+) term=\\d+\"", "{\"revision\": \"$1\"}")

@@ -42,9 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Replays the test vectors that need a whole node, such as watches and lease renewals.
- */
+/** Replays the test vectors that need a whole node, such as watches and lease renewals. */
 @Tag("integration")
 class NodeVectorsTest {
   private record Call(MethodDescriptor<?, ?> method, Message request) {}
@@ -98,7 +96,8 @@ class NodeVectorsTest {
         try {
           String difference = difference(channel, sequence.get("steps"));
           if (!difference.isEmpty()) {
-            mismatches.add(sequence.get("source") + ": " + sequence.get("name") + "\n" + difference);
+            mismatches.add(
+                sequence.get("source") + ": " + sequence.get("name") + "\n" + difference);
           }
         } finally {
           channel.shutdownNow();
@@ -185,14 +184,13 @@ class NodeVectorsTest {
     }
   }
 
-  /**
-   * Removes legitimate differences between servers: ids, list order and the remaining TTL.
-   */
+  /** Removes legitimate differences between servers: ids, list order and the remaining TTL. */
   private static Message normalized(Message result) {
     Message.Builder normalized = result.toBuilder();
     var header = result.getDescriptorForType().findFieldByName("header");
     ResponseHeader found = (ResponseHeader) result.getField(header);
-    normalized.setField(header, ResponseHeader.newBuilder().setRevision(found.getRevision()).build());
+    normalized.setField(
+        header, ResponseHeader.newBuilder().setRevision(found.getRevision()).build());
     Message built = normalized.build();
     if (built instanceof LeaseLeasesResponse leases) {
       var sorted = new ArrayList<>(leases.getLeasesList());

@@ -35,13 +35,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * Replays edge-case requests, and compares the responses with those recorded from etcd 3.4.23.
- */
+/** Replays edge-case requests, and compares the responses with those recorded from etcd 3.4.23. */
 @Tag("integration")
 class RecordedResponsesTest {
   /**
-   * Each line has the name of a recorded response, the method and the request. Lines without a name only set up state. The response named "hashkv" was recorded from the gateway's path for {@code Hash}.
+   * Each line has the name of a recorded response, the method and the request. Lines without a name
+   * only set up state. The response named "hashkv" was recorded from the gateway's path for {@code
+   * Hash}.
    */
   private static final String REQUESTS =
       """
@@ -185,7 +185,8 @@ class RecordedResponsesTest {
     for (String line : Files.readAllLines(file)) {
       String[] parts = line.split(" -> ", 2);
       // The reported version is a documented difference.
-      responses.put(parts[0], GatewayJson.normalized(errorOr(parts[1])).replace("3.4.23", "3.4.38"));
+      responses.put(
+          parts[0], GatewayJson.normalized(errorOr(parts[1])).replace("3.4.23", "3.4.38"));
     }
     return responses;
   }

@@ -32,9 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Replays test vectors derived from etcd's own tests directly against the replicated state.
- */
+/** Replays test vectors derived from etcd's own tests directly against the replicated state. */
 @Tag("integration")
 class StateVectorsTest {
   private static final LeaseTable.Timer NO_TIMER =

@@ -14,14 +14,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A watch stream that checks its responses. Events are compared per watcher, because servers may batch them differently.
+ * A watch stream that checks its responses. Events are compared per watcher, because servers may
+ * batch them differently.
  */
 final class WatchClient implements StreamObserver<WatchResponse> {
   private static final int SECONDS_MAX = 60;
 
-  /**
-   * The contents of a stream: responses without events, and the events of each watcher.
-   */
+  /** The contents of a stream: responses without events, and the events of each watcher. */
   private record Seen(List<WatchResponse> responses, TreeMap<Long, List<Event>> events) {
     Seen() {
       this(new ArrayList<>(), new TreeMap<>());

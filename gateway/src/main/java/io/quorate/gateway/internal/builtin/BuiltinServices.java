@@ -56,9 +56,7 @@ public final class BuiltinServices {
     table.add(file.getServices().getFirst(), backend, List.of());
   }
 
-  /**
-   * Sets the service names that the health service recognizes.
-   */
+  /** Sets the service names that the health service recognizes. */
   public void serve(Set<String> services) {
     health.serve(services);
   }

@@ -53,9 +53,7 @@ final class LocalChannel extends Channel {
     private final Queue<Q> requests = new ArrayDeque<>();
     private final Queue<MessageLite> responses = new ArrayDeque<>();
 
-    /**
-     * Null before the call has started and after it has closed.
-     */
+    /** Null before the call has started and after it has closed. */
     private @Nullable Listener<A> listener;
 
     private @Nullable Status status;

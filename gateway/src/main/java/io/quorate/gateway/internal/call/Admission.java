@@ -14,7 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a route's access control before the upstream call starts. If the check is asynchronous, the request body is buffered until it completes and then replayed to the {@link Relay}.
+ * Runs a route's access control before the upstream call starts. If the check is asynchronous, the
+ * request body is buffered until it completes and then replayed to the {@link Relay}.
  */
 final class Admission implements Exchange.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
@@ -37,9 +38,7 @@ final class Admission implements Exchange.Listener {
     this.bufferedBytes = exchange.buffers().new Share();
   }
 
-  /**
-   * Checks access, then starts the upstream call or rejects the request.
-   */
+  /** Checks access, then starts the upstream call or rejects the request. */
   static Exchange.Listener admit(
       Exchange exchange, ClientProtocol client, Target target, RequestMemory memory) {
     exchange.routed(target.route());
@@ -57,7 +56,8 @@ final class Admission implements Exchange.Listener {
     }
     var unused =
         accessCheck.whenCompleteAsync(
-            (done, problem) -> admission.onCheckComplete(headers, accessCheck), exchange.eventLoop());
+            (done, problem) -> admission.onCheckComplete(headers, accessCheck),
+            exchange.eventLoop());
     return admission;
   }
 

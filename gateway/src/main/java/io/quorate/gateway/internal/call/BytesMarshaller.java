@@ -10,9 +10,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 
-/**
- * Passes serialized gRPC messages through as byte arrays, without parsing them.
- */
+/** Passes serialized gRPC messages through as byte arrays, without parsing them. */
 enum BytesMarshaller implements MethodDescriptor.Marshaller<byte[]> {
   INSTANCE;
 

@@ -11,9 +11,13 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges one gRPC call to the {@link BufferBudget}. Confined to the call's event loop. Its methods throw {@code UNAVAILABLE} if the budget is exhausted.
- * 
- * <p>An upstream may always send a full flow-control window, and a message is forwarded only when it is complete, so back-pressure cannot reduce either amount. A call therefore reserves both while it receives response data. It releases the reservation once it is idle, so that idle streams do not use up the budget.
+ * Charges one gRPC call to the {@link BufferBudget}. Confined to the call's event loop. Its methods
+ * throw {@code UNAVAILABLE} if the budget is exhausted.
+ *
+ * <p>An upstream may always send a full flow-control window, and a message is forwarded only when
+ * it is complete, so back-pressure cannot reduce either amount. A call therefore reserves both
+ * while it receives response data. It releases the reservation once it is idle, so that idle
+ * streams do not use up the budget.
  */
 final class CallBuffers {
   private static final int SMALL_BYTES = 16 << 10;
@@ -97,9 +101,7 @@ final class CallBuffers {
     }
   }
 
-  /**
-   * Reserves space for the next message again, now that the last one has left the write queue.
-   */
+  /** Reserves space for the next message again, now that the last one has left the write queue. */
   void onClientWritable() {
     if (response.bytes() > 0) {
       response.set(Math.max(response.bytes(), windowBytes + messageBytes));

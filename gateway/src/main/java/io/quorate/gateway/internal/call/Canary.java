@@ -12,8 +12,11 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Selects the calls that are routed to the canary version of a service.
+ *
  * @param millionths the canary's fraction of the traffic, in parts per million
- * @param by the header for sticky routing, such as a user ID. Calls with the same value reach the same version, and those on the canary stay there when its fraction grows. Calls without the header are assigned at random
+ * @param by the header for sticky routing, such as a user ID. Calls with the same value reach the
+ *     same version, and those on the canary stay there when its fraction grows. Calls without the
+ *     header are assigned at random
  * @param always a header condition that forces a call to the canary
  */
 public record Canary(int millionths, Optional<Metadata.Key<String>> by, Optional<Match> always) {
@@ -23,9 +26,7 @@ public record Canary(int millionths, Optional<Metadata.Key<String>> by, Optional
   /** The target of a canary version, and the requests that it gets. */
   public record Split<T>(T target, Canary canary) {}
 
-  /**
-   * A condition on a header. An empty {@code value} matches any value.
-   */
+  /** A condition on a header. An empty {@code value} matches any value. */
   public record Match(Metadata.Key<String> header, String value) {
     /** Reads {@code NAME=VALUE}, or {@code NAME} alone. */
     public static Match parse(String text) {
@@ -50,6 +51,7 @@ public record Canary(int millionths, Optional<Metadata.Key<String>> by, Optional
 
   /**
    * Converts a percentage with at most four decimal places to parts per million.
+   *
    * @throws IllegalArgumentException if the text is not such a number from 0 to 100
    */
   public static int millionths(String percent) {
@@ -67,6 +69,7 @@ public record Canary(int millionths, Optional<Metadata.Key<String>> by, Optional
 
   /**
    * Returns whether a call is routed to the canary.
+   *
    * @param service salts the hash, so that the canaries of different services get different users
    */
   public boolean takes(String service, Metadata headers) {
@@ -79,9 +82,7 @@ public record Canary(int millionths, Optional<Metadata.Key<String>> by, Optional
     return bucket < millionths;
   }
 
-  /**
-   * Hashes text to a bucket. The result must be stable across machines and releases.
-   */
+  /** Hashes text to a bucket. The result must be stable across machines and releases. */
   private static int bucket(String text) {
     try {
       byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));

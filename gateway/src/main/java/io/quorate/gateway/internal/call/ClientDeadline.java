@@ -8,14 +8,18 @@ import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
 
 /**
- * The deadline that a client has chosen. It is propagated to the upstream but hidden from the route's policy, which would count each expiry as a failure: one client with a short deadline could then open the circuit breaker for all clients. The policy sees a cancelled call instead.
+ * The deadline that a client has chosen. It is propagated to the upstream but hidden from the
+ * route's policy, which would count each expiry as a failure: one client with a short deadline
+ * could then open the circuit breaker for all clients. The policy sees a cancelled call instead.
+ *
  * @param expire cancels the call and sends the error to the client; runs on the call's event loop
  */
 public record ClientDeadline(Deadline deadline, Runnable expire) {
   static final CallOptions.Key<ClientDeadline> KEY = CallOptions.Key.create("client-deadline");
 
   /**
-   * Returns the options without the client's deadline. {@link Restoring} adds it back after the policy.
+   * Returns the options without the client's deadline. {@link Restoring} adds it back after the
+   * policy.
    */
   public static CallOptions hidden(CallOptions options) {
     ClientDeadline client = options.getOption(KEY);

@@ -13,7 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Routes a request to a gRPC method, or else to the HTTP proxy. A request uses the same route table from start to finish, even during a reload.
+ * Routes a request to a gRPC method, or else to the HTTP proxy. A request uses the same route table
+ * from start to finish, even during a reload.
  */
 public final class Dispatcher implements Exchange.Handler {
   private static final String GRPC = "application/grpc";
@@ -27,6 +28,7 @@ public final class Dispatcher implements Exchange.Handler {
 
   /**
    * Creates a dispatcher for one route table.
+   *
    * @param bytesMax the maximum message size
    */
   public Dispatcher(RouteTable table, int bytesMax, RequestMemory memory) {

@@ -11,7 +11,8 @@ import java.util.Base64;
 import java.util.Map;
 
 /**
- * The protocol of a gRPC-Web client. Browser scripts cannot read HTTP trailers, so they are sent as the last frame of the body. In the text variant, each frame is base64-encoded separately.
+ * The protocol of a gRPC-Web client. Browser scripts cannot read HTTP trailers, so they are sent as
+ * the last frame of the body. In the text variant, each frame is base64-encoded separately.
  */
 final class GrpcWebProtocol implements ClientProtocol {
   private static final int TRAILERS = 0x80;

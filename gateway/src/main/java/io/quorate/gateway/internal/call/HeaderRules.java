@@ -13,15 +13,14 @@ import io.quorate.gateway.internal.http.HeaderEdits;
 import io.quorate.gateway.internal.status.PercentText;
 import java.util.Locale;
 
-/**
- * Applies a gRPC route's configured header edits to its requests and responses.
- */
+/** Applies a gRPC route's configured header edits to its requests and responses. */
 public record HeaderRules(
     HeaderEdits<Metadata.Key<String>> request, HeaderEdits<Metadata.Key<String>> response)
     implements ClientInterceptor {
 
   /**
    * Returns the metadata key for a header that a route matches or edits.
+   *
    * @throws IllegalArgumentException if the name is invalid, binary, or reserved by the gateway
    */
   public static Metadata.Key<String> key(String name) {
@@ -38,6 +37,7 @@ public record HeaderRules(
 
   /**
    * Validates a header value and strips surrounding whitespace.
+   *
    * @throws IllegalArgumentException if it is not printable ASCII, as gRPC requires
    */
   public static String value(String text) {

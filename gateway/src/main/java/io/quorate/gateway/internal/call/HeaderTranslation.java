@@ -19,7 +19,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Converts between HTTP headers and gRPC metadata. Hop-by-hop and protocol headers are dropped. So are the headers that upstreams trust the gateway to set, which prevents clients from spoofing them.
+ * Converts between HTTP headers and gRPC metadata. Hop-by-hop and protocol headers are dropped. So
+ * are the headers that upstreams trust the gateway to set, which prevents clients from spoofing
+ * them.
  */
 final class HeaderTranslation {
   private static final Set<String> RESERVED =
@@ -62,9 +64,7 @@ final class HeaderTranslation {
 
   private HeaderTranslation() {}
 
-  /**
-   * Returns whether a header is reserved, and therefore not forwarded in either direction.
-   */
+  /** Returns whether a header is reserved, and therefore not forwarded in either direction. */
   static boolean isReserved(String name) {
     if (RESERVED.contains(name)) {
       return true;
@@ -77,9 +77,7 @@ final class HeaderTranslation {
     return false;
   }
 
-  /**
-   * Returns whether a name is a valid metadata key; gRPC allows fewer characters than HTTP.
-   */
+  /** Returns whether a name is a valid metadata key; gRPC allows fewer characters than HTTP. */
   static boolean isKey(String name) {
     for (int i = 0; i < name.length(); i++) {
       char c = name.charAt(i);
@@ -99,9 +97,7 @@ final class HeaderTranslation {
     return true;
   }
 
-  /**
-   * Returns the upstream metadata: the client's headers plus the gateway's forwarding headers.
-   */
+  /** Returns the upstream metadata: the client's headers plus the gateway's forwarding headers. */
   static Metadata toMetadata(Exchange exchange) {
     Metadata metadata = new Metadata();
     StringBuilder cookies = null;
@@ -152,9 +148,7 @@ final class HeaderTranslation {
     return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
   }
 
-  /**
-   * Decodes a binary header, which may contain several comma-separated base64 values.
-   */
+  /** Decodes a binary header, which may contain several comma-separated base64 values. */
   private static void putBinary(Metadata metadata, String name, String values) {
     for (String value : values.split(",")) {
       try {

@@ -21,9 +21,7 @@ import io.quorate.gateway.internal.status.HttpStatusCode;
 import java.util.Objects;
 import java.util.Optional;
 
-/**
- * Writes error responses as {@code google.rpc.Status} in JSON.
- */
+/** Writes error responses as {@code google.rpc.Status} in JSON. */
 public final class JsonError {
   private static final JsonSettings DEFAULTS = JsonSettings.defaults();
 
@@ -80,9 +78,7 @@ public final class JsonError {
     exchange.respond(head, body.toByteArray());
   }
 
-  /**
-   * Sends the response to a rejected request, with the exception's trailers as headers.
-   */
+  /** Sends the response to a rejected request, with the exception's trailers as headers. */
   public static void send(Exchange exchange, StatusRuntimeException refusal) {
     Metadata trailers = Objects.requireNonNullElseGet(refusal.getTrailers(), Metadata::new);
     send(exchange, HeaderTranslation.toHeaders(trailers), refusal.getStatus(), trailers, DEFAULTS);

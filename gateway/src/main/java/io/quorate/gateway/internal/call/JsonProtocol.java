@@ -14,7 +14,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol of an HTTP/JSON client. The HTTP status code reports the outcome of the call. Once a streaming response has started, an error is reported as its last element instead.
+ * The protocol of an HTTP/JSON client. The HTTP status code reports the outcome of the call. Once a
+ * streaming response has started, an error is reported as its last element instead.
  */
 final class JsonProtocol implements ClientProtocol {
   /** The metadata by which a service chooses the status code of the response. */

@@ -76,9 +76,7 @@ final class JsonStream {
     tickAfter(heartbeat.dividedBy(2));
   }
 
-  /**
-   * On the first call, sends the response head and returns the body's opening text.
-   */
+  /** On the first call, sends the response head and returns the body's opening text. */
   private String begin(String rawType) {
     if (hasBegun) {
       return "";
@@ -109,9 +107,7 @@ final class JsonStream {
     write(begin("") + form.completed, ByteString.EMPTY, form.end, true);
   }
 
-  /**
-   * Reports an error in a response whose head has already been sent, and ends it.
-   */
+  /** Reports an error in a response whose head has already been sent, and ends it. */
   void fail(String errorJson) {
     stop();
     if (form == StreamForm.RAW) {

@@ -12,7 +12,8 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * Splits a request body into length-prefixed gRPC messages. Each has a one-byte compression flag, a four-byte length and the payload.
+ * Splits a request body into length-prefixed gRPC messages. Each has a one-byte compression flag, a
+ * four-byte length and the payload.
  */
 final class MessageFrames {
   private static final int PREFIX = 5;
@@ -25,13 +26,12 @@ final class MessageFrames {
   private byte[] message = EMPTY;
   private int messageBytes;
 
-  /**
-   * The length declared in the prefix of the current message.
-   */
+  /** The length declared in the prefix of the current message. */
   private int length;
 
   /**
    * Creates the decoder for one request body.
+   *
    * @param bytesMax the maximum message size
    * @param isGzip whether messages may be compressed
    */

@@ -26,7 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Relays the messages of one call between a client and an upstream gRPC service. Back-pressure applies in both directions: each side is read only as fast as the other side accepts data. Confined to the request's event loop.
+ * Relays the messages of one call between a client and an upstream gRPC service. Back-pressure
+ * applies in both directions: each side is read only as fast as the other side accepts data.
+ * Confined to the request's event loop.
  */
 final class Relay extends ClientCall.Listener<byte[]>
     implements Exchange.Listener, ClientProtocol.Messages, Executor {
@@ -50,20 +52,17 @@ final class Relay extends ClientCall.Listener<byte[]>
 
   private @Nullable ClientCall<byte[], byte[]> call;
 
-  /**
-   * Request bytes whose flow-control credit is withheld until the upstream is ready for more.
-   */
+  /** Request bytes whose flow-control credit is withheld until the upstream is ready for more. */
   private int unconsumed;
 
-  /**
-   * Whether reading the response is paused until the client becomes writable.
-   */
+  /** Whether reading the response is paused until the client becomes writable. */
   private boolean isPaused;
 
   private boolean isFinished;
 
   /**
-   * Whether a {@link #guarded} step is running. gRPC callbacks are deferred meanwhile, to prevent reentrancy.
+   * Whether a {@link #guarded} step is running. gRPC callbacks are deferred meanwhile, to prevent
+   * reentrancy.
    */
   private boolean inCallback;
 
@@ -83,6 +82,7 @@ final class Relay extends ClientCall.Listener<byte[]>
 
   /**
    * Starts the upstream call.
+   *
    * @param headers the metadata to send to the upstream
    */
   static Relay start(
@@ -111,7 +111,8 @@ final class Relay extends ClientCall.Listener<byte[]>
     if (importance.isPresent()) {
       options = options.withOption(PolicyInterceptor.IMPORTANCE, importance.get());
     }
-    ClientCall<byte[], byte[]> upstreamCall = target.backend().channel().newCall(target.method(), options);
+    ClientCall<byte[], byte[]> upstreamCall =
+        target.backend().channel().newCall(target.method(), options);
     call = upstreamCall;
     upstreamCall.start(this, headers);
     upstreamCall.request(1);
@@ -146,7 +147,8 @@ final class Relay extends ClientCall.Listener<byte[]>
   }
 
   /**
-   * Enforces the route's timeout during the upload. Once the request is complete, gRPC reports the expiry instead, so that the policy sees a timeout.
+   * Enforces the route's timeout during the upload. Once the request is complete, gRPC reports the
+   * expiry instead, so that the policy sees a timeout.
    */
   private void expireUpload() {
     if (!isFinished && !isRequestComplete) {
@@ -159,7 +161,8 @@ final class Relay extends ClientCall.Listener<byte[]>
   }
 
   /**
-   * Returns whether the idle timeout applies. It excludes the wait for a unary response, which the route's timeout covers, and the wait for a slow reader, which the HTTP server limits.
+   * Returns whether the idle timeout applies. It excludes the wait for a unary response, which the
+   * route's timeout covers, and the wait for a slow reader, which the HTTP server limits.
    */
   private boolean expectsData() {
     return !isPaused
@@ -204,7 +207,8 @@ final class Relay extends ClientCall.Listener<byte[]>
   }
 
   /**
-   * Runs a step unless the call is finished. Any exception fails the call; unexpected ones are also logged.
+   * Runs a step unless the call is finished. Any exception fails the call; unexpected ones are also
+   * logged.
    */
   private void guarded(Runnable step) {
     if (isFinished) {
@@ -329,7 +333,8 @@ final class Relay extends ClientCall.Listener<byte[]>
   }
 
   /**
-   * Rejects a stalled upload. A streaming client may be idle, unless it holds a large partial message.
+   * Rejects a stalled upload. A streaming client may be idle, unless it holds a large partial
+   * message.
    */
   @Override
   public void onStall() {

@@ -5,8 +5,10 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the total memory held by large requests. Thread-safe.
- * 
- * <p>Transcoding needs several times the size of a request, while the limit may be as low as one message. If only one large request is in flight, it may therefore exceed the limit, up to a quarter of the heap.
+ *
+ * <p>Transcoding needs several times the size of a request, while the limit may be as low as one
+ * message. If only one large request is in flight, it may therefore exceed the limit, up to a
+ * quarter of the heap.
  */
 public final class RequestMemory {
   /** The first bytes of each call, which count as transport buffers instead. */
@@ -17,21 +19,18 @@ public final class RequestMemory {
   private final long limitBytes;
   private final AtomicLong usedBytes = new AtomicLong();
 
-  /**
-   * Creates a budget of {@code limitBytes} that all requests share.
-   */
+  /** Creates a budget of {@code limitBytes} that all requests share. */
   public RequestMemory(long limitBytes) {
     this.limitBytes = limitBytes;
   }
 
-  /**
-   * The memory charged to one call. Not thread-safe.
-   */
+  /** The memory charged to one call. Not thread-safe. */
   final class Share {
     private long bytes;
 
     /**
-     * Charges more bytes, and throws if the limit is exceeded. The caller must release them even then.
+     * Charges more bytes, and throws if the limit is exceeded. The caller must release them even
+     * then.
      */
     void add(int more) {
       long before = counted();
@@ -46,9 +45,7 @@ public final class RequestMemory {
       }
     }
 
-    /**
-     * Releases any charge above {@code maxBytes}.
-     */
+    /** Releases any charge above {@code maxBytes}. */
     void shrinkTo(long maxBytes) {
       long before = counted();
       bytes = Math.min(bytes, maxBytes);

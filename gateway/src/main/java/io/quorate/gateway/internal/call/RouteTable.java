@@ -23,17 +23,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Maps requests to gRPC methods. Immutable: a reload builds a new table.
- */
+/** Maps requests to gRPC methods. Immutable: a reload builds a new table. */
 public final class RouteTable {
-  /**
-   * The name of the catch-all route, which serves every service without its own route.
-   */
+  /** The name of the catch-all route, which serves every service without its own route. */
   public static final String ANY_SERVICE = "*";
 
   /**
-   * The accepted gRPC paths. Percent escapes and dot segments are excluded, because an upstream could normalize them into the path of another service and so bypass its access control.
+   * The accepted gRPC paths. Percent escapes and dot segments are excluded, because an upstream
+   * could normalize them into the path of another service and so bypass its access control.
    */
   private static final Pattern GRPC_PATH = Pattern.compile("/(\\w[\\w.-]*)/\\w[\\w.-]*");
 
@@ -57,9 +54,7 @@ public final class RouteTable {
     this.fallback = builder.fallback;
   }
 
-  /**
-   * Builds a table, one service at a time.
-   */
+  /** Builds a table, one service at a time. */
   public static final class Builder {
     private final JsonSettings settings;
     private final Map<String, Target> methods = new HashMap<>();
@@ -71,15 +66,14 @@ public final class RouteTable {
     private final List<ServiceDescriptor> descriptors = new ArrayList<>();
     private Function<Exchange, Exchange.@Nullable Listener> fallback = exchange -> null;
 
-    /**
-     * Creates an empty builder whose routes transcode with the given settings.
-     */
+    /** Creates an empty builder whose routes transcode with the given settings. */
     public Builder(JsonSettings settings) {
       this.settings = settings;
     }
 
     /**
      * Adds a service and the routes of its {@code google.api.http} annotations.
+     *
      * @param others additional rules, each with a method name as its selector
      * @throws IllegalArgumentException if a rule is invalid; the message names the method
      */
@@ -104,18 +98,14 @@ public final class RouteTable {
       return this;
     }
 
-    /**
-     * Adds a service for gRPC and gRPC-Web clients only, without JSON transcoding.
-     */
+    /** Adds a service for gRPC and gRPC-Web clients only, without JSON transcoding. */
     public Builder addPassedThrough(String service, Backend backend) {
       lines.add("gRPC   /" + service + "/*");
       services.put(service, backend);
       return this;
     }
 
-    /**
-     * Adds a service whose descriptor is not available yet. gRPC clients can already call it.
-     */
+    /** Adds a service whose descriptor is not available yet. gRPC clients can already call it. */
     public Builder addUnknown(String service, Backend backend, String why) {
       lines.add(service + ": its paths are not known yet: " + why);
       services.put(service, backend);
@@ -156,9 +146,7 @@ public final class RouteTable {
       }
     }
 
-    /**
-     * Returns the table. The builder must not be used afterwards.
-     */
+    /** Returns the table. The builder must not be used afterwards. */
     public RouteTable build() {
       return new RouteTable(this);
     }
@@ -187,9 +175,7 @@ public final class RouteTable {
     return "/" + method.getService().getFullName() + "/" + method.getName();
   }
 
-  /**
-   * Returns the target for a gRPC path, {@code /SERVICE/METHOD}, or null if it has no route.
-   */
+  /** Returns the target for a gRPC path, {@code /SERVICE/METHOD}, or null if it has no route. */
   @Nullable Target method(String path) {
     Target known = methods.get(path);
     if (known != null) {
@@ -239,9 +225,7 @@ public final class RouteTable {
     return fallback.apply(exchange);
   }
 
-  /**
-   * Returns the services whose descriptors are not available yet.
-   */
+  /** Returns the services whose descriptors are not available yet. */
   public Set<String> unknown() {
     return unknown;
   }
@@ -257,16 +241,12 @@ public final class RouteTable {
         != CallRules.Visibility.ALL;
   }
 
-  /**
-   * Returns the transcoding rules in the order in which they were added.
-   */
+  /** Returns the transcoding rules in the order in which they were added. */
   public List<JsonRule> bindings() {
     return bindings;
   }
 
-  /**
-   * Returns a human-readable line for each rule, and for each service without a descriptor.
-   */
+  /** Returns a human-readable line for each rule, and for each service without a descriptor. */
   public List<String> lines() {
     return lines;
   }

@@ -11,9 +11,7 @@ import io.grpc.MethodDescriptor;
 import io.quorate.gateway.internal.http.Exchange;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Splits calls between the stable and the canary version of a service, based on their headers.
- */
+/** Splits calls between the stable and the canary version of a service, based on their headers. */
 public final class SplitChannel extends Channel {
   private final String service;
   private final Canary canary;
@@ -22,6 +20,7 @@ public final class SplitChannel extends Channel {
 
   /**
    * Creates a channel over both versions.
+   *
    * @param stable receives the calls that {@code canary} does not select
    * @param candidate receives the calls that {@code canary} selects
    */

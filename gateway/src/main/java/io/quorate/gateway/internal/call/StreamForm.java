@@ -5,9 +5,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * The framing of a server stream's messages in an HTTP response body.
- */
+/** The framing of a server stream's messages in an HTTP response body. */
 enum StreamForm {
   /** An array: {@code [{…},{…}]}. */
   ARRAY("application/json", "[", "", ",", "", "]", " ", ""),
@@ -15,9 +13,7 @@ enum StreamForm {
   /** Newline-delimited JSON: a message on each line. */
   LINES("application/x-ndjson", "", "", "", "\n", "", " ", ""),
 
-  /**
-   * Server-sent events, for the {@code EventSource} API of browsers.
-   */
+  /** Server-sent events, for the {@code EventSource} API of browsers. */
   EVENTS(
       "text/event-stream",
       "",
@@ -28,9 +24,7 @@ enum StreamForm {
       ":\n\n",
       "event: end\nid: " + StreamForm.END_ID + "\ndata:\n\n"),
 
-  /**
-   * The raw data of each {@code google.api.HttpBody}. The first message sets the content type.
-   */
+  /** The raw data of each {@code google.api.HttpBody}. The first message sets the content type. */
   RAW("application/octet-stream", "", "", "", "", "", "", "");
 
   /** The id of the last event of a completed stream. A browser sends it back when it reconnects. */
@@ -71,7 +65,9 @@ enum StreamForm {
   }
 
   /**
-   * Negotiates the framing from the {@code Accept} header (RFC 9110 §12.5.1). The highest weight wins, and ties go to the framing that is easiest to parse incrementally. The default is {@link #ARRAY}.
+   * Negotiates the framing from the {@code Accept} header (RFC 9110 §12.5.1). The highest weight
+   * wins, and ties go to the framing that is easiest to parse incrementally. The default is {@link
+   * #ARRAY}.
    */
   static StreamForm accepted(List<CharSequence> accept) {
     List<String> ranges = List.of(String.join(",", accept).toLowerCase(Locale.ROOT).split(","));
@@ -93,9 +89,7 @@ enum StreamForm {
     return weight.find() ? Double.parseDouble(weight.group(1)) : 1;
   }
 
-  /**
-   * Formats an error as the last element of a stream.
-   */
+  /** Formats an error as the last element of a stream. */
   String error(String json) {
     return this == EVENTS
         ? "event: error\n" + before + json + after

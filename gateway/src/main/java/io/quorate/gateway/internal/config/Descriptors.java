@@ -100,9 +100,7 @@ final class Descriptors {
     return known.get(key);
   }
 
-  /**
-   * Describes a failure, including the cause, which holds the address of a failed connection.
-   */
+  /** Describes a failure, including the cause, which holds the address of a failed connection. */
   private static String why(Exception e) {
     return e instanceof StatusException && e.getCause() != null
         ? e.getMessage() + ": " + e.getCause().getMessage()

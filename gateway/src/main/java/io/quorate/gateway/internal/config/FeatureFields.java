@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
 /** Reads the keys {@code gzip}, {@code request_id}, {@code json} and {@code grpc}. */
 final class FeatureFields {
   /**
-   * Headers that must not be repurposed. Using one for the request ID would overwrite credentials or trace context, or write them to the log.
+   * Headers that must not be repurposed. Using one for the request ID would overwrite credentials
+   * or trace context, or write them to the log.
    */
   static final Set<String> RESERVED =
       Set.of("authorization", "cookie", "set-cookie", "x-api-key", "traceparent", "tracestate");

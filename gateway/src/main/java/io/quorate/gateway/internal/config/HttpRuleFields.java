@@ -58,7 +58,8 @@ final class HttpRuleFields {
       List<Declared> general =
           declared.stream().filter(each -> each.covers(prefix, HttpRoute.ANY)).toList();
       for (String method : methods) {
-        List<Declared> chain = declared.stream().filter(each -> each.covers(prefix, method)).toList();
+        List<Declared> chain =
+            declared.stream().filter(each -> each.covers(prefix, method)).toList();
         boolean isNew = !chain.isEmpty() && chain.getLast().path.equals(prefix);
         if (isNew && (method.equals(HttpRoute.ANY) || !chain.equals(general))) {
           HttpRoute.Rule rule = base;

@@ -46,8 +46,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Holds the active routes and reloads them atomically: an invalid configuration changes nothing.
- * 
- * <p>Descriptors are refreshed periodically, and missing ones are retried with backoff. While a lookup fails, the service keeps its previous descriptor. Without any descriptor it serves only gRPC and gRPC-Web clients.
+ *
+ * <p>Descriptors are refreshed periodically, and missing ones are retried with backoff. While a
+ * lookup fails, the service keeps its previous descriptor. Without any descriptor it serves only
+ * gRPC and gRPC-Web clients.
  */
 public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LiveRoutes.class);
@@ -56,16 +58,12 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
 
   private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(30);
 
-  /**
-   * An immutable snapshot of the configuration. Each request uses exactly one.
-   */
+  /** An immutable snapshot of the configuration. Each request uses exactly one. */
   record Revision(long number, Edge edge, RouteTable table, AccessControl docsGuard) {}
 
   private final List<ClientInterceptor> filters;
 
-  /**
-   * The interval at which descriptors are polled for changes.
-   */
+  /** The interval at which descriptors are polled for changes. */
   private final Duration refreshInterval;
 
   private final Timers timers = Timers.system("quorate-gateway");
@@ -81,9 +79,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
   private Set<ChannelKey> used = Set.of();
   private HttpRoutes httpRoutes = HttpRoutes.NONE;
 
-  /**
-   * Counts configuration changes, so that a stale refresh cannot reinstall an earlier file.
-   */
+  /** Counts configuration changes, so that a stale refresh cannot reinstall an earlier file. */
   private int generation;
 
   private Timers.Timer next = () -> {};
@@ -91,6 +87,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
 
   /**
    * Creates an instance that has no routes until {@link #change} is called.
+   *
    * @param meters receives the metrics of the routes' policies
    * @param filters interceptors for the calls of all services
    */
@@ -118,15 +115,14 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
     return builtin;
   }
 
-  /**
-   * Returns the active snapshot. Requires a successful {@link #change}.
-   */
+  /** Returns the active snapshot. Requires a successful {@link #change}. */
   Revision revision() {
     return requireNonNull(revision, "revision");
   }
 
   /**
    * Replaces the routes with those of a configuration file.
+   *
    * @throws GatewayConfigException if they are invalid; nothing changes in that case
    */
   public void change(GatewayFile file) {
@@ -220,7 +216,8 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
   }
 
   /**
-   * Checks that each rule names an existing method, because a misspelled rule would leave its method unprotected. A refresh only warns, since the upstream may have removed the method.
+   * Checks that each rule names an existing method, because a misspelled rule would leave its
+   * method unprotected. A refresh only warns, since the upstream may have removed the method.
    */
   private static void checkMethods(ServiceRoute route, ServiceDescriptor service, boolean isNew) {
     for (MethodRule rule : route.methods()) {
@@ -250,9 +247,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
     return new Backend(channel, guards.of(route.guard()), route.calls(), methods);
   }
 
-  /**
-   * Builds a channel that applies the header rules, then the filters, then the canary split.
-   */
+  /** Builds a channel that applies the header rules, then the filters, then the canary split. */
   private Channel filtered(
       ServiceRoute route, Optional<PolicyConfig> policy, GatewayFile file, Set<ChannelKey> keys) {
     Function<String, Channel> to =

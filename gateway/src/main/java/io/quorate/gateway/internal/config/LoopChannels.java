@@ -21,7 +21,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A channel to one upstream that keeps separate connections for each event loop, so that a call stays on its client's thread. It also counts the calls in flight.
+ * A channel to one upstream that keeps separate connections for each event loop, so that a call
+ * stays on its client's thread. It also counts the calls in flight.
  */
 final class LoopChannels extends Channel {
   private final BiFunction<EventLoop, @Nullable BufferBudget, ManagedChannel> open;
@@ -32,6 +33,7 @@ final class LoopChannels extends Channel {
 
   /**
    * Creates a channel whose per-loop channels are opened on first use.
+   *
    * @param open opens the channel for an event loop
    * @param control the event loop for the gateway's own calls, such as reflection
    */

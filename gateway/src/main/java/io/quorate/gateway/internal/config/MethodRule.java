@@ -77,9 +77,7 @@ record MethodRule(
         service.heartbeat());
   }
 
-  /**
-   * Returns a human-readable description of the rule.
-   */
+  /** Returns a human-readable description of the rule. */
   String line() {
     String access = guard.describe(calls.timeout(), policy.isPresent());
     return "  rule "

@@ -11,9 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/**
- * Reads a text file in UTF-8, or in UTF-16 with a byte-order mark.
- */
+/** Reads a text file in UTF-8, or in UTF-16 with a byte-order mark. */
 final class TextFile {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
 
@@ -35,9 +33,7 @@ final class TextFile {
     }
   }
 
-  /**
-   * Describes a read failure. The messages of the JDK's file exceptions contain only the path.
-   */
+  /** Describes a read failure. The messages of the JDK's file exceptions contain only the path. */
   static String why(IOException e) {
     return e instanceof NoSuchFileException
         ? "no such file"

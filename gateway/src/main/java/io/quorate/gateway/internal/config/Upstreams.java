@@ -40,12 +40,14 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owns the gRPC channels to upstreams. Routes with the same {@link ChannelKey} share a channel, which also survives reloads.
+ * Owns the gRPC channels to upstreams. Routes with the same {@link ChannelKey} share a channel,
+ * which also survives reloads.
  */
 final class Upstreams implements AutoCloseable {
 
   /**
    * The settings that identify a channel.
+   *
    * @param limits determine the maximum response size and the flow-control window
    */
   record ChannelKey(
@@ -54,9 +56,7 @@ final class Upstreams implements AutoCloseable {
       Optional<ClientTls> tls,
       Optional<RegistryAccess> etcd,
       HttpLimits limits) {
-    /**
-     * Replaces the record's generated method, whose method handles slow down startup.
-     */
+    /** Replaces the record's generated method, whose method handles slow down startup. */
     @Override
     public int hashCode() {
       return target.hashCode();
@@ -112,15 +112,14 @@ final class Upstreams implements AutoCloseable {
   private final MeterRegistry meters;
   private final Map<ChannelKey, LoopChannels> channels = new ConcurrentHashMap<>();
 
-  /**
-   * Channels that no route uses any more, and that wait to be shut down.
-   */
+  /** Channels that no route uses any more, and that wait to be shut down. */
   private final Set<LoopChannels> retired = ConcurrentHashMap.newKeySet();
 
   private final Map<RegistryAccess, Registry> registries = new HashMap<>();
 
   /**
    * Creates an empty set of channels.
+   *
    * @param meters receives the metrics of the routes' policies
    */
   Upstreams(Timers timers, MeterRegistry meters) {
@@ -204,6 +203,7 @@ final class Upstreams implements AutoCloseable {
 
   /**
    * Reads a base64-encoded configuration entry from the registry, and decodes it.
+   *
    * @param place {@code registry:///CONFIGURATION/ENTRY}
    * @throws IOException if the registry does not respond
    * @throws IllegalArgumentException if there is no such entry
@@ -229,7 +229,9 @@ final class Upstreams implements AutoCloseable {
   }
 
   /**
-   * Retires the channels that are not in {@code used}, and shuts each down after its last call. Even an idle channel gets a grace period, because a request that was routed by the previous table may not have started its call yet.
+   * Retires the channels that are not in {@code used}, and shuts each down after its last call.
+   * Even an idle channel gets a grace period, because a request that was routed by the previous
+   * table may not have started its call yet.
    */
   void keep(Set<ChannelKey> used) {
     channels

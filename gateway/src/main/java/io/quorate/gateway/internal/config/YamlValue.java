@@ -84,9 +84,7 @@ final class YamlValue {
         : "%s:%d:%d: ".formatted(file, mark.getLine() + 1, mark.getColumn() + 1);
   }
 
-  /**
-   * Returns the fields of a mapping, and rejects unknown or duplicate names.
-   */
+  /** Returns the fields of a mapping, and rejects unknown or duplicate names. */
   YamlFields fields(String... known) {
     if (!(node instanceof MappingNode mapping)) {
       throw wrong("fields: " + String.join(", ", known));
@@ -108,16 +106,12 @@ final class YamlValue {
     return new YamlFields(this, fields);
   }
 
-  /**
-   * Like {@link #fields}, but accepts a scalar or list as shorthand for the first field.
-   */
+  /** Like {@link #fields}, but accepts a scalar or list as shorthand for the first field. */
   YamlFields fieldsOrFirst(String... known) {
     return isMapping() ? fields(known) : new YamlFields(this, Map.of(known[0], this));
   }
 
-  /**
-   * Parses a mapping with user-defined keys.
-   */
+  /** Parses a mapping with user-defined keys. */
   <K, V> Map<K, V> entries(Function<String, K> names, Function<String, V> values) {
     if (!(node instanceof MappingNode mapping)) {
       throw wrong("NAME: VALUE");
@@ -133,9 +127,7 @@ final class YamlValue {
     return entries;
   }
 
-  /**
-   * Returns the elements of a list. A single value is treated as a list of one element.
-   */
+  /** Returns the elements of a list. A single value is treated as a list of one element. */
   List<YamlValue> items() {
     if (!(node instanceof SequenceNode sequence)) {
       return List.of(this);
@@ -208,6 +200,7 @@ final class YamlValue {
 
   /**
    * Parses this scalar, and adds its position in the file to any error.
+   *
    * @param parser throws {@link IllegalArgumentException} for invalid text
    */
   <T> T parse(Function<String, T> parser) {
@@ -226,9 +219,7 @@ final class YamlValue {
     }
   }
 
-  /**
-   * Returns this value as a path, resolved against the directory of the configuration file.
-   */
+  /** Returns this value as a path, resolved against the directory of the configuration file. */
   Path path() {
     return Optional.ofNullable(file.toAbsolutePath().getParent()).orElse(file).resolve(text());
   }

@@ -89,9 +89,7 @@ final class Compression implements Exchange.Handler {
     return elements(headers, HttpHeaderNames.CACHE_CONTROL).contains("no-transform");
   }
 
-  /**
-   * A body of unknown length counts as large enough, because its headers cannot be delayed.
-   */
+  /** A body of unknown length counts as large enough, because its headers cannot be delayed. */
   private static boolean isCompressible(Http2Headers response) {
     return COMPRESSIBLE.matcher(response.get(HttpHeaderNames.CONTENT_TYPE, "")).matches()
         && response.getLong(HttpHeaderNames.CONTENT_LENGTH, BYTES_MIN) >= BYTES_MIN

@@ -27,9 +27,7 @@ final class GzipEncoder {
   private byte[] history = new byte[0];
   private boolean hasBegun;
 
-  /**
-   * The uncompressed size modulo 2³², for the gzip trailer.
-   */
+  /** The uncompressed size modulo 2³², for the gzip trailer. */
   private int length;
 
   /** Compresses the next part, and releases it. */

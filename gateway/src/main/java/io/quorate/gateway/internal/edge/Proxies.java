@@ -61,7 +61,8 @@ public final class Proxies implements Exchange.Handler {
   }
 
   /**
-   * One proxy's report of the request that it received. Values are unvalidated, and empty if absent.
+   * One proxy's report of the request that it received. Values are unvalidated, and empty if
+   * absent.
    */
   private record Hop(String address, String scheme, String host) {}
 

@@ -42,7 +42,8 @@ final class RequestIds implements Exchange.Handler {
   }
 
   /**
-   * Returns a version 4 UUID. Request IDs need not be secret, so this avoids the lock contention of {@link UUID#randomUUID}.
+   * Returns a version 4 UUID. Request IDs need not be secret, so this avoids the lock contention of
+   * {@link UUID#randomUUID}.
    */
   private static String randomUuid() {
     ThreadLocalRandom random = ThreadLocalRandom.current();

@@ -112,7 +112,8 @@ final class RequestSpans {
   }
 
   /**
-   * Names the span after its gRPC method or route, and ends it. Client errors do not mark it as failed.
+   * Names the span after its gRPC method or route, and ends it. Client errors do not mark it as
+   * failed.
    */
   static void end(Span span, String method, RequestLabels labels, String why) {
     if (span.isRecording()) {

@@ -61,7 +61,8 @@ public record ClaimHeaders(Map<Metadata.Key<String>, String> claims) {
   }
 
   /**
-   * Looks up a claim by its exact name, which may be a URL with dots, or else as a dotted path into nested objects.
+   * Looks up a claim by its exact name, which may be a URL with dots, or else as a dotted path into
+   * nested objects.
    */
   private static @Nullable Object find(Map<?, ?> object, String name) {
     Object found = object.get(name);

@@ -51,9 +51,7 @@ public record GuardRules(
     return !isPublic && callers.areRequired();
   }
 
-  /**
-   * Returns a human-readable summary of these rules, the timeout and the policy.
-   */
+  /** Returns a human-readable summary of these rules, the timeout and the policy. */
   public String describe(Optional<Duration> timeout, boolean hasPolicy) {
     List<String> parts = new ArrayList<>(List.of(needsCaller() ? "authenticated" : "public"));
     if (!scopes.isEmpty()) {
@@ -71,9 +69,7 @@ public record GuardRules(
     return String.join(", ", parts);
   }
 
-  /**
-   * Replaces the record's generated method, whose method handles slow down startup.
-   */
+  /** Replaces the record's generated method, whose method handles slow down startup. */
   @Override
   public int hashCode() {
     return name.hashCode();

@@ -7,7 +7,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a token from a cookie, with protection against cross-site request forgery (CSRF). Browsers also attach cookies to cross-site requests, including WebSocket handshakes, so the cookie is accepted only if the request comes from a trusted origin.
+ * Reads a token from a cookie, with protection against cross-site request forgery (CSRF). Browsers
+ * also attach cookies to cross-site requests, including WebSocket handshakes, so the cookie is
+ * accepted only if the request comes from a trusted origin.
  */
 final class TokenCookie {
   private TokenCookie() {}

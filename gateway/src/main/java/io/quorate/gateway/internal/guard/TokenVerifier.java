@@ -46,6 +46,7 @@ final class TokenVerifier {
 
   /**
    * The keys and claim checks for one trusted issuer.
+   *
    * @param prefix precedes the subject in a caller's name
    */
   private record Trusted(

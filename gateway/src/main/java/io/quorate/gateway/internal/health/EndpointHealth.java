@@ -12,8 +12,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Passive health checking (outlier detection) for one endpoint. Thread-safe.
- * 
- * <p>Consecutive failures eject the endpoint, unless it is the last one of its target. After a backoff, one request at a time probes it, and the first success readmits it.
+ *
+ * <p>Consecutive failures eject the endpoint, unless it is the last one of its target. After a
+ * backoff, one request at a time probes it, and the first success readmits it.
  */
 public final class EndpointHealth {
   private static final Logger LOG = LoggerFactory.getLogger(EndpointHealth.class);
@@ -166,9 +167,7 @@ public final class EndpointHealth {
     probeDueNanos = nanos() + nanos;
   }
 
-  /**
-   * Ends an inconclusive attempt. If it was the probe, another follows after the same backoff.
-   */
+  /** Ends an inconclusive attempt. If it was the probe, another follows after the same backoff. */
   void released(Visit visit) {
     if (isEjected) {
       lock.lock();

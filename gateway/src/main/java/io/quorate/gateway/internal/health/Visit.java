@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 /** One attempt at one endpoint. Only the first outcome that is reported counts. Thread-safe. */
 public final class Visit {
   /**
-   * The minimum wait before a cancellation suggests a hung endpoint rather than an impatient client.
+   * The minimum wait before a cancellation suggests a hung endpoint rather than an impatient
+   * client.
    */
   private static final long HANG_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -82,7 +83,8 @@ public final class Visit {
   }
 
   /**
-   * Reports that the attempt was cancelled. On a route without a timeout, this is the only sign of a hung endpoint.
+   * Reports that the attempt was cancelled. On a route without a timeout, this is the only sign of
+   * a hung endpoint.
    */
   public void abandoned() {
     timedOutIfOlderThan(HANG_NANOS_MIN);

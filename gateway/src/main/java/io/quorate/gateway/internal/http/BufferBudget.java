@@ -8,7 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the total bytes buffered between clients and upstreams. The gateway applies back-pressure and then sheds load as usage grows; see {@link Level}. Thread-safe.
+ * Limits the total bytes buffered between clients and upstreams. The gateway applies back-pressure
+ * and then sheds load as usage grows; see {@link Level}. Thread-safe.
  */
 public final class BufferBudget {
   private static final Logger LOG = LoggerFactory.getLogger(BufferBudget.class);
@@ -90,9 +91,7 @@ public final class BufferBudget {
         .asRuntimeException();
   }
 
-  /**
-   * The bytes charged to one owner, which must release them all. Confined to one thread.
-   */
+  /** The bytes charged to one owner, which must release them all. Confined to one thread. */
   public final class Share {
     private long bytes;
 
@@ -101,9 +100,7 @@ public final class BufferBudget {
       return bytes;
     }
 
-    /**
-     * Sets the charge, even if that exceeds the budget.
-     */
+    /** Sets the charge, even if that exceeds the budget. */
     public void set(long total) {
       long granules = total / GRANULE_BYTES - bytes / GRANULE_BYTES;
       bytes = total;

@@ -1,12 +1,8 @@
 package io.quorate.gateway.internal.http;
 
-/**
- * Pipeline events for the two phases of a graceful shutdown.
- */
+/** Pipeline events for the two phases of a graceful shutdown. */
 enum Drain {
-  /**
-   * Asks the client to send no more requests. Requests already in flight are still served.
-   */
+  /** Asks the client to send no more requests. Requests already in flight are still served. */
   ANNOUNCE,
 
   /** Closes the connection as soon as it has no request. */

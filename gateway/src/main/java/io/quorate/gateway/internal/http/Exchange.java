@@ -350,9 +350,7 @@ public abstract sealed class Exchange implements Response permits Http1Exchange,
     data(Unpooled.wrappedBuffer(body), true);
   }
 
-  /**
-   * Returns flow-control credit for consumed body bytes, so that the client can send more.
-   */
+  /** Returns flow-control credit for consumed body bytes, so that the client can send more. */
   public void consumed(int bytes) {
     if (bytes > 0 && unconsumed > 0) {
       unconsumed -= bytes;

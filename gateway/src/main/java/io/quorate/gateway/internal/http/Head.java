@@ -6,9 +6,7 @@ import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
 
-/**
- * Helpers for response headers. Constants are {@link AsciiString}s, which Netty encodes faster.
- */
+/** Helpers for response headers. Constants are {@link AsciiString}s, which Netty encodes faster. */
 public final class Head {
   /** The status {@code 200}. */
   public static final AsciiString OK = HttpResponseStatus.OK.codeAsText();
@@ -17,9 +15,7 @@ public final class Head {
 
   private Head() {}
 
-  /**
-   * Returns empty headers without name validation: names are constants or gRPC metadata keys.
-   */
+  /** Returns empty headers without name validation: names are constants or gRPC metadata keys. */
   public static Http2Headers empty() {
     return new DefaultHttp2Headers(false, BUCKETS);
   }

@@ -20,9 +20,7 @@ import org.jspecify.annotations.Nullable;
 // A write that fails closes the connection, which ends its requests.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Http1Exchange extends Exchange {
-  /**
-   * A large body is written in parts, so that each completed write shows the client's progress.
-   */
+  /** A large body is written in parts, so that each completed write shows the client's progress. */
   private static final int PART_BYTES = 64 << 10;
 
   private final Http1Handler owner;
@@ -175,9 +173,7 @@ final class Http1Exchange extends Exchange {
     context.pipeline().remove(RequestDecoder.class);
   }
 
-  /**
-   * Writes all but the last part of the data, and returns that part.
-   */
+  /** Writes all but the last part of the data, and returns that part. */
   private ByteBuf lastPart(ByteBuf data) {
     while (data.readableBytes() > PART_BYTES) {
       write(data.readRetainedSlice(PART_BYTES), false);
@@ -263,9 +259,7 @@ final class Http1Exchange extends Exchange {
       boolean isBodiless = Head.forbidsBody(headers) || method().equals("HEAD");
       if (isEnd && !isBodiless) {
         headers.set(HttpHeaderNames.CONTENT_LENGTH, "0");
-      } else if (!isBodiless
-          && !isHttp10
-          && !headers.contains(HttpHeaderNames.CONTENT_LENGTH)) {
+      } else if (!isBodiless && !isHttp10 && !headers.contains(HttpHeaderNames.CONTENT_LENGTH)) {
         isChunked = true;
         headers.set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
       }

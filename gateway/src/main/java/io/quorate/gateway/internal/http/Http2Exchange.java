@@ -29,9 +29,7 @@ final class Http2Exchange extends Exchange {
   private final IdleTracker body = new IdleTracker();
   private final IdleTracker unread = new IdleTracker();
 
-  /**
-   * The stream's send window at the last tick. A change shows that data was sent.
-   */
+  /** The stream's send window at the last tick. A change shows that data was sent. */
   private int window;
 
   Http2Exchange(
@@ -182,9 +180,7 @@ final class Http2Exchange extends Exchange {
     }
   }
 
-  /**
-   * Asks the client to stop sending its body after a complete response (RFC 9113 §8.1).
-   */
+  /** Asks the client to stop sending its body after a complete response (RFC 9113 §8.1). */
   void refuseRest() {
     if (!isRequestComplete && !isClosed()) {
       sendReset(Http2Error.NO_ERROR);

@@ -81,13 +81,12 @@ final class Http2Handler extends Http2ConnectionHandler {
     }
   }
 
-  /**
-   * The payload of the PING that follows the first GOAWAY of a graceful shutdown.
-   */
+  /** The payload of the PING that follows the first GOAWAY of a graceful shutdown. */
   private static final long DRAIN_PING = 1;
 
   /**
-   * Netty closes the whole connection if headers far exceed its limit. It is therefore given this multiple of the configured limit, which this class enforces for each stream.
+   * Netty closes the whole connection if headers far exceed its limit. It is therefore given this
+   * multiple of the configured limit, which this class enforces for each stream.
    */
   private static final long HEADER_TOLERANCE = 4;
 
@@ -170,7 +169,8 @@ final class Http2Handler extends Http2ConnectionHandler {
   }
 
   /**
-   * Shuts down gracefully (RFC 9113 §6.8). The first GOAWAY still accepts streams that are in transit; the second follows a round trip later and names the last accepted stream.
+   * Shuts down gracefully (RFC 9113 §6.8). The first GOAWAY still accepts streams that are in
+   * transit; the second follows a round trip later and names the last accepted stream.
    */
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {

@@ -7,11 +7,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Detects an idle timeout by counting timer ticks without progress. Each connection has one timer that ticks several times per {@link HttpLimits#idle}, so requests need no timers of their own.
+ * Detects an idle timeout by counting timer ticks without progress. Each connection has one timer
+ * that ticks several times per {@link HttpLimits#idle}, so requests need no timers of their own.
  */
 final class IdleTracker {
   /**
-   * The minimum number of body bytes that counts as progress, so that a client cannot keep a request open by trickling data.
+   * The minimum number of body bytes that counts as progress, so that a client cannot keep a
+   * request open by trickling data.
    */
   private static final int BODY_BYTES = 16 << 10;
 
@@ -45,6 +47,7 @@ final class IdleTracker {
 
   /**
    * Counts a tick.
+   *
    * @param isWaiting whether progress is expected now
    * @return whether the idle timeout has elapsed without progress
    */

@@ -32,9 +32,7 @@ final class ProtocolSelector extends ByteToMessageDecoder {
                 () -> context.close(), server.limits().idle().toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /**
-   * Cancels the idle timer, once the protocol is selected or the connection is closed.
-   */
+  /** Cancels the idle timer, once the protocol is selected or the connection is closed. */
   @Override
   protected void handlerRemoved0(ChannelHandlerContext context) {
     if (timer != null) {

@@ -3,9 +3,7 @@ package io.quorate.gateway.internal.http;
 import io.netty.util.AsciiString;
 import java.util.Set;
 
-/**
- * Recognizes the forwarding headers that servers trust because they expect a proxy to set them.
- */
+/** Recognizes the forwarding headers that servers trust because they expect a proxy to set them. */
 public final class ProxyHeaders {
   /** The prefix of most such headers. */
   public static final String PREFIX = "x-forwarded-";

@@ -32,7 +32,8 @@ final class RequestDecoder extends HttpRequestDecoder {
   }
 
   /**
-   * Rejects ambiguous framing, which enables request smuggling. Older Netty versions would accept it.
+   * Rejects ambiguous framing, which enables request smuggling. Older Netty versions would accept
+   * it.
    */
   @Override
   protected void handleTransferEncodingChunkedWithContentLength(HttpMessage message) {

@@ -3,7 +3,9 @@ package io.quorate.gateway.internal.http;
 import java.time.Duration;
 
 /**
- * Detects an HTTP/2 Rapid Reset attack (CVE-2023-44487) without penalizing a client whose deadlines expire. A stream that is cancelled right after its start takes a token, and every other stream returns one.
+ * Detects an HTTP/2 Rapid Reset attack (CVE-2023-44487) without penalizing a client whose deadlines
+ * expire. A stream that is cancelled right after its start takes a token, and every other stream
+ * returns one.
  */
 final class ResetBudget {
   private static final long EARLY_NANOS = Duration.ofMillis(10).toNanos();

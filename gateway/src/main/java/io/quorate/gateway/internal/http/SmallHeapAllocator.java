@@ -6,7 +6,9 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.UnpooledHeapByteBuf;
 
 /**
- * Allocates small buffers on the heap, and all others from Netty's direct pool. Codecs allocate a buffer for each frame header, which {@link WriteCoalescer} soon copies, so pooling it costs more than it saves.
+ * Allocates small buffers on the heap, and all others from Netty's direct pool. Codecs allocate a
+ * buffer for each frame header, which {@link WriteCoalescer} soon copies, so pooling it costs more
+ * than it saves.
  */
 final class SmallHeapAllocator extends AbstractByteBufAllocator {
   static final SmallHeapAllocator INSTANCE = new SmallHeapAllocator();

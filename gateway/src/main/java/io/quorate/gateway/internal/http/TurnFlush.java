@@ -2,9 +2,7 @@ package io.quorate.gateway.internal.http;
 
 import java.util.concurrent.Executor;
 
-/**
- * Coalesces a connection's flushes into one per event loop iteration (a "turn").
- */
+/** Coalesces a connection's flushes into one per event loop iteration (a "turn"). */
 public final class TurnFlush {
   private final Executor loop;
   private final Runnable flush;

@@ -11,7 +11,8 @@ final class WaitClock {
   private static final int UPSTREAM = -1;
 
   /**
-   * The weight of the time after the request is complete. The upstream counts as the slower side once this phase makes up a fifth of the total, however slow the upload was.
+   * The weight of the time after the request is complete. The upstream counts as the slower side
+   * once this phase makes up a fifth of the total, however slow the upload was.
    */
   private static final int RESPONSE = -4;
 

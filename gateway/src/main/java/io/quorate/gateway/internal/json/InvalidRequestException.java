@@ -20,9 +20,7 @@ public final class InvalidRequestException extends IllegalArgumentException {
     this.found = found;
   }
 
-  /**
-   * Truncates a field path or value, which may quote arbitrarily long client input.
-   */
+  /** Truncates a field path or value, which may quote arbitrarily long client input. */
   private static String shortened(String text) {
     return text.length() <= CHARS_MAX ? text : text.substring(0, CHARS_MAX) + "…";
   }

@@ -15,25 +15,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Matches the method and path of a request against a trie of path templates.
- * 
- * <p>The most specific rule wins: from left to right, a literal takes precedence over {@code *}, and {@code *} over {@code **}. Text after the last colon is a custom verb if a rule with that verb matches; otherwise it is part of the last segment. A rule replaces an earlier one with the same method and path.
- * 
+ *
+ * <p>The most specific rule wins: from left to right, a literal takes precedence over {@code *},
+ * and {@code *} over {@code **}. Text after the last colon is a custom verb if a rule with that
+ * verb matches; otherwise it is part of the last segment. A rule replaces an earlier one with the
+ * same method and path.
+ *
  * <p>Immutable. A traversal visits each node at most once.
+ *
  * @param <R> the value associated with a rule
  */
 public final class PathMatcher<R> {
-  /**
-   * The wildcard that matches every HTTP method.
-   */
+  /** The wildcard that matches every HTTP method. */
   public static final String ANY_METHOD = "*";
 
-  /**
-   * The result of matching a request.
-   */
+  /** The result of matching a request. */
   public sealed interface Result<R> {}
 
   /**
    * A rule matches.
+   *
    * @param values the values of the path variables, by field name
    */
   public record Found<R>(R rule, Map<String, String> values) implements Result<R> {}
@@ -105,16 +106,15 @@ public final class PathMatcher<R> {
       };
     }
 
-    /**
-     * Returns the matcher. The builder must not be used afterwards.
-     */
+    /** Returns the matcher. The builder must not be used afterwards. */
     public PathMatcher<R> build() {
       return new PathMatcher<>(root, verbs);
     }
   }
 
   /**
-   * The input of a traversal. {@code others} collects the methods of rules that match only the path.
+   * The input of a traversal. {@code others} collects the methods of rules that match only the
+   * path.
    */
   private record Search(List<String> segments, String verb, String method, Set<String> others) {}
 
@@ -128,6 +128,7 @@ public final class PathMatcher<R> {
 
   /**
    * Finds the most specific rule for a request.
+   *
    * @param path the percent-encoded path, without the query
    * @throws IllegalArgumentException if it has an invalid escape or a {@code ..} segment
    */
@@ -152,9 +153,7 @@ public final class PathMatcher<R> {
     return match(method, raw, "", others);
   }
 
-  /**
-   * Splits a path into undecoded segments, ignoring a trailing slash.
-   */
+  /** Splits a path into undecoded segments, ignoring a trailing slash. */
   private static List<String> split(String path) {
     List<String> segments = new ArrayList<>();
     for (int from = 1; from < path.length(); ) {
@@ -209,7 +208,8 @@ public final class PathMatcher<R> {
           variable.field(),
           variable.isOneSegment()
               ? decoded.get(variable.start())
-              : PercentCode.decodeExceptSlashes(String.join("/", raw.subList(variable.start(), end))));
+              : PercentCode.decodeExceptSlashes(
+                  String.join("/", raw.subList(variable.start(), end))));
     }
     return values;
   }

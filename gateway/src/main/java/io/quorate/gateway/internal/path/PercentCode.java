@@ -5,9 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/**
- * Decodes percent-encoded UTF-8 in URLs (RFC 3986 §2.1).
- */
+/** Decodes percent-encoded UTF-8 in URLs (RFC 3986 §2.1). */
 public final class PercentCode {
   private PercentCode() {}
 
@@ -28,15 +26,14 @@ public final class PercentCode {
     return decode(text, false, true);
   }
 
-  /**
-   * Decodes all escapes except {@code %2F}, which stays distinct from a path separator.
-   */
+  /** Decodes all escapes except {@code %2F}, which stays distinct from a path separator. */
   static String decodeExceptSlashes(String text) {
     return decode(text, true, false);
   }
 
   /**
    * Decodes percent escapes.
+   *
    * @throws IllegalArgumentException if an escape is malformed or the result is not valid UTF-8
    */
   private static String decode(String text, boolean keepsSlashes, boolean isForm) {

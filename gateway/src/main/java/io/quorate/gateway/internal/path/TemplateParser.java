@@ -114,9 +114,7 @@ final class TemplateParser {
         || (allowsDigit && c >= '0' && c <= '9');
   }
 
-  /**
-   * Reads the path characters of RFC 3986, except "*" and ":", which are template syntax.
-   */
+  /** Reads the path characters of RFC 3986, except "*" and ":", which are template syntax. */
   private String literal(String expected) {
     StringBuilder literal = new StringBuilder();
     while (at < text.length()) {

@@ -89,9 +89,7 @@ public record HttpRoute(
     return rules.stream().map(Rule::guard);
   }
 
-  /**
-   * Returns a human-readable line for each host and each rule.
-   */
+  /** Returns a human-readable line for each host and each rule. */
   public List<String> lines() {
     String canary = split.map(each -> ", canary " + each.target().text()).orElse("");
     Stream<String> own =

@@ -71,9 +71,7 @@ public final class HttpRoutes {
         .flatMap(each -> Stream.concat(Stream.of(each.stable), Stream.ofNullable(each.canary)));
   }
 
-  /**
-   * Returns a human-readable description of the routes.
-   */
+  /** Returns a human-readable description of the routes. */
   public List<String> lines() {
     return bindings.stream()
         .map(Binding::route)

@@ -89,9 +89,7 @@ public final class HttpUpstreams implements AutoCloseable {
     return policy;
   }
 
-  /**
-   * Closes everything that the active table does not use. Requests in flight still complete.
-   */
+  /** Closes everything that the active table does not use. Requests in flight still complete. */
   public void keep(HttpRoutes active) {
     Set<Upstream> used =
         active.backends().map(HttpRoutes.Backend::upstream).collect(Collectors.toSet());

@@ -40,7 +40,8 @@ final class ProxyCall implements Exchange.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(ProxyCall.class);
 
   /**
-   * The backlog above which an upload is rejected when buffers are scarce. Under back-pressure only an HTTP/2 stream, with its larger window, can exceed it.
+   * The backlog above which an upload is rejected when buffers are scarce. Under back-pressure only
+   * an HTTP/2 stream, with its larger window, can exceed it.
    */
   private static final int UNCONSUMED_BYTES_SMALL = 16 << 10;
 
@@ -216,7 +217,8 @@ final class ProxyCall implements Exchange.Listener {
                   return outcome;
                 });
     policyCall = result;
-    var unused = result.whenComplete((winner, failure) -> onLoop(() -> onPolicyResult(winner, failure)));
+    var unused =
+        result.whenComplete((winner, failure) -> onLoop(() -> onPolicyResult(winner, failure)));
   }
 
   /** Neither a slow client nor an ejected endpoint may open the circuit breaker for all others. */

@@ -40,7 +40,8 @@ record RequestHead(
   private static final AsciiString PREFIX = AsciiString.cached("x-forwarded-prefix");
 
   /**
-   * Headers that the gateway regenerates or drops. CGI servers would turn {@code proxy} into the variable {@code HTTP_PROXY} (the httpoxy vulnerability).
+   * Headers that the gateway regenerates or drops. CGI servers would turn {@code proxy} into the
+   * variable {@code HTTP_PROXY} (the httpoxy vulnerability).
    */
   private static final Set<AsciiString> REPLACED =
       Http1Headers.names(

@@ -8,9 +8,13 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * A path, or a prefix of whole segments, in both its literal and its fully normalized form. Servers differ in how far they normalize paths. A request is therefore forwarded only if both forms select the same route and rule, so that an alternative spelling cannot bypass access control.
+ * A path, or a prefix of whole segments, in both its literal and its fully normalized form. Servers
+ * differ in how far they normalize paths. A request is therefore forwarded only if both forms
+ * select the same route and rule, so that an alternative spelling cannot bypass access control.
+ *
  * @param literal as it was sent, with all escapes in upper case
- * @param lenient decoded and case-folded, without empty segments and {@code ;parameters}, and with backslashes and escaped slashes as separators
+ * @param lenient decoded and case-folded, without empty segments and {@code ;parameters}, and with
+ *     backslashes and escaped slashes as separators
  */
 public record RequestPath(String literal, String lenient) {
   private static final Pattern SEPARATOR = Pattern.compile("[/\\\\]");

@@ -343,9 +343,7 @@ final class UpstreamConnection extends ChannelInboundHandlerAdapter {
       return attempt == null || attempt.isBodiless(((HttpResponse) message).status().code());
     }
 
-    /**
-     * Rejects ambiguous framing, which older Netty versions would accept.
-     */
+    /** Rejects ambiguous framing, which older Netty versions would accept. */
     @Override
     protected void handleTransferEncodingChunkedWithContentLength(HttpMessage message) {
       throw new IllegalArgumentException("both Transfer-Encoding and Content-Length");

@@ -11,6 +11,7 @@ public final class GrpcTimeout {
 
   /**
    * Parses the header.
+   *
    * @return empty if the header is empty or the timeout exceeds about 292 years
    * @throws IllegalArgumentException if it is malformed
    */

@@ -2,15 +2,11 @@ package io.quorate.gateway.internal.status;
 
 import com.google.rpc.Code;
 
-/**
- * Maps gRPC status codes to HTTP status codes, as documented in {@code google/rpc/code.proto}.
- */
+/** Maps gRPC status codes to HTTP status codes, as documented in {@code google/rpc/code.proto}. */
 public final class HttpStatusCode {
   private HttpStatusCode() {}
 
-  /**
-   * Returns the HTTP status for a gRPC code, or 500 for an unrecognized one.
-   */
+  /** Returns the HTTP status for a gRPC code, or 500 for an unrecognized one. */
   public static int of(Code code) {
     return switch (code) {
       case OK -> 200;

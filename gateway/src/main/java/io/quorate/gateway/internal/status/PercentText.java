@@ -5,17 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.HexFormat;
 
-/**
- * Percent-encodes text to printable ASCII, for use in headers, URLs and log lines.
- */
+/** Percent-encodes text to printable ASCII, for use in headers, URLs and log lines. */
 public final class PercentText {
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
   private PercentText() {}
 
-  /**
-   * Encodes text as percent-escaped UTF-8, the format of the {@code grpc-message} trailer.
-   */
+  /** Encodes text as percent-escaped UTF-8, the format of the {@code grpc-message} trailer. */
   public static String encode(String text) {
     String encoded = escape(new String(text.getBytes(UTF_8), ISO_8859_1).replace("%", "%25"), ' ');
     // HTTP strips the spaces around a value, which would turn the name "admin " into "admin".
@@ -26,6 +22,7 @@ public final class PercentText {
 
   /**
    * Escapes spaces, control characters and non-ASCII bytes, which a URL must not contain.
+   *
    * @param sent one character per byte; existing escapes are kept
    */
   public static String ofBytes(String sent) {

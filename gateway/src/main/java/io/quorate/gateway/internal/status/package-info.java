@@ -1,6 +1,4 @@
-/**
- * The HTTP representation of gRPC status codes, status messages and timeouts.
- */
+/** The HTTP representation of gRPC status codes, status messages and timeouts. */
 @NullMarked
 package io.quorate.gateway.internal.status;
 

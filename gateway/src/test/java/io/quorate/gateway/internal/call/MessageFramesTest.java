@@ -14,9 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Decoding of length-prefixed gRPC messages from a fragmented body.
- */
+/** Decoding of length-prefixed gRPC messages from a fragmented body. */
 class MessageFramesTest {
   private static final int BYTES_MAX = 4 << 20;
 

@@ -26,9 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * The access settings that a rule inherits from its route.
- */
+/** The access settings that a rule inherits from its route. */
 @Timeout(300)
 class GuardFieldsTest {
   private static final Callers CALLERS =

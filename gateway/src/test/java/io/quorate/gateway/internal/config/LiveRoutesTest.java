@@ -24,9 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Routes are updated when a service's descriptor changes, without a configuration reload.
- */
+/** Routes are updated when a service's descriptor changes, without a configuration reload. */
 @Timeout(300)
 class LiveRoutesTest {
   /** The default timeout of 3 s is too short for the first call of a JVM on a busy machine. */

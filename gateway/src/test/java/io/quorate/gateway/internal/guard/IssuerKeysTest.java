@@ -21,9 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Key caching, refresh and issuer outages, on a manual clock.
- */
+/** Key caching, refresh and issuer outages, on a manual clock. */
 @Timeout(300)
 class IssuerKeysTest {
   private final AtomicLong now = new AtomicLong();

@@ -30,9 +30,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * The wire-level behaviour of HTTP/1.1 and HTTP/2 connections, on an embedded channel.
- */
+/** The wire-level behaviour of HTTP/1.1 and HTTP/2 connections, on an embedded channel. */
 class ConnectionTest {
   private static final String GET = "GET / HTTP/1.1\r\nhost: a\r\n\r\n";
 
@@ -91,9 +89,7 @@ class ConnectionTest {
     return all;
   }
 
-  /**
-   * Writes a complete response in a single event loop task.
-   */
+  /** Writes a complete response in a single event loop task. */
   private void sendResponse(Exchange exchange) {
     connection
         .eventLoop()

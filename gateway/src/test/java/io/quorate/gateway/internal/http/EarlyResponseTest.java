@@ -23,9 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Discarding of a request's remaining body after an early response, on a manual clock.
- */
+/** Discarding of a request's remaining body after an early response, on a manual clock. */
 class EarlyResponseTest {
   private static final String UPLOAD = "POST / HTTP/1.1\r\nhost: a\r\n";
 

@@ -5,9 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * An HTTP/2 frame (RFC 9113 §4.1).
- */
+/** An HTTP/2 frame (RFC 9113 §4.1). */
 record Frame(int type, int stream, ByteBuf payload) {
   static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
   static final int DATA = 0;
@@ -20,9 +18,7 @@ record Frame(int type, int stream, ByteBuf payload) {
   static final int END_OF_HEADERS = 4;
   static final int END_OF_STREAM_AND_HEADERS = 5;
 
-  /**
-   * The HPACK encoding (RFC 7541) of {@code GET http://a/}.
-   */
+  /** The HPACK encoding (RFC 7541) of {@code GET http://a/}. */
   static final byte[] REQUEST = {(byte) 0x82, (byte) 0x86, (byte) 0x84, 0x41, 1, 'a'};
 
   static byte[] frame(int type, int flags, int stream, byte... payload) {

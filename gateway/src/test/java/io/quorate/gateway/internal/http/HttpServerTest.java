@@ -35,9 +35,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * The server's protection against idle clients, clients that do not read, and rapid resets.
- */
+/** The server's protection against idle clients, clients that do not read, and rapid resets. */
 @Timeout(300)
 class HttpServerTest {
 

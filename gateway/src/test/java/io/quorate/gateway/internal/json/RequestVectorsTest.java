@@ -19,9 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Checks query and body parsing against the test vectors of other transcoders.
- */
+/** Checks query and body parsing against the test vectors of other transcoders. */
 @Tag("integration")
 class RequestVectorsTest {
   private static final JsonSettings SETTINGS = JsonSettings.defaults();

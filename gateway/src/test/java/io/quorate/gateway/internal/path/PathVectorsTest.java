@@ -14,9 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Checks template parsing and path matching against the test vectors of other transcoders.
- */
+/** Checks template parsing and path matching against the test vectors of other transcoders. */
 @Tag("integration")
 class PathVectorsTest {
 

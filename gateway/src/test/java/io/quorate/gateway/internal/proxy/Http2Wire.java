@@ -31,9 +31,7 @@ final class Http2Wire {
 
   private final Wire wire;
 
-  /**
-   * The send windows of the connection and of the stream, in that order.
-   */
+  /** The send windows of the connection and of the stream, in that order. */
   private final int[] windows = {65_535, 65_535};
 
   Http2Wire(Wire wire) throws IOException {

@@ -24,9 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Selection of HTTP routes and rules, including alternative spellings of hosts and paths.
- */
+/** Selection of HTTP routes and rules, including alternative spellings of hosts and paths. */
 @Timeout(300)
 class ProxyRoutingTest {
   private Site site;

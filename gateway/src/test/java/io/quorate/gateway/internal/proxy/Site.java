@@ -16,9 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A gateway from a file, with two upstreams. In the file, {@code $A} and {@code $B} name them. */
 final class Site implements AutoCloseable {
-  /**
-   * The header with the API key of the caller {@code press} in {@link #CALLERS}.
-   */
+  /** The header with the API key of the caller {@code press} in {@link #CALLERS}. */
   static final String KEY = "x-api-key: secret";
 
   static final String CALLERS =

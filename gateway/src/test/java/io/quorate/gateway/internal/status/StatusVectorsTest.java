@@ -12,9 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Checks timeout parsing and status mapping against the test vectors of other transcoders.
- */
+/** Checks timeout parsing and status mapping against the test vectors of other transcoders. */
 @Tag("integration")
 class StatusVectorsTest {
 

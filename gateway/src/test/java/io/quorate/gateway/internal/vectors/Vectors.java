@@ -17,13 +17,9 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * Loads test vectors that were extracted from the test suites of other transcoders.
- */
+/** Loads test vectors that were extracted from the test suites of other transcoders. */
 public final class Vectors {
-  /**
-   * This gateway's behaviour for each option on which transcoders differ.
-   */
+  /** This gateway's behaviour for each option on which transcoders differ. */
   private static final Map<String, Object> GATEWAY_OPTIONS =
       Map.ofEntries(
           Map.entry("literal_after_double_star", false),
@@ -108,9 +104,7 @@ public final class Vectors {
     return ours.equals(option.getValue());
   }
 
-  /**
-   * Returns the message types that the cases use. Skips the test if the vectors are missing.
-   */
+  /** Returns the message types that the cases use. Skips the test if the vectors are missing. */
   public static Map<String, Descriptor> messages()
       throws IOException, DescriptorValidationException {
     Path unused = file("protos"); // The build compiles the descriptors from these.

@@ -1,6 +1,4 @@
-/**
- * Support for running the test vectors of other transcoders against the gateway.
- */
+/** Support for running the test vectors of other transcoders against the gateway. */
 @NullMarked
 package io.quorate.gateway.internal.vectors;
 

@@ -53,16 +53,12 @@ public final class GroupTelemetry {
     return runner;
   }
 
-  /**
-   * Returns the latest reading, or null before the first. Thread-safe.
-   */
+  /** Returns the latest reading, or null before the first. Thread-safe. */
   @Nullable Reading reading() {
     return reading;
   }
 
-  /**
-   * Starts to sample the replica's status. Must be called on the consensus thread.
-   */
+  /** Starts to sample the replica's status. Must be called on the consensus thread. */
   public void begin(Replica newReplica) {
     replica = newReplica;
   }
@@ -77,7 +73,8 @@ public final class GroupTelemetry {
   }
 
   /**
-   * Wraps a listener so that role changes are counted. The result must be called on the consensus thread.
+   * Wraps a listener so that role changes are counted. The result must be called on the consensus
+   * thread.
    */
   public Consumer<RoleChange> roles(Consumer<RoleChange> downstream) {
     return change -> {
@@ -93,9 +90,7 @@ public final class GroupTelemetry {
     };
   }
 
-  /**
-   * Wraps a snapshot store so that its operations are measured.
-   */
+  /** Wraps a snapshot store so that its operations are measured. */
   public SnapshotVault vault(SnapshotVault vault) {
     return new MeteredVault(vault, operation -> server.work(series.attributes(), operation));
   }
@@ -175,8 +170,8 @@ public final class GroupTelemetry {
   }
 
   /**
-   * A future that completes like {@code call}, but only after {@code recorder} has run: once a caller
-   * sees the result, the metrics include it.
+   * A future that completes like {@code call}, but only after {@code recorder} has run: once a
+   * caller sees the result, the metrics include it.
    */
   private static <T> CompletableFuture<T> after(
       CompletableFuture<T> call, Consumer<@Nullable Throwable> recorder) {

@@ -17,7 +17,9 @@ import java.util.function.BiFunction;
 
 /**
  * A transport decorator that counts message losses and measures snapshot transfers.
- * @param works starts the measurement of a snapshot operation, given the group and the operation's name
+ *
+ * @param works starts the measurement of a snapshot operation, given the group and the operation's
+ *     name
  */
 record MeteredTransport(
     Transport transport,

@@ -87,9 +87,7 @@ record MeteredVault(SnapshotVault vault, Function<String, SnapshotWork> works)
     }
   }
 
-  /**
-   * Measures a restore, which ends when the stream is closed or a read fails.
-   */
+  /** Measures a restore, which ends when the stream is closed or a read fails. */
   private static final class Read extends FilterInputStream {
     private final SnapshotWork work;
 

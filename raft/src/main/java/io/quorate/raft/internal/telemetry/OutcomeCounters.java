@@ -82,23 +82,17 @@ final class OutcomeCounters {
     return cause == null ? why : cause;
   }
 
-  /**
-   * Selects the next call for timing.
-   */
+  /** Selects the next call for timing. */
   void tick() {
     due.set(true);
   }
 
-  /**
-   * Records the start of a call; returns the value to pass to {@link #end}.
-   */
+  /** Records the start of a call; returns the value to pass to {@link #end}. */
   long begin() {
     return due.get() && due.compareAndSet(true, false) ? ticker.nanos() : UNTIMED;
   }
 
-  /**
-   * Counts a completed call, and records its duration if it was sampled.
-   */
+  /** Counts a completed call, and records its duration if it was sampled. */
   void end(long beganNanos, @Nullable Throwable why) {
     Count count =
         why == null

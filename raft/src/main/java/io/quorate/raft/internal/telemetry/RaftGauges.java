@@ -90,9 +90,7 @@ final class RaftGauges {
             .buildObserver());
   }
 
-  /**
-   * Creates an instrument for values that can be summed across nodes or groups.
-   */
+  /** Creates an instrument for values that can be summed across nodes or groups. */
   private ObservableLongMeasurement upDownCounter(String name, String unit, String description) {
     return added(
         meter

@@ -7,9 +7,7 @@ import java.util.List;
 
 /** The synchronous instruments, which are updated as things happen. */
 final class RaftMetrics {
-  /**
-   * Histogram buckets that range from an fsync on a fast disk to a typical client timeout.
-   */
+  /** Histogram buckets that range from an fsync on a fast disk to a typical client timeout. */
   private static final List<Double> CALL_SECONDS =
       List.of(
           0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1.0, 5.0);

@@ -12,9 +12,7 @@ import io.opentelemetry.api.common.Attributes;
 record Series(
     Attributes attributes, boolean own, OutcomeCounters proposals, OutcomeCounters reads) {
 
-  /**
-   * Selects the next proposal and the next read for timing.
-   */
+  /** Selects the next proposal and the next read for timing. */
   void tick() {
     proposals.tick();
     reads.tick();

@@ -19,7 +19,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The telemetry of one server: its disk, its transport and its groups. Thread-safe, except for {@link #tick}.
+ * The telemetry of one server: its disk, its transport and its groups. Thread-safe, except for
+ * {@link #tick}.
  */
 public final class ServerTelemetry implements AutoCloseable {
   private static final String SCOPE = "io.quorate.raft";
@@ -67,24 +68,18 @@ public final class ServerTelemetry implements AutoCloseable {
         new OutcomeCounters(ticker, metrics.readDuration, attributes));
   }
 
-  /**
-   * Returns the instrumented disk of the log.
-   */
+  /** Returns the instrumented disk of the log. */
   public Disk disk() {
     return disk;
   }
 
-  /**
-   * Starts to report the gauges, and returns the instrumented transport.
-   */
+  /** Starts to report the gauges, and returns the instrumented transport. */
   public Transport begin(Transport transport) {
     reporting = gauges.registerCallback(this::report);
     return new MeteredTransport(transport, metrics, node, this::work);
   }
 
-  /**
-   * Like {@link #begin(Transport)}, but also reports the disk usage of the store.
-   */
+  /** Like {@link #begin(Transport)}, but also reports the disk usage of the store. */
   public Transport begin(Transport transport, RaftStore raftStore) {
     store = raftStore;
     return begin(transport);
@@ -104,9 +99,7 @@ public final class ServerTelemetry implements AutoCloseable {
     return telemetry;
   }
 
-  /**
-   * Samples the groups. Must be called on the consensus thread.
-   */
+  /** Samples the groups. Must be called on the consensus thread. */
   public void tick() {
     long now = ticker.nanos();
     others.tick();

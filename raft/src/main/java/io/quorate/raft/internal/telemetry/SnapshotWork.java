@@ -30,6 +30,7 @@ final class SnapshotWork {
 
   /**
    * Records the end of the operation. Later calls are ignored.
+   *
    * @param error the reason for a failure; null for success
    */
   void end(@Nullable String error) {

@@ -31,9 +31,7 @@ final class Calls {
   private final PeerStream stream;
   private final long bytesMax;
 
-  /**
-   * The total size of the requests that are awaiting a response.
-   */
+  /** The total size of the requests that are awaiting a response. */
   private final AtomicLong bytes = new AtomicLong();
 
   Calls(PeerContext context, PeerStream stream, long bytesMax) {
@@ -72,7 +70,8 @@ final class Calls {
     return result;
   }
 
-  private CompletableFuture<ByteBuffer> failed(CompletableFuture<ByteBuffer> response, String reason) {
+  private CompletableFuture<ByteBuffer> failed(
+      CompletableFuture<ByteBuffer> response, String reason) {
     fail(response, false, reason, null);
     return response;
   }
@@ -88,9 +87,7 @@ final class Calls {
     response.completeExceptionally(new TransportException(mayBeDelivered, text, cause));
   }
 
-  /**
-   * Starts the gRPC call. Runs on the event loop.
-   */
+  /** Starts the gRPC call. Runs on the event loop. */
   private void begin(Outgoing request, Metadata headers, CompletableFuture<ByteBuffer> response) {
     ManagedChannel channel = stream.connection();
     if (channel == null) {
@@ -154,7 +151,8 @@ final class Calls {
   }
 
   /**
-   * Records whether gRPC created the stream on a connection. If it did not, the request was certainly not sent.
+   * Records whether gRPC created the stream on a connection. If it did not, the request was
+   * certainly not sent.
    */
   static final class SendTracer extends ClientStreamTracer.Factory {
     private final AtomicBoolean sent;

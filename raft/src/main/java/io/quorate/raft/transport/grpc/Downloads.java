@@ -5,7 +5,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
 /**
- * Tracks incoming snapshot transfers, and allows only one at a time per group and sender. A sender may retry before this node has detected that the previous attempt failed, so a new transfer supersedes the old one. Thread-safe.
+ * Tracks incoming snapshot transfers, and allows only one at a time per group and sender. A sender
+ * may retry before this node has detected that the previous attempt failed, so a new transfer
+ * supersedes the old one. Thread-safe.
  */
 final class Downloads {
   private record Key(long from, int group) {}
@@ -13,7 +15,8 @@ final class Downloads {
   private final ConcurrentMap<Key, SnapshotDownload> current = new ConcurrentHashMap<>();
 
   /**
-   * Registers a download and aborts the previous one. The future completes when the previous download has released its sink.
+   * Registers a download and aborts the previous one. The future completes when the previous
+   * download has released its sink.
    */
   CompletableFuture<Void> register(long from, int group, SnapshotDownload download) {
     SnapshotDownload before = current.put(new Key(from, group), download);

@@ -10,7 +10,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over the messages in a frame written by {@link FrameWriter}. The commands of batches are slices of the frame, so retaining one keeps the whole frame in memory. Used by one thread at a time.
+ * Iterates over the messages in a frame written by {@link FrameWriter}. The commands of batches are
+ * slices of the frame, so retaining one keeps the whole frame in memory. Used by one thread at a
+ * time.
  */
 final class FrameReader {
   private static final int MESSAGE_BYTES_MIN = Short.BYTES + MessageCodec.BYTES_MIN;
@@ -42,7 +44,9 @@ final class FrameReader {
   }
 
   /**
-   * Decodes the next message. Returns null if it is a {@link StartMessage}, which is then available from {@link #start}.
+   * Decodes the next message. Returns null if it is a {@link StartMessage}, which is then available
+   * from {@link #start}.
+   *
    * @throws CodecException if there is no valid message
    */
   @Nullable Message next() {
@@ -64,9 +68,7 @@ final class FrameReader {
     return message;
   }
 
-  /**
-   * Returns the last decoded message if it is a {@link StartMessage}, and null otherwise.
-   */
+  /** Returns the last decoded message if it is a {@link StartMessage}, and null otherwise. */
   @Nullable StartMessage start() {
     return start;
   }

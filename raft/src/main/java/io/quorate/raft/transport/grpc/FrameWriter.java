@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Batches Raft messages of any number of groups into a frame, which is sent as one gRPC message. All numbers are big-endian:
+ * Batches Raft messages of any number of groups into a frame, which is sent as one gRPC message.
+ * All numbers are big-endian:
  *
  * <pre>
  *   offset  bytes
@@ -30,16 +31,14 @@ import java.util.zip.CRC32C;
  * frame.
  *
  * <p>Reused for each frame of a stream, because gRPC copies the bytes during the call. Small fields
- * are encoded into one array that is reused; the commands of batches are not copied until gRPC drains the frame. Not
- * thread-safe.
+ * are encoded into one array that is reused; the commands of batches are not copied until gRPC
+ * drains the frame. Not thread-safe.
  */
 final class FrameWriter extends InputStream implements Drainable, KnownLength {
   /** The size of the header of each message. */
   static final int MESSAGE_HEAD_BYTES = 6;
 
-  /**
-   * An upper bound on the size of a start handshake message in a frame, in bytes.
-   */
+  /** An upper bound on the size of a start handshake message in a frame, in bytes. */
   static final int START_BYTES_MAX = 64;
 
   static final int STAMP_BYTES = Integer.BYTES + Long.BYTES;
@@ -53,9 +52,7 @@ final class FrameWriter extends InputStream implements Drainable, KnownLength {
   private final CRC32C crc = new CRC32C();
   private final List<ByteBuffer> parts = new ArrayList<>();
 
-  /**
-   * For each element of {@code parts}, the offset in {@code small} at which it is inserted.
-   */
+  /** For each element of {@code parts}, the offset in {@code small} at which it is inserted. */
   private int[] partOffsets = new int[16];
 
   private ByteBuffer small = ByteBuffer.allocate(SMALL_BYTES);
@@ -163,17 +160,13 @@ final class FrameWriter extends InputStream implements Drainable, KnownLength {
     return drained;
   }
 
-  /**
-   * Not supported, because gRPC uses {@link #drainTo} instead.
-   */
+  /** Not supported, because gRPC uses {@link #drainTo} instead. */
   @Override
   public int read(byte[] target, int offset, int length) {
     throw new UnsupportedOperationException("a frame is drained");
   }
 
-  /**
-   * Not supported, because gRPC uses {@link #drainTo} instead.
-   */
+  /** Not supported, because gRPC uses {@link #drainTo} instead. */
   @Override
   public int read() {
     throw new UnsupportedOperationException("a frame is drained");

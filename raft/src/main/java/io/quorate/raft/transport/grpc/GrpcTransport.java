@@ -54,7 +54,8 @@ public final class GrpcTransport implements Transport {
   private static final int GROUP_MAX = 0xFFFF;
 
   /**
-   * The maximum number of unconfigured destinations that are remembered in order to report each as unreachable only once. Beyond this limit, every dropped message is reported.
+   * The maximum number of unconfigured destinations that are remembered in order to report each as
+   * unreachable only once. Beyond this limit, every dropped message is reported.
    */
   private static final int UNKNOWN_PEERS_MAX = 1024;
 
@@ -231,7 +232,8 @@ public final class GrpcTransport implements Transport {
   }
 
   /**
-   * Sets a function that overrides the configured peer addresses. It is applied now and whenever they are replaced.
+   * Sets a function that overrides the configured peer addresses. It is applied now and whenever
+   * they are replaced.
    */
   void overlay(UnaryOperator<Map<Long, PeerAddress>> function) {
     lock.lock();
@@ -286,7 +288,8 @@ public final class GrpcTransport implements Transport {
     if (peer != null) {
       peer.send(group, message, stamp);
     } else if (!closed
-        && (unknownPeers.size() >= UNKNOWN_PEERS_MAX || unknownPeers.add(new UnknownPeer(group, to)))) {
+        && (unknownPeers.size() >= UNKNOWN_PEERS_MAX
+            || unknownPeers.add(new UnknownPeer(group, to)))) {
       net.loop().execute(() -> current.unreachable(group, to));
     }
   }

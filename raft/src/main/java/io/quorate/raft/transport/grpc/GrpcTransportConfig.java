@@ -82,9 +82,7 @@ public record GrpcTransportConfig(
    */
   public static final int WINDOW_BYTES = 1 << 20;
 
-  /**
-   * The framing overhead allowed for a chunk, a request or a response, in bytes.
-   */
+  /** The framing overhead allowed for a chunk, a request or a response, in bytes. */
   static final int OVERHEAD_BYTES = 64;
 
   private static final Pattern CLUSTER = Pattern.compile("[A-Za-z0-9._-]{1,64}");
@@ -154,9 +152,7 @@ public record GrpcTransportConfig(
         false);
   }
 
-  /**
-   * Returns a copy whose message and queue size limits are at least {@code bytes}.
-   */
+  /** Returns a copy whose message and queue size limits are at least {@code bytes}. */
   GrpcTransportConfig admitting(int bytes) {
     return new GrpcTransportConfig(
         cluster,

@@ -11,7 +11,10 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies peers and negotiates the version of the wire format. The request headers of each call and stream carry the cluster, the sender, the receiver and the versions that the sender supports. The response headers carry the highest version that both nodes support. Immutable.
+ * Identifies peers and negotiates the version of the wire format. The request headers of each call
+ * and stream carry the cluster, the sender, the receiver and the versions that the sender supports.
+ * The response headers carry the highest version that both nodes support. Immutable.
+ *
  * @param lineage see {@link Lineage}; empty for a cluster that was never restored from a backup
  * @param versionMin the lowest version that this node supports
  * @param versionMax the highest version that this node supports
@@ -35,7 +38,8 @@ record Handshake(
   }
 
   /**
-   * Returns the cluster name followed by its lineage, if any. A plain cluster name cannot contain the separator, so even releases that do not support lineages reject a restored node.
+   * Returns the cluster name followed by its lineage, if any. A plain cluster name cannot contain
+   * the separator, so even releases that do not support lineages reject a restored node.
    */
   String qualifiedCluster() {
     return lineage.isEmpty() ? cluster : cluster + "+" + lineage;
@@ -102,7 +106,8 @@ record Handshake(
     if (to != node) {
       return PeerRefusal.OTHER_NODE;
     }
-    if (from == node || (authenticated && !hasCertificateName(call, GrpcTls.nameOf(cluster, from)))) {
+    if (from == node
+        || (authenticated && !hasCertificateName(call, GrpcTls.nameOf(cluster, from)))) {
       return PeerRefusal.CERTIFICATE;
     }
     int version = Math.min(versionMax, Integer.parseInt(range.group(2)));

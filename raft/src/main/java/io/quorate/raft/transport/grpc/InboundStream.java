@@ -19,9 +19,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Delivers one stream of messages from another node to the receiver.
- * 
- * <p><b>Backpressure.</b> The next frame is requested only when the receiver has accepted the whole current one. If the receiver's queue is full, the message is retried with exponential backoff from {@value #PAUSE_MILLIS_MIN} ms to {@value #PAUSE_MILLIS_MAX} ms, and later messages wait behind it. A slow receiver therefore first fills the flow-control window of the stream and then the sender's queue, where messages are dropped and reported.
- * 
+ *
+ * <p><b>Backpressure.</b> The next frame is requested only when the receiver has accepted the whole
+ * current one. If the receiver's queue is full, the message is retried with exponential backoff
+ * from {@value #PAUSE_MILLIS_MIN} ms to {@value #PAUSE_MILLIS_MAX} ms, and later messages wait
+ * behind it. A slow receiver therefore first fills the flow-control window of the stream and then
+ * the sender's queue, where messages are dropped and reported.
+ *
  * <p>Frames are processed one at a time, and by one thread at a time.
  */
 final class InboundStream extends ServerCall.Listener<ByteBuffer> {
@@ -37,9 +41,7 @@ final class InboundStream extends ServerCall.Listener<ByteBuffer> {
 
   private @Nullable FrameReader frame;
 
-  /**
-   * The message that is waiting for a retry because the receiver's queue was full.
-   */
+  /** The message that is waiting for a retry because the receiver's queue was full. */
   private @Nullable Message held;
 
   private int pauseMillis = PAUSE_MILLIS_MIN;

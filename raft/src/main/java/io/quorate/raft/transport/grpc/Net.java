@@ -42,7 +42,8 @@ final class Net {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
   /**
-   * Connects directly. gRPC's default detector follows the JVM's proxy settings, which are meant for web traffic, not for traffic within a cluster.
+   * Connects directly. gRPC's default detector follows the JVM's proxy settings, which are meant
+   * for web traffic, not for traffic within a cluster.
    */
   static final ProxyDetector NO_PROXY = target -> null;
 
@@ -52,9 +53,7 @@ final class Net {
   private final @Nullable TlsContexts tls;
   private final Sockets sockets;
 
-  /**
-   * Created lazily, so that a transport that was never started holds no resources.
-   */
+  /** Created lazily, so that a transport that was never started holds no resources. */
   private volatile @Nullable EventLoopGroup loops;
 
   private final ReentrantLock loopsLock = new ReentrantLock();
@@ -87,9 +86,7 @@ final class Net {
     proxies = detector;
   }
 
-  /**
-   * Replaces the additional gRPC services that are served on the transport's port.
-   */
+  /** Replaces the additional gRPC services that are served on the transport's port. */
   void serve(List<ServerServiceDefinition> more) {
     services = more;
   }
@@ -106,9 +103,7 @@ final class Net {
     }
   }
 
-  /**
-   * Replaces the configuration for connections that are opened from now on.
-   */
+  /** Replaces the configuration for connections that are opened from now on. */
   void use(GrpcTransportConfig other) {
     config = other;
   }
@@ -170,16 +165,12 @@ final class Net {
     }
   }
 
-  /**
-   * Returns the next event loop, to which the caller can assign a peer.
-   */
+  /** Returns the next event loop, to which the caller can assign a peer. */
   EventLoop loop() {
     return loops().next();
   }
 
-  /**
-   * Returns the executor for blocking snapshot I/O.
-   */
+  /** Returns the executor for blocking snapshot I/O. */
   Executor disk() {
     return disk;
   }
@@ -236,6 +227,7 @@ final class Net {
 
   /**
    * Starts the gRPC server on the bind address.
+   *
    * @throws TransportException if it cannot listen on the address
    */
   Server listen(ServerServiceDefinition service) {
@@ -280,7 +272,8 @@ final class Net {
   }
 
   /**
-   * Closes all connections and the server, and shuts down the threads. Waits for them to terminate, unless it is called on one of them.
+   * Closes all connections and the server, and shuts down the threads. Waits for them to terminate,
+   * unless it is called on one of them.
    */
   void close(@Nullable Server server) {
     EventLoopGroup startedLoops;

@@ -12,7 +12,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * A trust manager that verifies the node name in a server's certificate instead of the host name; see {@link GrpcTls}.
+ * A trust manager that verifies the node name in a server's certificate instead of the host name;
+ * see {@link GrpcTls}.
  */
 final class NodeTrust extends X509ExtendedTrustManager {
   private static final int TYPE_URI = 6;
@@ -22,6 +23,7 @@ final class NodeTrust extends X509ExtendedTrustManager {
 
   /**
    * Creates a trust manager for connections to the named node.
+   *
    * @param authorities verifies that a trusted authority has issued the certificate
    * @param name the required subject alternative name; matched as a prefix if it ends with a slash
    */
@@ -36,9 +38,7 @@ final class NodeTrust extends X509ExtendedTrustManager {
         .anyMatch(name.endsWith("/") ? each -> each.startsWith(name) : name::equals);
   }
 
-  /**
-   * Returns the certificate's subject alternative names of type URI.
-   */
+  /** Returns the certificate's subject alternative names of type URI. */
   static List<String> names(Certificate certificate) {
     try {
       Collection<List<?>> names =

@@ -23,7 +23,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client side of the operator service. Each call opens its own connection, because calls are rare and must not be delayed by a reconnect backoff.
+ * The client side of the operator service. Each call opens its own connection, because calls are
+ * rare and must not be delayed by a reconnect backoff.
+ *
  * @hidden
  */
 @Internal
@@ -32,7 +34,9 @@ public final class OperatorCalls {
 
   /**
    * Calls a node from a process outside the cluster, and blocks until it responds.
-   * @param tls TLS settings whose certificate has a name in the node's cluster; {@code null} for plaintext
+   *
+   * @param tls TLS settings whose certificate has a name in the node's cluster; {@code null} for
+   *     plaintext
    * @throws TransportException if the call fails or times out
    */
   public static byte[] call(

@@ -27,7 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives {@link io.quorate.raft.operator.OperatorService} access to a transport: serves operator requests and gRPC health checks on its port, and calls other nodes. Thread-safe.
+ * Gives {@link io.quorate.raft.operator.OperatorService} access to a transport: serves operator
+ * requests and gRPC health checks on its port, and calls other nodes. Thread-safe.
+ *
  * @hidden
  */
 @Internal
@@ -46,15 +48,14 @@ public final class OperatorPort implements AutoCloseable {
 
   private final GrpcTransport transport;
 
-  /**
-   * Creates an instance, which accepts no calls until {@link #serve} is called.
-   */
+  /** Creates an instance, which accepts no calls until {@link #serve} is called. */
   public OperatorPort(GrpcTransport transport) {
     this.transport = transport;
   }
 
   /**
    * Starts serving operator requests and health checks, each on a virtual thread.
+   *
    * @param health the health checks, keyed by the service name in a gRPC health check request
    */
   public void serve(UnaryOperator<byte[]> operator, Map<String, BooleanSupplier> health) {
@@ -66,9 +67,7 @@ public final class OperatorPort implements AutoCloseable {
                 service(Wire.HEALTH, false, request -> check(health, request))));
   }
 
-  /**
-   * Returns whether clients must present a certificate.
-   */
+  /** Returns whether clients must present a certificate. */
   public boolean isAuthenticated() {
     GrpcTls tls = transport.config().tls();
     return tls != null && tls.mutual();
@@ -149,7 +148,9 @@ public final class OperatorPort implements AutoCloseable {
   }
 
   /**
-   * Calls the operator service of another node, using this node's certificate, and blocks until it responds.
+   * Calls the operator service of another node, using this node's certificate, and blocks until it
+   * responds.
+   *
    * @throws TransportException if the call fails or times out
    */
   public byte[] call(long node, PeerAddress address, byte[] request, Duration timeout) {
@@ -172,30 +173,22 @@ public final class OperatorPort implements AutoCloseable {
     return transport.qualifiedCluster();
   }
 
-  /**
-   * Returns the address on which the transport listens.
-   */
+  /** Returns the address on which the transport listens. */
   public PeerAddress address() {
     return new PeerAddress(transport.config().bind().host(), transport.port());
   }
 
-  /**
-   * Returns the effective addresses of the other nodes.
-   */
+  /** Returns the effective addresses of the other nodes. */
   public Map<Long, PeerAddress> peers() {
     return transport.addresses();
   }
 
-  /**
-   * Sets a function that overrides the peer addresses configured by the application.
-   */
+  /** Sets a function that overrides the peer addresses configured by the application. */
   public void overlay(UnaryOperator<Map<Long, PeerAddress>> function) {
     transport.overlay(function);
   }
 
-  /**
-   * Stops accepting operator requests and health checks.
-   */
+  /** Stops accepting operator requests and health checks. */
   @Override
   public void close() {
     transport.net().serve(List.of());

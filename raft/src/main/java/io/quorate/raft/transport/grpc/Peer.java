@@ -29,9 +29,7 @@ final class Peer {
   private final PeerStream entries;
   private final Calls calls;
 
-  /**
-   * The groups that have a snapshot transfer in progress.
-   */
+  /** The groups that have a snapshot transfer in progress. */
   private final Set<Integer> uploading = ConcurrentHashMap.newKeySet();
 
   Peer(PeerContext context) {
@@ -39,12 +37,14 @@ final class Peer {
     this.context = context;
     this.entries = new PeerStream(context, Wire.ENTRIES, bytesMax, null);
     this.control =
-        new PeerStream(context, Wire.CONTROL, GrpcTransportConfig.CONTROL_BYTES_MAX, this::resetConnection);
+        new PeerStream(
+            context, Wire.CONTROL, GrpcTransportConfig.CONTROL_BYTES_MAX, this::resetConnection);
     this.calls = new Calls(context, entries, bytesMax);
   }
 
   /**
-   * Closes the control and entries connections when the control connection is found dead. Only that one is probed, because on the other a probe could time out behind megabytes of entries.
+   * Closes the control and entries connections when the control connection is found dead. Only that
+   * one is probed, because on the other a probe could time out behind megabytes of entries.
    */
   private void resetConnection() {
     control.resetConnection();
@@ -73,7 +73,8 @@ final class Peer {
   }
 
   /**
-   * Sends a snapshot. Completes with {@code false} immediately if one is already being sent for the group.
+   * Sends a snapshot. Completes with {@code false} immediately if one is already being sent for the
+   * group.
    */
   CompletableFuture<Boolean> upload(
       SnapshotWire.Begin begin, SnapshotBytes snapshot, TokenBucket rate) {

@@ -27,9 +27,7 @@ public enum PeerRefusal {
     this.description = description;
   }
 
-  /**
-   * Returns a human-readable description of the reason and its remedy.
-   */
+  /** Returns a human-readable description of the reason and its remedy. */
   String description() {
     return description;
   }

@@ -47,9 +47,7 @@ import org.slf4j.LoggerFactory;
 final class PeerStream {
   private static final Logger log = LoggerFactory.getLogger(PeerStream.class);
 
-  /**
-   * A queued message. Exactly one of {@code message} and {@code start} is non-null.
-   */
+  /** A queued message. Exactly one of {@code message} and {@code start} is non-null. */
   private record QueuedMessage(
       int group, @Nullable Message message, @Nullable StartMessage start, long stamp, int bytes) {}
 
@@ -65,14 +63,10 @@ final class PeerStream {
 
   private final Queue<QueuedMessage> waiting = new ConcurrentLinkedQueue<>();
 
-  /**
-   * The total size of the queued messages, which is limited by {@link #bytesMax}.
-   */
+  /** The total size of the queued messages, which is limited by {@link #bytesMax}. */
   private final AtomicLong waitingBytes = new AtomicLong();
 
-  /**
-   * Whether {@link #drain} is already scheduled on the event loop.
-   */
+  /** Whether {@link #drain} is already scheduled on the event loop. */
   private final AtomicBoolean scheduled = new AtomicBoolean();
 
   /** The groups whose loss of messages was reported since the queue was last empty. */
@@ -107,7 +101,9 @@ final class PeerStream {
 
   /**
    * Creates a stream, which connects when the first message is sent.
-   * @param onDead called on the event loop when a keep-alive probe times out; null to disable probes
+   *
+   * @param onDead called on the event loop when a keep-alive probe times out; null to disable
+   *     probes
    */
   PeerStream(
       PeerContext context,
@@ -127,9 +123,7 @@ final class PeerStream {
     this.keepAlive = onDead == null ? null : new KeepAlive(config, this::later, onDead);
   }
 
-  /**
-   * Queues a message, or drops it if it is too large or the queue is full. Thread-safe.
-   */
+  /** Queues a message, or drops it if it is too large or the queue is full. Thread-safe. */
   void send(int group, Message message, long stamp) {
     int bytes = FrameWriter.bytesOf(message);
     if (bytes > config.messageBytesMax()) {
@@ -146,9 +140,7 @@ final class PeerStream {
     }
   }
 
-  /**
-   * Queues a message of the start handshake, or drops it if the queue is full. Thread-safe.
-   */
+  /** Queues a message of the start handshake, or drops it if the queue is full. Thread-safe. */
   void send(int group, StartMessage message, long stamp) {
     queue(new QueuedMessage(group, null, message, stamp, FrameWriter.START_BYTES_MAX));
   }
@@ -196,7 +188,8 @@ final class PeerStream {
   }
 
   /**
-   * Runs a task on the event loop, directly if the caller is already on it. The task is dropped if the loop has shut down.
+   * Runs a task on the event loop, directly if the caller is already on it. The task is dropped if
+   * the loop has shut down.
    */
   private void onLoop(Runnable task) {
     if (loop.inEventLoop()) {
@@ -270,7 +263,8 @@ final class PeerStream {
   }
 
   /**
-   * Responds to the start handshake on behalf of a peer whose release does not support it. This node would otherwise wait forever for the acknowledgement.
+   * Responds to the start handshake on behalf of a peer whose release does not support it. This
+   * node would otherwise wait forever for the acknowledgement.
    */
   private void respondForOlderPeer(int group, StartMessage message) {
     if (message instanceof StartMessage.Started started) {
@@ -307,7 +301,8 @@ final class PeerStream {
           next.newCall(method, CallOptions.DEFAULT.withOnReadyThreshold(config.frameBytes()));
       stream = call;
       long streamId = ++streams;
-      timeout = loop.schedule(() -> timedOut(streamId), config.connectTimeout().toNanos(), NANOSECONDS);
+      timeout =
+          loop.schedule(() -> timedOut(streamId), config.connectTimeout().toNanos(), NANOSECONDS);
       call.start(new Listener(streamId), handshake.requestHeaders(node));
       call.request(1);
       return true;
@@ -354,7 +349,8 @@ final class PeerStream {
     long now = config.ticker().nanos();
     boolean wasStable = open && now - openedNanos > config.reconnect().cap().toNanos();
     failures = wasStable ? 1 : failures + 1;
-    long backoffNanos = config.reconnect().pauseAfter(failures, config.node() * 31 + node).toNanos();
+    long backoffNanos =
+        config.reconnect().pauseAfter(failures, config.node() * 31 + node).toNanos();
     notBeforeNanos = now + backoffNanos;
     PeerRefusal before = refusal;
     refusal = Handshake.refusal(trailers);

@@ -14,14 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A value that is parsed from PEM files and reloaded when they change. If the files are unreadable or invalid, for example in the middle of a certificate rotation, the last valid value is returned. Thread-safe.
+ * A value that is parsed from PEM files and reloaded when they change. If the files are unreadable
+ * or invalid, for example in the middle of a certificate rotation, the last valid value is
+ * returned. Thread-safe.
  */
 final class ReloadedPem<T> {
   private static final Logger LOG = LoggerFactory.getLogger(ReloadedPem.class);
 
-  /**
-   * Parses the contents of the files, which are passed in the order of their paths.
-   */
+  /** Parses the contents of the files, which are passed in the order of their paths. */
   interface Parser<T> {
     T parse(List<? extends InputStream> files) throws IOException, GeneralSecurityException;
   }
@@ -31,7 +31,8 @@ final class ReloadedPem<T> {
   private final ReentrantLock lock = new ReentrantLock();
 
   /**
-   * The contents that were last read. Changes are detected by content, because a replaced file or symbolic link can have the same modification time and size.
+   * The contents that were last read. Changes are detected by content, because a replaced file or
+   * symbolic link can have the same modification time and size.
    */
   private List<String> texts;
 

@@ -12,7 +12,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
 /**
- * A server-side SSL context that delegates to the latest context for each new connection, so that certificates can be rotated without a restart.
+ * A server-side SSL context that delegates to the latest context for each new connection, so that
+ * certificates can be rotated without a restart.
  */
 final class ReloadingSslContext extends SslContext {
   private final Supplier<SslContext> latest;
@@ -22,7 +23,8 @@ final class ReloadingSslContext extends SslContext {
   }
 
   /**
-   * Parses a certificate chain and its private key. Declared here because Netty's PEM parsers are accessible only to subclasses of {@link SslContext}.
+   * Parses a certificate chain and its private key. Declared here because Netty's PEM parsers are
+   * accessible only to subclasses of {@link SslContext}.
    */
   static TlsContexts.Identity identity(InputStream certificates, InputStream key)
       throws IOException, GeneralSecurityException {

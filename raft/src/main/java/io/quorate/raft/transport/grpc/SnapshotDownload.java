@@ -28,9 +28,7 @@ final class SnapshotDownload extends ServerCall.Listener<ByteBuffer> {
   private final Downloads downloads;
   private final SerialExecutor serial;
 
-  /**
-   * Completes when the sink has been released.
-   */
+  /** Completes when the sink has been released. */
   private final CompletableFuture<Void> released = new CompletableFuture<>();
 
   private @Nullable SnapshotSink sink;
@@ -81,7 +79,8 @@ final class SnapshotDownload extends ServerCall.Listener<ByteBuffer> {
   }
 
   /**
-   * Aborts this download because the sender has started a new one for the same group. The future completes when the new download may open the sink.
+   * Aborts this download because the sender has started a new one for the same group. The future
+   * completes when the new download may open the sink.
    */
   CompletableFuture<Void> supersede() {
     later(() -> end(Status.ABORTED.withDescription("another stream took over")));
@@ -181,6 +180,7 @@ final class SnapshotDownload extends ServerCall.Listener<ByteBuffer> {
 
   /**
    * Ends the download and releases the sink.
+   *
    * @param status the status with which to close the call; {@code null} if the call was cancelled
    */
   private void end(@Nullable Status status) {

@@ -82,7 +82,8 @@ final class SnapshotUpload {
     try {
       ManagedChannel opened = context.net().open(context.node(), context.address(), context.loop());
       channel = opened;
-      ClientCall<InputStream, ByteBuffer> stream = opened.newCall(Wire.SNAPSHOT, CallOptions.DEFAULT);
+      ClientCall<InputStream, ByteBuffer> stream =
+          opened.newCall(Wire.SNAPSHOT, CallOptions.DEFAULT);
       call = stream;
       stream.start(new Listener(), context.handshake().requestHeaders(context.node()));
       stream.request(2);

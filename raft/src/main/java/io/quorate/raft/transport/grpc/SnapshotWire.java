@@ -68,6 +68,7 @@ final class SnapshotWire {
 
   /**
    * Encodes a chunk by filling in its header.
+   *
    * @param bytes {@link #CHUNK_HEAD_BYTES} of free space, followed by bytes of the snapshot
    */
   static Outgoing chunk(long offset, ByteBuffer bytes) {
@@ -75,9 +76,7 @@ final class SnapshotWire {
     return Outgoing.of(withChecksum(bytes));
   }
 
-  /**
-   * Verifies the checksum of a chunk, and returns the buffer positioned at the offset field.
-   */
+  /** Verifies the checksum of a chunk, and returns the buffer positioned at the offset field. */
   static ByteBuffer readChunk(ByteBuffer bytes) {
     return verified(bytes, CHUNK_HEAD_BYTES);
   }

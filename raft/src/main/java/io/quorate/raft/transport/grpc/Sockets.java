@@ -11,17 +11,13 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.BiFunction;
 
-/**
- * The event loop factory and channel types of a Netty transport, either epoll or NIO.
- */
+/** The event loop factory and channel types of a Netty transport, either epoll or NIO. */
 record Sockets(
     BiFunction<Integer, ThreadFactory, EventLoopGroup> loops,
     Class<? extends Channel> client,
     Class<? extends ServerChannel> server) {
 
-  /**
-   * Returns epoll if native sockets are requested and available, and NIO otherwise.
-   */
+  /** Returns epoll if native sockets are requested and available, and NIO otherwise. */
   @SuppressWarnings(
       "deprecation") // Older gRPC releases shade Netty 4.1, which has only these groups.
   static Sockets of(boolean isNative) {

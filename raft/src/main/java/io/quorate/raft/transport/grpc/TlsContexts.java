@@ -94,7 +94,9 @@ final class TlsContexts {
   }
 
   /**
-   * Returns the server context, and rebuilds it if the key or the certificates have changed. A new context cannot resume the TLS sessions of the old one, so a client that is no longer trusted cannot bypass verification.
+   * Returns the server context, and rebuilds it if the key or the certificates have changed. A new
+   * context cannot resume the TLS sessions of the old one, so a client that is no longer trusted
+   * cannot bypass verification.
    */
   private SslContext latestServer() {
     Identity own = identity.get();
@@ -117,9 +119,7 @@ final class TlsContexts {
     return latest.context;
   }
 
-  /**
-   * Returns a client context that accepts only a server whose certificate has the given name.
-   */
+  /** Returns a client context that accepts only a server whose certificate has the given name. */
   SslContext client(String nodeName) throws IOException {
     SslContextBuilder builder =
         SslContextBuilder.forClient().trustManager(new NodeTrust(authorities.get(), nodeName));

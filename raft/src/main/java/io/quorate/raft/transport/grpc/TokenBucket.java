@@ -4,8 +4,8 @@ import io.quorate.core.time.Ticker;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A rate limiter for bytes. A caller may send immediately, and then waits for the returned time before
- * it sends more:
+ * A rate limiter for bytes. A caller may send immediately, and then waits for the returned time
+ * before it sends more:
  *
  * <pre>  paid' = max(paid, now) + bytes / rate,   wait = max(0, paid' - now)</pre>
  *
@@ -19,9 +19,7 @@ final class TokenBucket {
   private final double nanosPerByte;
   private final long origin;
 
-  /**
-   * The time up to which the rate is used up, relative to {@link #origin}.
-   */
+  /** The time up to which the rate is used up, relative to {@link #origin}. */
   private final AtomicLong paidNanos = new AtomicLong();
 
   TokenBucket(long bytesPerSecond, Ticker ticker) {

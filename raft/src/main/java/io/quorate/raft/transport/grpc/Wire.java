@@ -30,17 +30,13 @@ final class Wire {
 
   static final int VERSION_MAX = 3;
 
-  /**
-   * The first version that supports the start handshake.
-   */
+  /** The first version that supports the start handshake. */
   static final int VERSION_OF_STARTS = 2;
 
   /** The first version whose frames carry the identity of a group. */
   static final int VERSION_OF_STAMPS = 3;
 
-  /**
-   * The header with the identity stamp of a call; earlier versions ignore it.
-   */
+  /** The header with the identity stamp of a call; earlier versions ignore it. */
   static final Metadata.Key<byte[]> STAMP =
       Metadata.Key.of("raft-stamp-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
@@ -53,13 +49,14 @@ final class Wire {
   static final MethodDescriptor<InputStream, ByteBuffer> SNAPSHOT =
       clientMethod("Snapshot", MethodDescriptor.MethodType.BIDI_STREAMING);
 
-  /** The keep-alive probe. An older release responds with an error, which also proves that the connection works. */
+  /**
+   * The keep-alive probe. An older release responds with an error, which also proves that the
+   * connection works.
+   */
   static final MethodDescriptor<InputStream, ByteBuffer> ALIVE =
       clientMethod("Alive", MethodDescriptor.MethodType.BIDI_STREAMING);
 
-  /**
-   * The method of the operator service. Its requests and responses are JSON.
-   */
+  /** The method of the operator service. Its requests and responses are JSON. */
   static final MethodDescriptor<InputStream, ByteBuffer> OPERATE =
       CALL.toBuilder().setFullMethodName("quorate.raft.Operator/Call").build();
 
@@ -76,7 +73,8 @@ final class Wire {
   static final Metadata.Key<String> TO = key("quorate-to");
 
   /**
-   * In a request, the versions that the client supports, as {@code min-max}; in a response, the negotiated version.
+   * In a request, the versions that the client supports, as {@code min-max}; in a response, the
+   * negotiated version.
    */
   static final Metadata.Key<String> VERSION = key("quorate-wire");
 
@@ -114,7 +112,8 @@ final class Wire {
   }
 
   /** Passes a stream to gRPC as it is. */
-  private static final class OutboundMarshaller implements MethodDescriptor.Marshaller<InputStream> {
+  private static final class OutboundMarshaller
+      implements MethodDescriptor.Marshaller<InputStream> {
     @Override
     public InputStream stream(InputStream value) {
       return value;

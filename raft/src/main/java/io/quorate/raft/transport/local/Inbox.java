@@ -13,7 +13,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The inbound queue of one node. Tasks have the highest priority, followed by control messages (heartbeats, votes and reads) and then entries. Within each class of messages, every sender's link has its own queue with a byte limit, and the links are served round-robin. Supports many producers and a single consumer.
+ * The inbound queue of one node. Tasks have the highest priority, followed by control messages
+ * (heartbeats, votes and reads) and then entries. Within each class of messages, every sender's
+ * link has its own queue with a byte limit, and the links are served round-robin. Supports many
+ * producers and a single consumer.
  */
 final class Inbox {
   /**
@@ -59,9 +62,7 @@ final class Inbox {
     FIRST,
     /** Others are queued before it. */
     WAITS,
-    /**
-     * The queue is full or closed, so the message was dropped.
-     */
+    /** The queue is full or closed, so the message was dropped. */
     NO_ROOM
   }
 
@@ -153,15 +154,14 @@ final class Inbox {
     return any;
   }
 
-  /**
-   * Removes a message that was delivered or dropped, and releases its bytes.
-   */
+  /** Removes a message that was delivered or dropped, and releases its bytes. */
   void done(Waiting waiting) {
     finishAttempt(waiting, true);
   }
 
   /**
-   * Briefly pauses the link of a message that the receiver rejected. The message stays at the head of its queue.
+   * Briefly pauses the link of a message that the receiver rejected. The message stays at the head
+   * of its queue.
    */
   void retryLater(Waiting waiting) {
     finishAttempt(waiting, false);

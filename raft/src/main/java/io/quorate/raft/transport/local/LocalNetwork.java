@@ -122,9 +122,7 @@ public final class LocalNetwork {
     return !cut.contains(new Link(from, to));
   }
 
-  /**
-   * Tracks a pending call, so that it fails if the link is cut or either node is closed.
-   */
+  /** Tracks a pending call, so that it fails if the link is cut or either node is closed. */
   void trackCall(long from, long to, CompletableFuture<ByteBuffer> response) {
     PendingCall call = new PendingCall(new Link(from, to), response);
     pendingCalls.add(call);

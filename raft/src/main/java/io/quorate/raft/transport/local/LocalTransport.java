@@ -216,7 +216,8 @@ public final class LocalTransport implements Transport {
     ByteBuffer request = question.slice();
     Context trace = Context.current();
     if (target == null
-        || !target.inbox.put(trace.wrap(() -> target.answer(group, node, request, stamp, answer)))) {
+        || !target.inbox.put(
+            trace.wrap(() -> target.answer(group, node, request, stamp, answer)))) {
       answer.completeExceptionally(
           new TransportException(
               false,
@@ -319,9 +320,7 @@ public final class LocalTransport implements Transport {
     }
   }
 
-  /**
-   * Returns the receiver of another node, or throws unless the links in both directions are up.
-   */
+  /** Returns the receiver of another node, or throws unless the links in both directions are up. */
   private Receiver requireReachable(long to) throws IOException {
     LocalTransport target = closed || to == node ? null : network.reach(node, to);
     if (target == null || network.reach(to, node) != this) {

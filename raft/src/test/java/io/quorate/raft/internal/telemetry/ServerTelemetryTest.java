@@ -24,9 +24,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests counters and timers with a manual clock and no running nodes.
- */
+/** Tests counters and timers with a manual clock and no running nodes. */
 class ServerTelemetryTest {
   private static final Attributes NODE = Attributes.of(RaftAttributes.NODE, "7");
 

@@ -9,7 +9,8 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /**
- * Creates transports on the loopback interface and configures them as each other's peers. Ports are reserved, so a node can restart on the same port.
+ * Creates transports on the loopback interface and configures them as each other's peers. Ports are
+ * reserved, so a node can restart on the same port.
  */
 final class GrpcNodes {
   static final String HOST = "127.0.0.1";

@@ -20,9 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Tests which peers the handshake rejects, and that the reason is reported to them.
- */
+/** Tests which peers the handshake rejects, and that the reason is reported to them. */
 @Timeout(300)
 @Tag("repeat")
 class GrpcRefusalTest {
@@ -131,7 +129,8 @@ class GrpcRefusalTest {
   }
 
   @Test
-  void the_transport_acknowledges_the_start_handshake_on_behalf_of_an_older_peer() throws Exception {
+  void the_transport_acknowledges_the_start_handshake_on_behalf_of_an_older_peer()
+      throws Exception {
     GrpcTransport two = start("c", 2, Map.of(), 1, 1, second);
     GrpcTransport one = start("c", 1, at(2, two), 1, 2, first);
     one.sendStart(4, 2, new StartMessage.Started(3, 7, 0, 0, false, 0));

@@ -139,9 +139,7 @@ class GrpcTlsTest {
     Files.write(file, Files.readAllBytes(folder.resolve(by)));
   }
 
-  /**
-   * Returns whether node 2 accepts a new connection from node 1 with the given certificate.
-   */
+  /** Returns whether node 2 accepts a new connection from node 1 with the given certificate. */
   private boolean isServed(String certificate) {
     try (GrpcTransport client = start(1, tls(certificate, true), first)) {
       return client

@@ -7,7 +7,8 @@ import java.net.Socket;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A TCP proxy that simulates a network partition that has just healed. Existing connections stay silent, as they do while TCP backs off its retransmissions, but new connections work.
+ * A TCP proxy that simulates a network partition that has just healed. Existing connections stay
+ * silent, as they do while TCP backs off its retransmissions, but new connections work.
  */
 final class PartitionProxy implements AutoCloseable {
   private static final int BUFFER_BYTES = 16 << 10;
@@ -25,9 +26,7 @@ final class PartitionProxy implements AutoCloseable {
     return listener.getLocalPort();
   }
 
-  /**
-   * Silently discards all further traffic on the existing connections.
-   */
+  /** Silently discards all further traffic on the existing connections. */
   void cutAndHeal() {
     cuts.incrementAndGet();
   }

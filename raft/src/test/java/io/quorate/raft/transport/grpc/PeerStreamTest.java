@@ -35,18 +35,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Tests reconnection after failures, and the handling of clients that violate the protocol.
- */
+/** Tests reconnection after failures, and the handling of clients that violate the protocol. */
 @Timeout(300)
 @Tag("repeat")
 class PeerStreamTest {
   private static final PeerAddress BIND = new PeerAddress(GrpcNodes.HOST, 0);
   private static final Message MESSAGE = new Message.TermIsOver(1);
 
-  /**
-   * A message that is sent on the entries connection rather than the control connection.
-   */
+  /** A message that is sent on the entries connection rather than the control connection. */
   private static final Message ENTRIES_MESSAGE = new Message.AppendAck(1, 1, 1, 1);
 
   private final AtomicLong nanos = new AtomicLong();
@@ -79,7 +75,8 @@ class PeerStreamTest {
   }
 
   /**
-   * Sends a message and waits until it is reported as lost. Each call needs a new group, because a loss is reported only once per group.
+   * Sends a message and waits until it is reported as lost. Each call needs a new group, because a
+   * loss is reported only once per group.
    */
   private void sendAndAwaitLoss(GrpcTransport from, int group) throws Exception {
     from.send(group, 2, MESSAGE);
@@ -112,7 +109,8 @@ class PeerStreamTest {
   }
 
   /**
-   * Accepts and immediately closes connections until the listener is closed, and returns their count.
+   * Accepts and immediately closes connections until the listener is closed, and returns their
+   * count.
    */
   private static int acceptAndClose(ServerSocket listener) {
     int count = 0;
@@ -183,8 +181,7 @@ class PeerStreamTest {
   }
 
   @Test
-  void a_broken_stream_is_reported_even_to_groups_that_have_stopped_sending()
-      throws Exception {
+  void a_broken_stream_is_reported_even_to_groups_that_have_stopped_sending() throws Exception {
     Recorder other = new Recorder();
     GrpcTransport two = new GrpcTransport(GrpcTransportConfig.builder("c", 2, BIND).build());
     try {
@@ -289,9 +286,7 @@ class PeerStreamTest {
     void ended(Status status, Metadata trailers);
   }
 
-  /**
-   * Sends one frame with a plain gRPC client, and waits for the stream to close.
-   */
+  /** Sends one frame with a plain gRPC client, and waits for the stream to close. */
   private static void stream(GrpcTransport of, Metadata headers, byte[] frame, CloseListener end)
       throws Exception {
     ManagedChannel channel =
@@ -317,9 +312,7 @@ class PeerStreamTest {
     }
   }
 
-  /**
-   * An output stream that writes into a given array.
-   */
+  /** An output stream that writes into a given array. */
   private static final class ArrayOutputStream extends OutputStream {
     private final ByteBuffer target;
 

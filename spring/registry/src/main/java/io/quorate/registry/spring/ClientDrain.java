@@ -5,7 +5,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Waits for the clients of a draining server to move away. They are assumed to have done so once no request has completed for two seconds.
+ * Waits for the clients of a draining server to move away. They are assumed to have done so once no
+ * request has completed for two seconds.
  */
 final class ClientDrain {
   private static final Duration QUIET = Duration.ofSeconds(2);
@@ -16,6 +17,7 @@ final class ClientDrain {
 
   /**
    * Creates a drain for one server.
+   *
    * @param timeout the maximum time to wait
    */
   ClientDrain(Ticker ticker, Duration timeout) {
@@ -30,6 +32,7 @@ final class ClientDrain {
 
   /**
    * Returns the remaining time to wait.
+   *
    * @param sinceNanos when the server was marked as draining
    */
   Duration left(long sinceNanos) {
@@ -38,9 +41,7 @@ final class ClientDrain {
     return Duration.ofNanos(Math.max(0, Math.min(quietNanos, timeout.toNanos()) - waitedNanos));
   }
 
-  /**
-   * Blocks until the drain is over. If interrupted, returns early with the interrupt flag set.
-   */
+  /** Blocks until the drain is over. If interrupted, returns early with the interrupt flag set. */
   void await() {
     long since = ticker.nanos();
     try {

@@ -12,8 +12,10 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Makes Spring Cloud LoadBalancer wait for the initial discovery of a service, so that the first call does not fail on an empty instance list. The wait ends when an instance is serving, or after one etcd request timeout. Later calls do not wait.
- * 
+ * Makes Spring Cloud LoadBalancer wait for the initial discovery of a service, so that the first
+ * call does not fail on an empty instance list. The wait ends when an instance is serving, or after
+ * one etcd request timeout. Later calls do not wait.
+ *
  * <p>Spring Cloud instantiates this configuration once for each service that is called.
  */
 final class FirstAnswer {

@@ -8,6 +8,7 @@ import org.springframework.cloud.client.ServiceInstance;
 
 /**
  * Adapts an {@link Instance} to Spring Cloud's {@link ServiceInstance}.
+ *
  * @param scheme {@code http} or {@code https}, which is also the name of the port to use
  */
 record HttpInstance(Instance instance, String scheme) implements ServiceInstance {
@@ -49,7 +50,8 @@ record HttpInstance(Instance instance, String scheme) implements ServiceInstance
   }
 
   /**
-   * Returns the metadata plus the zone and weight, which Spring Cloud's load balancers read from it.
+   * Returns the metadata plus the zone and weight, which Spring Cloud's load balancers read from
+   * it.
    */
   @Override
   public Map<String, String> getMetadata() {

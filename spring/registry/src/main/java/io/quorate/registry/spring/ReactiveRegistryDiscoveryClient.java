@@ -5,15 +5,11 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import reactor.core.publisher.Flux;
 
-/**
- * Adapts {@link RegistryDiscoveryClient} to Spring Cloud's reactive discovery interface.
- */
+/** Adapts {@link RegistryDiscoveryClient} to Spring Cloud's reactive discovery interface. */
 final class ReactiveRegistryDiscoveryClient implements ReactiveDiscoveryClient {
   private final DiscoveryClient client;
 
-  /**
-   * Wraps a discovery client, which must not block.
-   */
+  /** Wraps a discovery client, which must not block. */
   ReactiveRegistryDiscoveryClient(DiscoveryClient client) {
     this.client = client;
   }

@@ -83,9 +83,7 @@ record RegistryProperties(
     return directory == null ? result : result.directory(directory);
   }
 
-  /**
-   * Omits the password.
-   */
+  /** Omits the password. */
   @Override
   public String toString() {
     return "quorate.registry: %s %s".formatted(etcd, toConfig());

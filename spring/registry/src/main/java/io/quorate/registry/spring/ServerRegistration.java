@@ -156,9 +156,7 @@ final class ServerRegistration implements SmartLifecycle, AutoCloseable {
     return isRunning;
   }
 
-  /**
-   * Describes the state of the registration for the health endpoint.
-   */
+  /** Describes the state of the registration for the health endpoint. */
   String state() {
     Registration present = registration;
     return switch (lastEvent) {

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Caches one view for each service that the application has looked up.
- * 
+ *
  * <p><b>Threads.</b> All methods may be called by any thread; none waits for etcd.
  */
 final class ServiceViews implements AutoCloseable {
@@ -25,6 +25,7 @@ final class ServiceViews implements AutoCloseable {
 
   /**
    * The view of one service.
+   *
    * @param known completes when an instance is serving, or on a timeout
    */
   private record CachedView(ServiceView view, CompletableFuture<Void> known) {}
@@ -52,22 +53,19 @@ final class ServiceViews implements AutoCloseable {
   }
 
   /**
-   * Completes when the service has a serving instance, or at the latest one etcd request timeout after its first lookup.
+   * Completes when the service has a serving instance, or at the latest one etcd request timeout
+   * after its first lookup.
    */
   CompletableFuture<Void> known(String service) {
     return lookUp(service).known().copy();
   }
 
-  /**
-   * Returns a snapshot of each service that has been looked up.
-   */
+  /** Returns a snapshot of each service that has been looked up. */
   List<ServiceSnapshot> all() {
     return services.values().stream().map(each -> each.view().current()).toList();
   }
 
-  /**
-   * Returns the cached service names, and starts refreshing them in the background.
-   */
+  /** Returns the cached service names, and starts refreshing them in the background. */
   SortedSet<String> names() {
     if (isRefreshing.compareAndSet(false, true)) {
       var unused =

@@ -27,25 +27,20 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
-/**
- * Starts Spring Boot applications that share one in-memory etcd.
- */
+/** Starts Spring Boot applications that share one in-memory etcd. */
 final class Applications implements AutoCloseable {
   /** The default timeout of 3 s is too short for the first call of a JVM on a busy machine. */
-  static final RegistryConfig LONG_TIMEOUTS = RegistryConfig.defaults().timeout(Duration.ofMinutes(1));
+  static final RegistryConfig LONG_TIMEOUTS =
+      RegistryConfig.defaults().timeout(Duration.ofMinutes(1));
 
   final EtcdFake etcd = EtcdFake.start();
 
-  /**
-   * A separate registry, which stands for other processes.
-   */
+  /** A separate registry, which stands for other processes. */
   final Registry others = Registry.connect(EtcdAddress.of(etcd.channel()), LONG_TIMEOUTS);
 
   private final List<ConfigurableApplicationContext> started = new ArrayList<>();
 
-  /**
-   * An application whose web server responds with its port.
-   */
+  /** An application whose web server responds with its port. */
   @SpringBootConfiguration(proxyBeanMethods = false)
   @EnableAutoConfiguration
   @RestController
@@ -62,9 +57,7 @@ final class Applications implements AutoCloseable {
     }
   }
 
-  /**
-   * An application that calls services through Spring Cloud LoadBalancer.
-   */
+  /** An application that calls services through Spring Cloud LoadBalancer. */
   @SpringBootConfiguration
   @EnableAutoConfiguration
   static class Client {
@@ -117,9 +110,7 @@ final class Applications implements AutoCloseable {
     return startAlone(application.initializers(beans), properties);
   }
 
-  /**
-   * Starts an application without the shared etcd's address bean.
-   */
+  /** Starts an application without the shared etcd's address bean. */
   ConfigurableApplicationContext startAlone(
       SpringApplicationBuilder application, String... properties) {
     ConfigurableApplicationContext context =

@@ -29,9 +29,7 @@ class DiscoveryTest {
     applications.others.register(instance).published().join();
   }
 
-  /**
-   * Returns the instances from Spring Cloud's discovery client, once the view has read etcd.
-   */
+  /** Returns the instances from Spring Cloud's discovery client, once the view has read etcd. */
   private static List<ServiceInstance> found(ConfigurableApplicationContext client, String name) {
     client.getBean(ServiceViews.class).known(name).join();
     return client.getBean(DiscoveryClient.class).getInstances(name);

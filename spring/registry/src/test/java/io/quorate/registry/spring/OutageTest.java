@@ -24,9 +24,7 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/**
- * Tests applications during an outage of an embedded etcd node.
- */
+/** Tests applications during an outage of an embedded etcd node. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class OutageTest {
 
@@ -65,7 +63,8 @@ class OutageTest {
     assertThat(server.getBean(DiscoveryClient.class).getInstances("orders")).isEmpty();
 
     try (EtcdNode etcd = EtcdNode.start(data, port);
-        Registry others = Registry.connect(EtcdAddress.of(etcd.endpoint()), Applications.LONG_TIMEOUTS)) {
+        Registry others =
+            Registry.connect(EtcdAddress.of(etcd.endpoint()), Applications.LONG_TIMEOUTS)) {
       others.view("orders").when(now -> now.serving().size() == 1).join();
       server.close();
     }

@@ -50,7 +50,8 @@ class ShutdownTest {
     orders.when(now -> now.serving().size() == 2).join();
     ConfigurableApplicationContext client = applications.client();
     Set<Integer> respondingPorts = new HashSet<>();
-    await().until(() -> respondingPorts.add(Applications.call(client)) && respondingPorts.size() == 2);
+    await()
+        .until(() -> respondingPorts.add(Applications.call(client)) && respondingPorts.size() == 2);
 
     AtomicBoolean isStopped = new AtomicBoolean();
     CompletableFuture<Long> calls =
@@ -76,9 +77,7 @@ class ShutdownTest {
     assertThat(Applications.call(client)).isEqualTo(Applications.port(second));
   }
 
-  /**
-   * A lifecycle bean that runs a callback when its phase is stopped.
-   */
+  /** A lifecycle bean that runs a callback when its phase is stopped. */
   private record LifecycleProbe(int phase, AtomicBoolean running, Runnable stopped)
       implements SmartLifecycle {
     @Override
@@ -105,7 +104,8 @@ class ShutdownTest {
 
   @Test
   @Tag("repeat")
-  void clients_are_drained_before_any_bean_stops_and_deregistration_comes_last() throws IOException {
+  void clients_are_drained_before_any_bean_stops_and_deregistration_comes_last()
+      throws IOException {
     List<String> seen = new CopyOnWriteArrayList<>();
     List<Long> stoppedNanos = new CopyOnWriteArrayList<>();
     int port = Applications.freePort();
@@ -133,8 +133,11 @@ class ShutdownTest {
                 context -> {
                   var beans = context.getBeanFactory();
                   beans.registerSingleton(
-                      "first", new LifecycleProbe(SmartLifecycle.DEFAULT_PHASE, new AtomicBoolean(), recordState));
-                  beans.registerSingleton("last", new LifecycleProbe(afterServer, new AtomicBoolean(), recordState));
+                      "first",
+                      new LifecycleProbe(
+                          SmartLifecycle.DEFAULT_PHASE, new AtomicBoolean(), recordState));
+                  beans.registerSingleton(
+                      "last", new LifecycleProbe(afterServer, new AtomicBoolean(), recordState));
                 });
     ConfigurableApplicationContext context = applications.start(application, "server.port=" + port);
     orders.when(now -> now.serving().size() == 1).join();

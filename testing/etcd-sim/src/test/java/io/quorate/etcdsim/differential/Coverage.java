@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Counts how often the generated requests set each field, and how often each outcome occurred.
- */
+/** Counts how often the generated requests set each field, and how often each outcome occurred. */
 final class Coverage {
   private final Map<String, Integer> counts = new TreeMap<>();
 
@@ -38,9 +36,7 @@ final class Coverage {
     counts.merge(what, 1, Integer::sum);
   }
 
-  /**
-   * Returns the fields of a request type that were set fewer than {@code times} times.
-   */
+  /** Returns the fields of a request type that were set fewer than {@code times} times. */
   List<String> rareFields(Message request, int times) {
     return request.getDescriptorForType().getFields().stream()
         .map(FieldDescriptor::getFullName)

@@ -22,13 +22,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the same random request sequences ("programs") against the installed etcd and ours. {@code -Dprograms=N} sets their number, and {@code -Dfrom=SEED} the first seed.
+ * Runs the same random request sequences ("programs") against the installed etcd and ours. {@code
+ * -Dprograms=N} sets their number, and {@code -Dfrom=SEED} the first seed.
  */
 @Tag("integration")
 class DifferentialTest {
-  /**
-   * The number of programs after which both servers are replaced by empty ones.
-   */
+  /** The number of programs after which both servers are replaced by empty ones. */
   private static final int PROGRAMS_PER_SERVER = 200;
 
   /**
@@ -50,7 +49,8 @@ class DifferentialTest {
           WatchCreateRequest.getDefaultInstance());
 
   @Test
-  void random_requests_get_the_same_responses_as_from_etcd(@TempDir Path directory) throws IOException {
+  void random_requests_get_the_same_responses_as_from_etcd(@TempDir Path directory)
+      throws IOException {
     Optional<Program> etcd = Program.installed();
     assertThat(etcd).as("etcd is installed").isPresent();
     long from = Long.getLong("from", 1);

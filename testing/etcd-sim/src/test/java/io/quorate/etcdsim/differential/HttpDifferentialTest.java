@@ -15,9 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Sends the same HTTP requests to the installed etcd and to ours, and compares the responses.
- */
+/** Sends the same HTTP requests to the installed etcd and to ours, and compares the responses. */
 @Tag("integration")
 @Timeout(300)
 class HttpDifferentialTest {

@@ -41,15 +41,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs random request sequences ("programs") against etcd and our server, and records any difference in their responses. Each program starts from the state that the previous one left.
+ * Runs random request sequences ("programs") against etcd and our server, and records any
+ * difference in their responses. Each program starts from the state that the previous one left.
  */
 final class Programs implements AutoCloseable {
   private static final int STEPS = 20;
   private static final int DIFFERENCES_MAX = 3;
 
-  /**
-   * Generous, because a busy machine can stall the etcd process for seconds.
-   */
+  /** Generous, because a busy machine can stall the etcd process for seconds. */
   private static final long WATCH_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final Nodes real;
@@ -60,9 +59,7 @@ final class Programs implements AutoCloseable {
   private final List<String> differences;
   private final List<String> steps = new ArrayList<>();
 
-  /**
-   * Gets a permit for each response on either watch stream.
-   */
+  /** Gets a permit for each response on either watch stream. */
   private final Semaphore arrivals = new Semaphore(0);
 
   private Requests requests = new Requests(new SplittableRandom(0));
@@ -82,9 +79,7 @@ final class Programs implements AutoCloseable {
     this.differences = differences;
   }
 
-  /**
-   * Runs one program. Returns false if the servers have diverged and cannot be reused.
-   */
+  /** Runs one program. Returns false if the servers have diverged and cannot be reused. */
   boolean run(long seed) {
     steps.clear();
     Requests next = new Requests(new SplittableRandom(seed));
@@ -135,10 +130,9 @@ final class Programs implements AutoCloseable {
     return differences.size() < DIFFERENCES_MAX && differences.size() == before;
   }
 
-  /**
-   * Sends a watch request to both servers, and waits until all creations are acknowledged.
-   */
-  private void create(WatchRequest request, Side.WatchRecorder expectedWatch, Side.WatchRecorder foundWatch) {
+  /** Sends a watch request to both servers, and waits until all creations are acknowledged. */
+  private void create(
+      WatchRequest request, Side.WatchRecorder expectedWatch, Side.WatchRecorder foundWatch) {
     expectedWatch.send(request);
     foundWatch.send(request);
     while (!expectedWatch.isAcknowledged() || !foundWatch.isAcknowledged()) {
@@ -157,7 +151,8 @@ final class Programs implements AutoCloseable {
       int oursBefore = foundWatch.sentinelEvents();
       compare(seed, KVGrpc.getPutMethod(), last);
       long end = System.nanoTime() + WATCH_TIMEOUT_NANOS;
-      while (expectedWatch.sentinelEvents() == before || foundWatch.sentinelEvents() == oursBefore) {
+      while (expectedWatch.sentinelEvents() == before
+          || foundWatch.sentinelEvents() == oursBefore) {
         if (System.nanoTime() - end > 0) {
           recordDifference(seed, expectedWatch.transcript(0), foundWatch.transcript(0));
           return;
@@ -167,16 +162,20 @@ final class Programs implements AutoCloseable {
     }
   }
 
-  /**
-   * Waits until both streams have delivered the same responses, or records a difference.
-   */
-  private void awaitEqual(long seed, Side.WatchRecorder expectedWatch, Side.WatchRecorder foundWatch) {
+  /** Waits until both streams have delivered the same responses, or records a difference. */
+  private void awaitEqual(
+      long seed, Side.WatchRecorder expectedWatch, Side.WatchRecorder foundWatch) {
     long end = System.nanoTime() + WATCH_TIMEOUT_NANOS;
     while (!expectedWatch.isAcknowledged()
         || !foundWatch.isAcknowledged()
-        || !expectedWatch.transcript(requests.compacted).equals(foundWatch.transcript(requests.compacted))) {
+        || !expectedWatch
+            .transcript(requests.compacted)
+            .equals(foundWatch.transcript(requests.compacted))) {
       if (System.nanoTime() - end > 0) {
-        recordDifference(seed, expectedWatch.transcript(requests.compacted), foundWatch.transcript(requests.compacted));
+        recordDifference(
+            seed,
+            expectedWatch.transcript(requests.compacted),
+            foundWatch.transcript(requests.compacted));
         return;
       }
       awaitResponse();
@@ -257,9 +256,7 @@ final class Programs implements AutoCloseable {
     check(seed, "LeaseKeepAlive", expected.renew(lease), found.renew(lease));
   }
 
-  /**
-   * Returns a name that is unique to the program, so that locks and elections never block.
-   */
+  /** Returns a name that is unique to the program, so that locks and elections never block. */
   private ByteString name(long seed) {
     return ByteString.copyFromUtf8("x" + seed);
   }
@@ -352,7 +349,10 @@ final class Programs implements AutoCloseable {
   }
 
   private Object check(
-      long seed, String method, CompletableFuture<Object> etcdCall, CompletableFuture<Object> ourCall) {
+      long seed,
+      String method,
+      CompletableFuture<Object> etcdCall,
+      CompletableFuture<Object> ourCall) {
     Object result = etcdCall.join();
     Object ourResult = ourCall.join();
     coverage.recordOutcome(method, result);

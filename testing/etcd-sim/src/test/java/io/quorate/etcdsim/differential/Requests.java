@@ -21,9 +21,7 @@ import java.util.stream.Stream;
 final class Requests {
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-  /**
-   * A key that generated requests never put. Its events act as a barrier on a watch stream.
-   */
+  /** A key that generated requests never put. Its events act as a barrier on a watch stream. */
   static final ByteString SENTINEL_KEY = ByteString.copyFromUtf8("~");
 
   static final long SENTINEL_WATCH_ID = 99;
@@ -42,9 +40,7 @@ final class Requests {
 
   private final SplittableRandom random;
 
-  /**
-   * The latest revision that etcd reported.
-   */
+  /** The latest revision that etcd reported. */
   long revision = 1;
 
   long compacted;
@@ -82,9 +78,7 @@ final class Requests {
     return oneIn(20) ? -1 : random.nextInt(LEASES);
   }
 
-  /**
-   * Returns a random revision, biased toward the boundaries: the latest and the compacted one.
-   */
+  /** Returns a random revision, biased toward the boundaries: the latest and the compacted one. */
   long randomRevision() {
     return switch (random.nextInt(12)) {
       case 0 -> compacted + random.nextInt(-1, 2);
@@ -144,9 +138,7 @@ final class Requests {
         .build();
   }
 
-  /**
-   * Avoids revision 0, which etcd accepts once but then does not apply to earlier watchers.
-   */
+  /** Avoids revision 0, which etcd accepts once but then does not apply to earlier watchers. */
   CompactionRequest compact() {
     long wanted = randomRevision();
     return CompactionRequest.newBuilder()
@@ -163,7 +155,8 @@ final class Requests {
   }
 
   /**
-   * Returns a random transaction. It never combines an unbounded deletion with {@code ignore_value} or {@code ignore_lease}, because that can crash etcd 3.4.
+   * Returns a random transaction. It never combines an unbounded deletion with {@code ignore_value}
+   * or {@code ignore_lease}, because that can crash etcd 3.4.
    */
   TxnRequest txn() {
     TxnRequest request = txn(0);
@@ -268,9 +261,7 @@ final class Requests {
     return request.build();
   }
 
-  /**
-   * Returns a watch request that is always rejected, because its range is empty.
-   */
+  /** Returns a watch request that is always rejected, because its range is empty. */
   static WatchRequest watchNothing() {
     return WatchRequest.newBuilder()
         .setCreateRequest(
@@ -282,7 +273,8 @@ final class Requests {
 
   static WatchRequest watchSentinel() {
     return WatchRequest.newBuilder()
-        .setCreateRequest(WatchCreateRequest.newBuilder().setKey(SENTINEL_KEY).setWatchId(SENTINEL_WATCH_ID))
+        .setCreateRequest(
+            WatchCreateRequest.newBuilder().setKey(SENTINEL_KEY).setWatchId(SENTINEL_WATCH_ID))
         .build();
   }
 }

@@ -50,9 +50,7 @@ final class Side implements AutoCloseable {
         : result.toString();
   }
 
-  /**
-   * Sends a request. The result is the normalised response, or the error's status and message.
-   */
+  /** Sends a request. The result is the normalised response, or the error's status and message. */
   <Q extends Message, R> CompletableFuture<Object> call(MethodDescriptor<Q, R> method, Q request) {
     CompletableFuture<Object> result = new CompletableFuture<>();
     ClientCalls.asyncUnaryCall(
@@ -73,9 +71,7 @@ final class Side implements AutoCloseable {
     return result;
   }
 
-  /**
-   * Completes a future with the first response or error.
-   */
+  /** Completes a future with the first response or error. */
   private record First<R>(CompletableFuture<Object> result) implements StreamObserver<R> {
     @Override
     public void onNext(R response) {
@@ -129,18 +125,14 @@ final class Side implements AutoCloseable {
     return new WatchRecorder(arrivals);
   }
 
-  /**
-   * Records the responses of a stream per watcher, regardless of how they were batched.
-   */
+  /** Records the responses of a stream per watcher, regardless of how they were batched. */
   final class WatchRecorder implements StreamObserver<WatchResponse>, AutoCloseable {
     private final TreeMap<Long, List<Object>> transcript = new TreeMap<>();
     private final StreamObserver<WatchRequest> stream;
     private final Semaphore arrivals;
     private int sentinelEvents;
 
-    /**
-     * The number of create requests that have no response yet.
-     */
+    /** The number of create requests that have no response yet. */
     private int waiting;
 
     WatchRecorder(Semaphore arrivals) {
@@ -179,15 +171,15 @@ final class Side implements AutoCloseable {
       return waiting == 0;
     }
 
-    /**
-     * Returns the number of puts to the sentinel key that this stream has received.
-     */
+    /** Returns the number of puts to the sentinel key that this stream has received. */
     synchronized int sentinelEvents() {
       return sentinelEvents;
     }
 
     /**
-     * Returns all recorded responses as text. Omits the events of a key that was deleted at the compacted revision, because etcd before 3.4.35 (etcd-io/etcd#18274) drops them at an unpredictable time after the compaction.
+     * Returns all recorded responses as text. Omits the events of a key that was deleted at the
+     * compacted revision, because etcd before 3.4.35 (etcd-io/etcd#18274) drops them at an
+     * unpredictable time after the compaction.
      */
     synchronized String transcript(long compacted) {
       StringBuilder text = new StringBuilder();

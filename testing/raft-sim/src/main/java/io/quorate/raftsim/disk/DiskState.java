@@ -25,16 +25,15 @@ public final class DiskState {
   private Starts starts = Starts.NONE;
 
   /**
-   * The contents before the disk was wiped or replaced, kept while the group may still rely on them. Visible to the invariants, but not to the node.
+   * The contents before the disk was wiped or replaced, kept while the group may still rely on
+   * them. Visible to the invariants, but not to the node.
    */
   private @Nullable DiskState before;
 
   /** The durable entries that a corrupt disk has lost; known to the invariants, not to the node. */
   private StoredLog lost = new StoredLog();
 
-  /**
-   * One start of another node, identified by its boot number.
-   */
+  /** One start of another node, identified by its boot number. */
   private record Start(long node, long boot) {}
 
   /**
@@ -45,9 +44,7 @@ public final class DiskState {
   /** The node's durable votes, by term. */
   private final TreeMap<Long, Long> votes = new TreeMap<>();
 
-  /**
-   * Creates the contents of a new node's disk, with the given initial snapshot.
-   */
+  /** Creates the contents of a new node's disk, with the given initial snapshot. */
   public DiskState(SnapshotMark beginning) {
     snapshot = beginning;
     log.resetTo(beginning.index(), beginning.term());
@@ -64,16 +61,12 @@ public final class DiskState {
     votes.putAll(other.votes);
   }
 
-  /**
-   * Returns the term and the vote.
-   */
+  /** Returns the term and the vote. */
   public HardState hardState() {
     return hardState;
   }
 
-  /**
-   * Returns the log.
-   */
+  /** Returns the log. */
   public StoredLog log() {
     return log;
   }
@@ -100,9 +93,7 @@ public final class DiskState {
     return inDoubt;
   }
 
-  /**
-   * Returns the start history, which is used to detect data loss.
-   */
+  /** Returns the start history, which is used to detect data loss. */
   public Starts starts() {
     return starts;
   }
@@ -117,33 +108,28 @@ public final class DiskState {
     return has(index, term) || (before != null && before.holds(index, term));
   }
 
-  /**
-   * Like {@link #holds}, but ignores the contents from before the disk was wiped or replaced.
-   */
+  /** Like {@link #holds}, but ignores the contents from before the disk was wiped or replaced. */
   public boolean has(long index, long term) {
     return index <= log.baseIndex()
         || log.term(index) == term
         || (inDoubt && (index <= lost.baseIndex() || lost.term(index) == term));
   }
 
-  /**
-   * Records that these contents have replaced the {@code old} ones.
-   */
+  /** Records that these contents have replaced the {@code old} ones. */
   public void replaced(DiskState old) {
     before = old;
     stored.addAll(old.stored);
   }
 
   /**
-   * Returns whether the disk was wiped or replaced, and the node has not been removed from the voters since.
+   * Returns whether the disk was wiped or replaced, and the node has not been removed from the
+   * voters since.
    */
   public boolean isReplaced() {
     return before != null;
   }
 
-  /**
-   * Discards the contents from before the replacement, once the group no longer relies on them.
-   */
+  /** Discards the contents from before the replacement, once the group no longer relies on them. */
   public void forgetBefore() {
     before = null;
   }
@@ -155,9 +141,7 @@ public final class DiskState {
     }
   }
 
-  /**
-   * Sets the start history.
-   */
+  /** Sets the start history. */
   public void starts(Starts known) {
     starts = known;
     known.others().forEach((node, start) -> stored.add(new Start(node, start.boot())));
@@ -190,7 +174,8 @@ public final class DiskState {
   }
 
   /**
-   * Marks a joining node as in doubt, because it starts without a membership and must not vote until it has caught up.
+   * Marks a joining node as in doubt, because it starts without a membership and must not vote
+   * until it has caught up.
    */
   void markJoining() {
     inDoubt = true;
@@ -211,7 +196,8 @@ public final class DiskState {
   }
 
   /**
-   * Updates the contents to the state recovered at a restart, which may lack writes that were not durable.
+   * Updates the contents to the state recovered at a restart, which may lack writes that were not
+   * durable.
    */
   public void reopened(Restored restored, StoredLog found) {
     reopened(restored.hardState(), found, restored.snapshot(), restored.inDoubt());

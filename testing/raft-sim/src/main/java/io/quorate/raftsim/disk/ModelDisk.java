@@ -22,9 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class ModelDisk implements NodeDisk {
   private static final long BOOT_STEP = 1L << 24;
 
-  /**
-   * A copy of the disk's contents.
-   */
+  /** A copy of the disk's contents. */
   record Contents(@Nullable DiskState state, Map<Long, ModelVault.Kept> snapshots, long identity)
       implements Copy {}
 
@@ -55,6 +53,7 @@ public final class ModelDisk implements NodeDisk {
 
   /**
    * Creates a disk whose {@link #open()} uses the given initial snapshot.
+   *
    * @param beginning the empty snapshot with the group's initial membership
    */
   public ModelDisk(World world, long node, SnapshotMark beginning, DiskHabits habits) {
@@ -121,7 +120,8 @@ public final class ModelDisk implements NodeDisk {
   }
 
   /**
-   * Returns the next boot number in the same way as the real store: an incremented counter with random low bits.
+   * Returns the next boot number in the same way as the real store: an incremented counter with
+   * random low bits.
    */
   private long nextBoot(Starts starts) {
     long last = starts.own().isEmpty() ? 0 : starts.own().getLast();

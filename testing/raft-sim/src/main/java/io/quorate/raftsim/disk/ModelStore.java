@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The store of a running node on a {@link ModelDisk}. It buffers writes, and applies them to the disk when a simulated fsync completes.
+ * The store of a running node on a {@link ModelDisk}. It buffers writes, and applies them to the
+ * disk when a simulated fsync completes.
  */
 final class ModelStore implements ReplicaStore {
   private final ModelDisk disk;
@@ -165,9 +166,7 @@ final class ModelStore implements ReplicaStore {
     }
   }
 
-  /**
-   * Simulates a crash, which only a random prefix of the pending writes survives.
-   */
+  /** Simulates a crash, which only a random prefix of the pending writes survives. */
   void crash() {
     if (!dead) {
       persistPrefix(disk.random().nextInt(pending.size() + 1));

@@ -35,6 +35,7 @@ public interface NodeDisk {
 
   /**
    * Opens the disk with an initial snapshot that may differ from that of earlier starts.
+   *
    * @param beginning the empty snapshot that is used if the disk has no data
    */
   default Opened open(SnapshotMark beginning) throws IOException {
@@ -57,7 +58,8 @@ public interface NodeDisk {
   }
 
   /**
-   * Drops the group while the node is down. Unlike {@link #wipe}, this keeps the real store's log files, to test that their old records do not resurrect the group.
+   * Drops the group while the node is down. Unlike {@link #wipe}, this keeps the real store's log
+   * files, to test that their old records do not resurrect the group.
    */
   default void drop() {
     wipe();
@@ -81,9 +83,7 @@ public interface NodeDisk {
    */
   void rot();
 
-  /**
-   * Stalls the disk, so that no write becomes durable before the given time.
-   */
+  /** Stalls the disk, so that no write becomes durable before the given time. */
   void stallUntil(long atNanos);
 
   /** Sets whether the disk is full. */

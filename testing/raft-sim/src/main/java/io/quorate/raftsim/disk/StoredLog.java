@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An in-memory Raft log: consecutive batches that follow a compacted prefix. Not thread-safe.
+ *
  * @hidden
  */
 public final class StoredLog {
@@ -19,16 +20,12 @@ public final class StoredLog {
     return baseIndex;
   }
 
-  /**
-   * The term of the last compacted entry.
-   */
+  /** The term of the last compacted entry. */
   public long baseTerm() {
     return baseTerm;
   }
 
-  /**
-   * The index of the last entry.
-   */
+  /** The index of the last entry. */
   public long lastIndex() {
     return batches.isEmpty() ? baseIndex : batches.getLast().lastIndex();
   }

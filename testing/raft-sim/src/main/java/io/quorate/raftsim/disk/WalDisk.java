@@ -31,9 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WalDisk implements NodeDisk {
 
-  /**
-   * A copy of the disk's contents.
-   */
+  /** A copy of the disk's contents. */
   record Contents(SimDisk log, SimDisk snapshots, boolean suspect) implements Copy {}
 
   private static final RaftStoreConfig CONFIG =
@@ -60,10 +58,10 @@ public final class WalDisk implements NodeDisk {
   private long stalledUntilNanos;
   private long opens;
   private boolean pumpDue;
-  /**
-   * Whether the log may have lost acknowledged entries and has not been repaired yet.
-   */
+
+  /** Whether the log may have lost acknowledged entries and has not been repaired yet. */
   private boolean suspect;
+
   private boolean full;
 
   /**
@@ -82,6 +80,7 @@ public final class WalDisk implements NodeDisk {
 
   /**
    * Creates a disk whose {@link #open()} uses the given initial snapshot.
+   *
    * @param beginning the empty snapshot with the group's initial membership
    */
   public WalDisk(
@@ -118,7 +117,9 @@ public final class WalDisk implements NodeDisk {
     schedulePeriodicPump(generation);
     StoredReplica opened = replica;
     return new Opened(
-        restored, new PumpedStore(opened, () -> flushed(generation), () -> suspect = false), opened);
+        restored,
+        new PumpedStore(opened, () -> flushed(generation), () -> suspect = false),
+        opened);
   }
 
   private Fault plan(Operation operation) {
@@ -166,7 +167,8 @@ public final class WalDisk implements NodeDisk {
   }
 
   /**
-   * Copies the group's entries to the end of the log and reclaims old segments, as a server does for an idle group that shares its log with a busy one.
+   * Copies the group's entries to the end of the log and reclaims old segments, as a server does
+   * for an idle group that shares its log with a busy one.
    */
   private void rewrite(RaftStore open) {
     try {
@@ -233,7 +235,8 @@ public final class WalDisk implements NodeDisk {
   }
 
   /**
-   * Drops the group. A disk that is full or corrupt is wiped instead, because the drop could fail, or a new group on it would start in doubt.
+   * Drops the group. A disk that is full or corrupt is wiped instead, because the drop could fail,
+   * or a new group on it would start in doubt.
    */
   @Override
   public void drop() {

@@ -46,9 +46,7 @@ public final class WatchedStore implements ReplicaStore {
     return written;
   }
 
-  /**
-   * Marks the node as crashed, so that later writes are ignored.
-   */
+  /** Marks the node as crashed, so that later writes are ignored. */
   public void die() {
     dead = true;
   }

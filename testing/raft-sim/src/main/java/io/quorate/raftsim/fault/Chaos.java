@@ -26,7 +26,8 @@ public final class Chaos {
   private static final long SECOND = 1_000_000_000;
 
   /**
-   * The minimum number of voters that a random membership change may leave. Three voters tolerate one node that cannot vote because its log is corrupt.
+   * The minimum number of voters that a random membership change may leave. Three voters tolerate
+   * one node that cannot vote because its log is corrupt.
    */
   private static final int VOTERS_MIN = 3;
 
@@ -63,9 +64,7 @@ public final class Chaos {
     operators = new Operators(world, nodes, tolerance, counts);
   }
 
-  /**
-   * Creates the fault injection for a group whose disks are never wiped or replaced.
-   */
+  /** Creates the fault injection for a group whose disks are never wiped or replaced. */
   public Chaos(
       World world, SimNetwork network, List<SimNode> nodes, Faults faults, long electionNanos) {
     this(
@@ -89,7 +88,8 @@ public final class Chaos {
         faults.stalls(),
         random ->
             network.holdSnapshots(
-                world.nowNanos() + 2 * randomDuration(random), () -> counts.fault("slow-snapshot")));
+                world.nowNanos() + 2 * randomDuration(random),
+                () -> counts.fault("slow-snapshot")));
     scheduleRecurring("stuck apply", faults.pauses(), this::stallApply);
     if (faults.stalls() > 0) {
       SplittableRandom restores = world.stream("restores");
@@ -101,7 +101,8 @@ public final class Chaos {
     SplittableRandom drift = world.stream("drift");
     if (faults.drift() > 0) {
       nodes.forEach(node -> node.clockRate(1 + drift.nextDouble() * faults.drift()));
-      scheduleRecurring("drift", 1, random -> pick(random).clockRate(1 + random.nextDouble() * faults.drift()));
+      scheduleRecurring(
+          "drift", 1, random -> pick(random).clockRate(1 + random.nextDouble() * faults.drift()));
     }
     scheduleOperatorFaults(faults.operators());
     scheduleRecurring("restart", 5 * SECOND / (double) electionNanos, this::restart);
@@ -232,7 +233,8 @@ public final class Chaos {
   }
 
   /**
-   * Frees a full disk. Does nothing after {@link #end}, because a final check may have filled the disk again.
+   * Frees a full disk. Does nothing after {@link #end}, because a final check may have filled the
+   * disk again.
    */
   private void free(SimNode node) {
     if (!ended) {

@@ -15,12 +15,11 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Simulates operators, who change the membership and make mistakes such as wiping a disk or restoring an old backup. Only faults that the group {@link Tolerance tolerates} are injected.
+ * Simulates operators, who change the membership and make mistakes such as wiping a disk or
+ * restoring an old backup. Only faults that the group {@link Tolerance tolerates} are injected.
  */
 final class Operators {
-  /**
-   * The number of ids that are reserved for nodes that are never started.
-   */
+  /** The number of ids that are reserved for nodes that are never started. */
   private static final int ABSENT_IDS = 2;
 
   private final World world;
@@ -45,7 +44,9 @@ final class Operators {
   }
 
   /**
-   * Requests a membership change from the leader, if the group tolerates the result. The check runs on the leader's event loop, so that no disk can be lost between the check and the change.
+   * Requests a membership change from the leader, if the group tolerates the result. The check runs
+   * on the leader's event loop, so that no disk can be lost between the check and the change.
+   *
    * @param fault the name under which the change is counted if the leader accepts it
    */
   void change(SimNode leader, String fault, int votersMin, List<MembershipChange> changes) {
@@ -67,7 +68,8 @@ final class Operators {
   }
 
   /**
-   * Returns the voters after the changes, excluding nodes that are never started and therefore never promoted.
+   * Returns the voters after the changes, excluding nodes that are never started and therefore
+   * never promoted.
    */
   private NodeIds votersAfter(Membership now, List<MembershipChange> changes) {
     NodeIds voters = now.voters();

@@ -13,13 +13,33 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The fault model: decides whether the group is guaranteed to survive a loss of data, so that the simulator injects no other losses.
- * 
- * <p><b>Log corruption</b> is detected by the node itself. It is tolerated if a majority of the voters remain intact in every configuration that may be in effect. A node is intact again once a leader has replicated all committed entries to it.
- * 
- * <p><b>A wiped or replaced disk</b>, whether replaced by an older copy or by another node's disk, is detected only by the node's peers. It is tolerated under three conditions: <ol> <li>A majority of the voters remain intact, as above. Here the node is intact again only after it has been demoted and then promoted back to a voter. With two voters and no membership change in progress, one intact voter is enough, because it has every committed entry. <li>Every other intact voter has recorded a start of the node that the new contents do not include. Otherwise the loss can go undetected. Suppose that voters 1 and 3 commit an entry while 2 is partitioned. If 3 is then restored from a copy made before its last start while 1 is down, 2 and 3 form a majority with no record of either that start or the entry. For the same reason, a copy made since the last start cannot be detected. <li>A majority of the voters named by the new contents remain intact, even if they left the group long ago. Otherwise the nodes that lost data could form a second group (split brain). A node that was the only initial voter must therefore never be wiped. </ol>
- * 
- * <p><b>A removed node</b> can be wiped at any time. It rejoins without a membership, and does not vote until it has all committed entries.
+ * The fault model: decides whether the group is guaranteed to survive a loss of data, so that the
+ * simulator injects no other losses.
+ *
+ * <p><b>Log corruption</b> is detected by the node itself. It is tolerated if a majority of the
+ * voters remain intact in every configuration that may be in effect. A node is intact again once a
+ * leader has replicated all committed entries to it.
+ *
+ * <p><b>A wiped or replaced disk</b>, whether replaced by an older copy or by another node's disk,
+ * is detected only by the node's peers. It is tolerated under three conditions:
+ *
+ * <ol>
+ *   <li>A majority of the voters remain intact, as above. Here the node is intact again only after
+ *       it has been demoted and then promoted back to a voter. With two voters and no membership
+ *       change in progress, one intact voter is enough, because it has every committed entry.
+ *   <li>Every other intact voter has recorded a start of the node that the new contents do not
+ *       include. Otherwise the loss can go undetected. Suppose that voters 1 and 3 commit an entry
+ *       while 2 is partitioned. If 3 is then restored from a copy made before its last start while
+ *       1 is down, 2 and 3 form a majority with no record of either that start or the entry. For
+ *       the same reason, a copy made since the last start cannot be detected.
+ *   <li>A majority of the voters named by the new contents remain intact, even if they left the
+ *       group long ago. Otherwise the nodes that lost data could form a second group (split brain).
+ *       A node that was the only initial voter must therefore never be wiped.
+ * </ol>
+ *
+ * <p><b>A removed node</b> can be wiped at any time. It rejoins without a membership, and does not
+ * vote until it has all committed entries.
+ *
  * @hidden
  */
 public final class Tolerance {
@@ -27,9 +47,7 @@ public final class Tolerance {
   private final Judge judge;
   private final DiskLosses losses;
 
-  /**
-   * Creates the fault model for a group.
-   */
+  /** Creates the fault model for a group. */
   public Tolerance(List<SimNode> nodes, Judge judge) {
     this.nodes = nodes;
     this.judge = judge;
@@ -69,7 +87,8 @@ public final class Tolerance {
   }
 
   /**
-   * Returns whether a configuration survives if the disks of the {@code losing} nodes are wiped or replaced. This needs an intact majority, except that one of two voters can repair the other.
+   * Returns whether a configuration survives if the disks of the {@code losing} nodes are wiped or
+   * replaced. This needs an intact majority, except that one of two voters can repair the other.
    */
   private boolean survives(Membership members, Set<Long> losing) {
     NodeIds voters = members.voters();
@@ -99,16 +118,12 @@ public final class Tolerance {
     return configurations().stream().anyMatch(each -> each.members().contains(id));
   }
 
-  /**
-   * Whether a node is or may become a voter.
-   */
+  /** Whether a node is or may become a voter. */
   boolean mayVote(long id) {
     return configurations().stream().anyMatch(each -> each.quorum().voters().contains(id));
   }
 
-  /**
-   * Returns the intact nodes that may exchange votes with the given node.
-   */
+  /** Returns the intact nodes that may exchange votes with the given node. */
   private List<SimNode> peers(SimNode node) {
     return nodes.stream()
         .filter(
@@ -121,7 +136,9 @@ public final class Tolerance {
   }
 
   /**
-   * Returns whether a node's disk may be replaced with the given contents, which requires that its peers detect the loss and can make progress without it.
+   * Returns whether a node's disk may be replaced with the given contents, which requires that its
+   * peers detect the loss and can make progress without it.
+   *
    * @param losing all nodes whose disks are being replaced
    */
   boolean allowsReplacement(SimNode node, DiskState after, Long... losing) {
@@ -133,7 +150,9 @@ public final class Tolerance {
   }
 
   /**
-   * Returns whether the membership in the log of {@code each}, which may be obsolete, also survives the replacement. Otherwise removed nodes that are all restored from old copies could form a second group.
+   * Returns whether the membership in the log of {@code each}, which may be obsolete, also survives
+   * the replacement. Otherwise removed nodes that are all restored from old copies could form a
+   * second group.
    */
   private boolean localMembershipSurvives(SimNode each, SimNode replaced, Set<Long> losing) {
     Membership membership = each.status().membership();
@@ -141,7 +160,9 @@ public final class Tolerance {
   }
 
   /**
-   * Returns whether a peer would detect the replacement: it has recorded a start of the node that the new contents do not include, and that record is not obsolete according to {@link Starts#since}.
+   * Returns whether a peer would detect the replacement: it has recorded a start of the node that
+   * the new contents do not include, and that record is not obsolete according to {@link
+   * Starts#since}.
    */
   private static boolean detectsLoss(SimNode peer, SimNode node, DiskState after) {
     Starts.Known known = peer.promised().starts().others().get(node.id());

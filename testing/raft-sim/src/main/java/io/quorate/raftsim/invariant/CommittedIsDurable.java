@@ -34,7 +34,8 @@ final class CommittedIsDurable implements Invariant {
   }
 
   /**
-   * Returns the memberships under which the entry may have been committed. The leader uses the latest one, but may have appended another in the same step in which it committed the entry.
+   * Returns the memberships under which the entry may have been committed. The leader uses the
+   * latest one, but may have appended another in the same step in which it committed the entry.
    */
   private static Stream<Membership> memberships(NodeView node, long index) {
     List<Membership> since = new ArrayList<>();
@@ -57,7 +58,9 @@ final class CommittedIsDurable implements Invariant {
   }
 
   /**
-   * Returns whether a node has lost its disk. Such nodes can change the quorum: of two voters, for example, the remaining one commits alone until the other is demoted. See {@link JointQuorum#without}.
+   * Returns whether a node has lost its disk. Such nodes can change the quorum: of two voters, for
+   * example, the remaining one commits alone until the other is demoted. See {@link
+   * JointQuorum#without}.
    */
   private static boolean isReplaced(GroupView group, long id) {
     return group.nodes().stream()

@@ -15,29 +15,33 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a node whose disk was wiped or replaced does not take part in the protocol as a voter. It may have forgotten its votes and acknowledged entries, so it could vote twice in one term or help to elect a leader that lacks a committed entry.
- * 
- * <p>The peers that can detect the loss, because they have recorded an earlier start of the node, are its <em>witnesses</em>. The node must send them no Raft message until a committed configuration has removed it from the voters. If the configuration that made it a voter was never committed, it may send messages to witnesses that have discarded that configuration, and to all of them once a leader is elected without it.
+ * Checks that a node whose disk was wiped or replaced does not take part in the protocol as a
+ * voter. It may have forgotten its votes and acknowledged entries, so it could vote twice in one
+ * term or help to elect a leader that lacks a committed entry.
+ *
+ * <p>The peers that can detect the loss, because they have recorded an earlier start of the node,
+ * are its <em>witnesses</em>. The node must send them no Raft message until a committed
+ * configuration has removed it from the voters. If the configuration that made it a voter was never
+ * committed, it may send messages to witnesses that have discarded that configuration, and to all
+ * of them once a leader is elected without it.
  */
 public final class DiskLosses implements Invariant {
   private static final class Loss {
-    /**
-     * The peers that must detect the loss.
-     */
+    /** The peers that must detect the loss. */
     final Set<Long> witnesses;
 
-    /**
-     * Whether the node is no longer a voter.
-     */
+    /** Whether the node is no longer a voter. */
     boolean isDemoted;
 
     /**
-     * The configuration in which the node is not a voter. The node must have stored it before it counts as repaired.
+     * The configuration in which the node is not a voter. The node must have stored it before it
+     * counts as repaired.
      */
     @Nullable EntryBatch demotedAt;
 
     /**
-     * Whether the node need not be promoted again, because it was not a voter or an operator has changed its membership.
+     * Whether the node need not be promoted again, because it was not a voter or an operator has
+     * changed its membership.
      */
     boolean mayStayDemoted;
 
@@ -54,16 +58,12 @@ public final class DiskLosses implements Invariant {
 
   private final TreeMap<Long, Loss> losses = new TreeMap<>();
 
-  /**
-   * The nodes affected by the latest membership change, which may still be in progress.
-   */
+  /** The nodes affected by the latest membership change, which may still be in progress. */
   private Set<Long> changing = Set.of();
 
   private @Nullable Membership membership;
 
-  /**
-   * The batch that contains the last committed membership.
-   */
+  /** The batch that contains the last committed membership. */
   private @Nullable EntryBatch latest;
 
   /** The last committed membership; null if it is still the first one. */
@@ -71,16 +71,16 @@ public final class DiskLosses implements Invariant {
     return membership;
   }
 
-  /**
-   * Returns the index of the last committed membership, or 0 for the initial one.
-   */
+  /** Returns the index of the last committed membership, or 0 for the initial one. */
   public long membershipIndex() {
     return latest == null ? 0 : latest.lastIndex();
   }
 
   /**
    * Records that a node's disk was wiped or replaced.
-   * @param witnesses the peers that have recorded a start of the node that is missing from its new disk
+   *
+   * @param witnesses the peers that have recorded a start of the node that is missing from its new
+   *     disk
    * @param voter whether the node may have been a voter
    */
   public void lost(long node, Set<Long> witnesses, boolean voter) {
@@ -91,23 +91,20 @@ public final class DiskLosses implements Invariant {
   }
 
   /**
-   * Records that an operator is changing the membership of these nodes, so they are no longer expected to be promoted again.
+   * Records that an operator is changing the membership of these nodes, so they are no longer
+   * expected to be promoted again.
    */
   public void changing(Set<Long> nodes) {
     changing = nodes;
     losses.forEach((node, loss) -> loss.mayStayDemoted |= nodes.contains(node));
   }
 
-  /**
-   * Returns whether a node has lost its disk and has not yet been repaired and promoted again.
-   */
+  /** Returns whether a node has lost its disk and has not yet been repaired and promoted again. */
   public boolean isOpen(long node) {
     return losses.containsKey(node);
   }
 
-  /**
-   * Returns whether a node that lost its disk is expected to become a voter again.
-   */
+  /** Returns whether a node that lost its disk is expected to become a voter again. */
   public boolean isAwaited(long node) {
     Loss loss = losses.get(node);
     return loss != null && !loss.mayStayDemoted;
@@ -147,9 +144,13 @@ public final class DiskLosses implements Invariant {
   }
 
   /**
-   * Treats a node as demoted when a leader is elected, if the node is a voter in neither the leader's membership nor the committed one.
-   * 
-   * <p>Such a node can only have been a voter in an uncommitted configuration. The majority that elected the leader does not have that configuration, and any decision under it would also have needed a majority of the previous voters. No decision therefore depends on the data that the node lost.
+   * Treats a node as demoted when a leader is elected, if the node is a voter in neither the
+   * leader's membership nor the committed one.
+   *
+   * <p>Such a node can only have been a voter in an uncommitted configuration. The majority that
+   * elected the leader does not have that configuration, and any decision under it would also have
+   * needed a majority of the previous voters. No decision therefore depends on the data that the
+   * node lost.
    */
   @Override
   public void onStep(GroupView group, NodeView node, Status before, Status after) {
@@ -184,7 +185,8 @@ public final class DiskLosses implements Invariant {
   }
 
   /**
-   * Re-evaluates a restarted witness, because the crash may have discarded a configuration that was not yet durable.
+   * Re-evaluates a restarted witness, because the crash may have discarded a configuration that was
+   * not yet durable.
    */
   @Override
   public void onStart(GroupView group, NodeView node, DiskState promised, StoredLog found) {
@@ -192,7 +194,8 @@ public final class DiskLosses implements Invariant {
   }
 
   /**
-   * Removes a node from the witnesses of those nodes that are not voters in its membership, because it does not rely on their votes or acknowledgements.
+   * Removes a node from the witnesses of those nodes that are not voters in its membership, because
+   * it does not rely on their votes or acknowledgements.
    */
   private void updateWitness(NodeView node, Membership all) {
     losses.forEach(
@@ -204,7 +207,8 @@ public final class DiskLosses implements Invariant {
   }
 
   /**
-   * Returns whether {@code other} may be a voter according to the entries of the node's log that precede index {@code before}.
+   * Returns whether {@code other} may be a voter according to the entries of the node's log that
+   * precede index {@code before}.
    */
   private boolean isVoter(NodeView node, long other, long before) {
     Membership committed = membership;

@@ -22,9 +22,7 @@ public interface Invariant {
    */
   default void onStart(GroupView group, NodeView node, DiskState promised, StoredLog found) {}
 
-  /**
-   * A node's disk was wiped or replaced, so it may have lost votes and acknowledged entries.
-   */
+  /** A node's disk was wiped or replaced, so it may have lost votes and acknowledged entries. */
   default void onLost(GroupView group, NodeView node) {}
 
   /** A node has taken a step. */
@@ -42,9 +40,7 @@ public interface Invariant {
   /** A node is about to send a message. */
   default void onSend(GroupView group, NodeView node, long to, Message message) {}
 
-  /**
-   * A batch was committed, and {@code node} is the first to report it.
-   */
+  /** A batch was committed, and {@code node} is the first to report it. */
   default void onAgreed(GroupView group, NodeView node, EntryBatch batch) {}
 
   /** A node has applied a command with this hash. */

@@ -47,9 +47,7 @@ public final class Judge implements GroupView {
         losses);
   }
 
-  /**
-   * Returns the invariant that tracks wiped and replaced disks.
-   */
+  /** Returns the invariant that tracks wiped and replaced disks. */
   public DiskLosses losses() {
     return losses;
   }

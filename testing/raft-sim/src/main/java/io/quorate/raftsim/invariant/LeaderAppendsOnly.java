@@ -8,9 +8,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A leader never truncates its log during its term, and no node truncates an entry that was committed in its current term or an earlier one. Source: the Raft paper, figure 3, Leader Append-Only.
- * 
- * <p>A node that is still in an older term may truncate a committed entry, when it receives a delayed message from a leader that did not have it. This is safe, because that node's copy was not counted in the quorum that committed the entry.
+ * A leader never truncates its log during its term, and no node truncates an entry that was
+ * committed in its current term or an earlier one. Source: the Raft paper, figure 3, Leader
+ * Append-Only.
+ *
+ * <p>A node that is still in an older term may truncate a committed entry, when it receives a
+ * delayed message from a leader that did not have it. This is safe, because that node's copy was
+ * not counted in the quorum that committed the entry.
  */
 final class LeaderAppendsOnly implements Invariant {
 

@@ -32,14 +32,19 @@ final class MonotonicIndexes implements Invariant {
     requireOrdered(group, node, "applyIndex", before.applyIndex(), after.applyIndex());
     requireOrdered(group, node, "snapshot", before.snapshot().index(), after.snapshot().index());
     requireOrdered(group, node, "baseIndex", before.baseIndex(), after.baseIndex());
-    requireOrdered(group, node, "applied against committed", after.applyIndex(), after.commitIndex());
+    requireOrdered(
+        group, node, "applied against committed", after.applyIndex(), after.commitIndex());
     requireOrdered(group, node, "committed against last", after.commitIndex(), after.lastIndex());
-    requireOrdered(group, node, "base against snapshot", after.baseIndex(), after.snapshot().index());
-    requireOrdered(group, node, "written against log", node.written().lastIndex(), after.lastIndex());
-    requireOrdered(group, node, "log against written", after.lastIndex(), node.written().lastIndex());
+    requireOrdered(
+        group, node, "base against snapshot", after.baseIndex(), after.snapshot().index());
+    requireOrdered(
+        group, node, "written against log", node.written().lastIndex(), after.lastIndex());
+    requireOrdered(
+        group, node, "log against written", after.lastIndex(), node.written().lastIndex());
   }
 
-  private void requireOrdered(GroupView group, NodeView node, String what, long before, long after) {
+  private void requireOrdered(
+      GroupView group, NodeView node, String what, long before, long after) {
     if (after < before) {
       group.violate(
           name(), "node %d: %s decreases from %d to %d".formatted(node.id(), what, before, after));

@@ -6,7 +6,9 @@ import io.quorate.raftsim.disk.DiskState;
 import io.quorate.raftsim.disk.StoredLog;
 
 /**
- * Writes that were reported as durable survive a crash, or else the node detects that entries are missing. Violated by a bug in the store, or by a disk that acknowledges an fsync without persisting the data.
+ * Writes that were reported as durable survive a crash, or else the node detects that entries are
+ * missing. Violated by a bug in the store, or by a disk that acknowledges an fsync without
+ * persisting the data.
  */
 final class PromisesKept implements Invariant {
   @Override

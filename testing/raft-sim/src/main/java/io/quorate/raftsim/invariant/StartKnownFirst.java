@@ -4,7 +4,9 @@ import io.quorate.raft.core.Message;
 import io.quorate.raft.core.Starts;
 
 /**
- * A node sends Raft messages to a peer only after that peer has durably recorded the node's current start (see {@link Starts}). Otherwise the peer could rely on a vote or an acknowledgement, and be unable to detect it if the node later lost its disk.
+ * A node sends Raft messages to a peer only after that peer has durably recorded the node's current
+ * start (see {@link Starts}). Otherwise the peer could rely on a vote or an acknowledgement, and be
+ * unable to detect it if the node later lost its disk.
  */
 final class StartKnownFirst implements Invariant {
   @Override

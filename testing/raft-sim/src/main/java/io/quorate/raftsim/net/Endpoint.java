@@ -12,14 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Endpoint {
 
-  /**
-   * Delivers a Raft message, which is lost if the node is down.
-   */
+  /** Delivers a Raft message, which is lost if the node is down. */
   void deliver(long from, Message message);
 
-  /**
-   * Delivers a message of the start handshake, which is lost if the node is down.
-   */
+  /** Delivers a message of the start handshake, which is lost if the node is down. */
   default void deliver(long from, StartMessage message) {}
 
   /** Delivers a message with its sender's stamp. */
@@ -37,16 +33,15 @@ public interface Endpoint {
     return true;
   }
 
-  /**
-   * Reports that messages to a node were lost.
-   */
+  /** Reports that messages to a node were lost. */
   void unreachable(long node);
 
   /** The sink for a snapshot; null if the node is down. */
   @Nullable SnapshotSink snapshot(Message.InstallSnapshot install);
 
   /**
-   * Returns a number that changes whenever the node crashes or restarts, which aborts snapshot transfers to it.
+   * Returns a number that changes whenever the node crashes or restarts, which aborts snapshot
+   * transfers to it.
    */
   long starts();
 }

@@ -54,7 +54,8 @@ public final class SimNetwork {
   }
 
   /**
-   * Delays every snapshot transfer that starts before {@code untilNanos} until that time, and calls {@code held} for each.
+   * Delays every snapshot transfer that starts before {@code untilNanos} until that time, and calls
+   * {@code held} for each.
    */
   public void holdSnapshots(long untilNanos, Runnable held) {
     snapshotsHeldUntil = untilNanos;
@@ -78,9 +79,7 @@ public final class SimNetwork {
     send(from, to, message.term(), target -> target.deliver(from, message, stamp));
   }
 
-  /**
-   * Sends a message of the start handshake, or loses it.
-   */
+  /** Sends a message of the start handshake, or loses it. */
   public void send(long from, long to, StartMessage message) {
     send(from, to, message, IdentityStamp.ABSENT);
   }

@@ -26,9 +26,7 @@ public final class SimTransport implements Transport {
     boolean opens(long to, Message message);
   }
 
-  /**
-   * Inspects messages of the start handshake before they are sent.
-   */
+  /** Inspects messages of the start handshake before they are sent. */
   @FunctionalInterface
   public interface StartGate {
     /** Whether the message may be sent. */

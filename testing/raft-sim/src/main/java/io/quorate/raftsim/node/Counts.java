@@ -67,9 +67,7 @@ public final class Counts {
     return elections;
   }
 
-  /**
-   * Returns the number of node crashes.
-   */
+  /** Returns the number of node crashes. */
   public long crashes() {
     return crashes;
   }

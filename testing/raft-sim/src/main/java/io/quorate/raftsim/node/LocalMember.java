@@ -9,7 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The {@link SimMember} that is given to a state machine. It is valid from one start of its node until the next crash.
+ * The {@link SimMember} that is given to a state machine. It is valid from one start of its node
+ * until the next crash.
  */
 final class LocalMember implements SimMember {
   private final SimNode node;

@@ -2,6 +2,7 @@ package io.quorate.raftsim.node;
 
 /**
  * The scheduling delays and the crash rate of a simulated node.
+ *
  * @param laneNanos the mean time that a task waits for the consensus thread
  * @param applyNanos the mean time that a task waits for the state machine's thread
  * @param fileNanos the mean time that a task waits for the file I/O thread

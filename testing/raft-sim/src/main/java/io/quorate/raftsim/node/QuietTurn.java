@@ -4,7 +4,9 @@ import io.quorate.raftsim.world.World;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs the tasks of a node's simulated state machine and file I/O threads. Unlike the event loop, these threads have nothing to flush after a batch of tasks, so {@link #endTurn} does nothing.
+ * Runs the tasks of a node's simulated state machine and file I/O threads. Unlike the event loop,
+ * these threads have nothing to flush after a batch of tasks, so {@link #endTurn} does nothing.
+ *
  * @param isRunning returns false once the node has crashed, after which tasks are discarded
  */
 record QuietTurn(World world, long node, BooleanSupplier isRunning) implements SimThread.Consumer {

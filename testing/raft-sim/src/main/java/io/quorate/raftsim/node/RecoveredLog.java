@@ -4,9 +4,7 @@ import io.quorate.raftsim.disk.NodeDisk;
 import io.quorate.raftsim.disk.StoredLog;
 import java.io.IOException;
 
-/**
- * Reads the log that a node has recovered from its disk at startup.
- */
+/** Reads the log that a node has recovered from its disk at startup. */
 final class RecoveredLog {
   private RecoveredLog() {}
 

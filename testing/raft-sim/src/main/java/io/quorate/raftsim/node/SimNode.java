@@ -42,7 +42,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated node, which runs a real {@link Replica} on simulated threads, with a simulated clock and a disk that survives crashes.
+ * A simulated node, which runs a real {@link Replica} on simulated threads, with a simulated clock
+ * and a disk that survives crashes.
+ *
  * @hidden
  */
 public final class SimNode implements NodeView, Endpoint {
@@ -196,9 +198,7 @@ public final class SimNode implements NodeView, Endpoint {
     }
   }
 
-  /**
-   * Creates and starts a node whose state machines need no {@link SimMember}.
-   */
+  /** Creates and starts a node whose state machines need no {@link SimMember}. */
   public SimNode(
       World world,
       SimNetwork network,
@@ -212,9 +212,7 @@ public final class SimNode implements NodeView, Endpoint {
     this(world, network, judge, counts, config, disk, beginning, member -> machines.get(), habits);
   }
 
-  /**
-   * Creates and starts a node. Each start gets a new state machine from {@code machines}.
-   */
+  /** Creates and starts a node. Each start gets a new state machine from {@code machines}. */
   public SimNode(
       World world,
       SimNetwork network,
@@ -307,9 +305,7 @@ public final class SimNode implements NodeView, Endpoint {
     }
   }
 
-  /**
-   * Stops the node after a disk failure, and schedules a restart.
-   */
+  /** Stops the node after a disk failure, and schedules a restart. */
   private void fail(Incarnation start) {
     if (running == start) {
       crash();
@@ -397,9 +393,7 @@ public final class SimNode implements NodeView, Endpoint {
     restoreNanos = nanos;
   }
 
-  /**
-   * Replaces the node's scheduling delays and crash rate.
-   */
+  /** Replaces the node's scheduling delays and crash rate. */
   public void behave(NodeHabits other) {
     habits = other;
   }
@@ -409,16 +403,12 @@ public final class SimNode implements NodeView, Endpoint {
     clock.rate(rate);
   }
 
-  /**
-   * Returns the node's disk.
-   */
+  /** Returns the node's disk. */
   public NodeDisk disk() {
     return storage.disk();
   }
 
-  /**
-   * Returns the node's storage, which can be wiped or restored from older copies.
-   */
+  /** Returns the node's storage, which can be wiped or restored from older copies. */
   public Storage storage() {
     return storage;
   }
@@ -471,7 +461,8 @@ public final class SimNode implements NodeView, Endpoint {
     return true;
   }
 
-  private <T> void listen(Incarnation start, CompletableFuture<T> result, BiConsumer<T, Throwable> done) {
+  private <T> void listen(
+      Incarnation start, CompletableFuture<T> result, BiConsumer<T, Throwable> done) {
     CompletableFuture<T> unused =
         result.whenComplete(
             (value, failure) -> {

@@ -8,7 +8,9 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * A simulated thread. It runs its tasks in order, in batches called turns, with a scheduling delay before each turn. No task runs while the thread is paused or blocked, or after its node has crashed.
+ * A simulated thread. It runs its tasks in order, in batches called turns, with a scheduling delay
+ * before each turn. No task runs while the thread is paused or blocked, or after its node has
+ * crashed.
  */
 final class SimThread implements Executor {
   private final World world;
@@ -25,9 +27,7 @@ final class SimThread implements Executor {
   interface Consumer {
     void task(Runnable task);
 
-    /**
-     * Called after the last task of a turn.
-     */
+    /** Called after the last task of a turn. */
     void endTurn();
   }
 

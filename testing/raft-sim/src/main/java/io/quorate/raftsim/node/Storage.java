@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A node's disk, together with the contents that it has reported as durable and older copies of both. Supports the operator faults that wipe or replace a disk, which may be used only while the node is down.
+ * A node's disk, together with the contents that it has reported as durable and older copies of
+ * both. Supports the operator faults that wipe or replace a disk, which may be used only while the
+ * node is down.
+ *
  * @hidden
  */
 public final class Storage {
@@ -54,7 +57,8 @@ public final class Storage {
   }
 
   /**
-   * Wipes the state machine's store on every second loss of the log, or if it is partly restored. Otherwise the store survives, as it would on a separate volume.
+   * Wipes the state machine's store on every second loss of the log, or if it is partly restored.
+   * Otherwise the store survives, as it would on a separate volume.
    */
   private void maybeWipeMachineStore() {
     if (needsItsSnapshot() || replacements++ % 2 == 1) {
@@ -89,16 +93,12 @@ public final class Storage {
     keepsCopies = true;
   }
 
-  /**
-   * Returns the state from which the node would start if its disk were wiped.
-   */
+  /** Returns the state from which the node would start if its disk were wiped. */
   public DiskState empty() {
     return new DiskState(beginning);
   }
 
-  /**
-   * Returns the state of each older copy, oldest first.
-   */
+  /** Returns the state of each older copy, oldest first. */
   public List<DiskState> copies() {
     return copies.stream().map(Copy::promised).toList();
   }
@@ -115,9 +115,7 @@ public final class Storage {
     replaceExpected(empty());
   }
 
-  /**
-   * Drops the group from the store, so that the node's next start creates it again.
-   */
+  /** Drops the group from the store, so that the node's next start creates it again. */
   public void drop() {
     disk.drop();
     maybeWipeMachineStore();

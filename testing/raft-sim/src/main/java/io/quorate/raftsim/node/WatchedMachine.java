@@ -12,9 +12,7 @@ import java.util.Map;
 class WatchedMachine implements StateMachine {
   /** Receives applied commands. */
   interface Applied {
-    /**
-     * Called before a command is applied, with the hash of its bytes.
-     */
+    /** Called before a command is applied, with the hash of its bytes. */
     void applied(long index, long hash);
   }
 

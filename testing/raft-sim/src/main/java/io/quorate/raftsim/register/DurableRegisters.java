@@ -13,7 +13,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The registers as a {@link DurableStateMachine}. To exercise the difficult cases, its snapshots have different bytes on each node, and a restore takes two writes, so that a crash can leave it incomplete.
+ * The registers as a {@link DurableStateMachine}. To exercise the difficult cases, its snapshots
+ * have different bytes on each node, and a restore takes two writes, so that a crash can leave it
+ * incomplete.
  */
 final class DurableRegisters implements DurableStateMachine {
   private static final String DATA = "data";

@@ -21,14 +21,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A workload of writes, compare-and-set operations and reads on registers, which checks each result. Register versions make these checks cheap. An operation that starts after version v was observed must not see an older version, and a write must create a newer one. Each version has one value, and a rejected operation is never applied.
+ * A workload of writes, compare-and-set operations and reads on registers, which checks each
+ * result. Register versions make these checks cheap. An operation that starts after version v was
+ * observed must not see an older version, and a write must create a newer one. Each version has one
+ * value, and a rejected operation is never applied.
  */
 public final class RegisterWorkload implements Workload {
   private static final int KEYS = 4;
 
-  /**
-   * The capacity of the history, which is more than any run needs.
-   */
+  /** The capacity of the history, which is more than any run needs. */
   private static final int OPERATIONS_MAX = 1_000_000;
 
   private final Map<Long, Long> values = new HashMap<>();
@@ -62,7 +63,8 @@ public final class RegisterWorkload implements Workload {
   private void applied(long operation) {
     applied.add(operation);
     if (notDone.contains(operation)) {
-      onViolation.accept("operation %d is applied, but was reported as refused".formatted(operation));
+      onViolation.accept(
+          "operation %d is applied, but was reported as refused".formatted(operation));
     }
   }
 
@@ -161,7 +163,8 @@ public final class RegisterWorkload implements Workload {
                   .formatted(key, version, before));
         }
         if (changed != (value == operation) || (changed && compare && version != before + 1)) {
-          onViolation.accept("operation %d got the answer of another operation".formatted(operation));
+          onViolation.accept(
+              "operation %d got the answer of another operation".formatted(operation));
         }
       }
       case Outcome.NotDone no -> {

@@ -1,5 +1,6 @@
 /**
- * The built-in workload and state machine: versioned registers, which allow each response to be checked as soon as it arrives.
+ * The built-in workload and state machine: versioned registers, which allow each response to be
+ * checked as soon as it arrives.
  */
 @NullMarked
 package io.quorate.raftsim.register;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Polls every node ten times a second for its role and the digest of its state machine.
- * 
+ *
  * <p>Reports an error if two nodes lead the same term, or have different digests at the same index.
  */
 final class ClusterMonitor implements AutoCloseable {
@@ -64,7 +64,8 @@ final class ClusterMonitor implements AutoCloseable {
     NodeConnection connection = null;
     Path connectedTo = null;
     try {
-      while (!closed.await(EVERY_MILLIS, TimeUnit.MILLISECONDS) && endpoints.nodeIds().contains(node)) {
+      while (!closed.await(EVERY_MILLIS, TimeUnit.MILLISECONDS)
+          && endpoints.nodeIds().contains(node)) {
         Path socketPath = endpoints.socketPath(node);
         if (socketPath == null) {
           continue; // It is down: try again later.

@@ -26,13 +26,12 @@ final class FaultPlan implements Iterator<Fault> {
   private int next;
 
   /**
-   * The kind that was drawn last. It is not repeated immediately, so that concurrent faults are of different kinds.
+   * The kind that was drawn last. It is not repeated immediately, so that concurrent faults are of
+   * different kinds.
    */
   private Kind latest = Kind.CALM;
 
-  /**
-   * Creates a plan that draws from the given kinds of faults.
-   */
+  /** Creates a plan that draws from the given kinds of faults. */
   FaultPlan(long seed, Collection<Kind> kinds) {
     random = new SplittableRandom(seed);
     round = kinds.toArray(Kind[]::new);

@@ -23,9 +23,7 @@ final class LinkFaults {
     this.random = random;
   }
 
-  /**
-   * Sets the state of the given nodes' outbound links, inbound links, or both.
-   */
+  /** Sets the state of the given nodes' outbound links, inbound links, or both. */
   Healing around(List<Long> which, LinkState state, boolean out, boolean in) throws IOException {
     return breakLinks(
         link -> (out && which.contains(link.from())) || (in && which.contains(link.to())), state);

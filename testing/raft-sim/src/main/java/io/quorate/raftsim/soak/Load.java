@@ -14,13 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs the clients of a soak test, and records the history of their operations.
- */
+/** Runs the clients of a soak test, and records the history of their operations. */
 final class Load {
-  /**
-   * An upper bound on one client's rate, given its think time. Used to size the history.
-   */
+  /** An upper bound on one client's rate, given its think time. Used to size the history. */
   private static final int OPERATIONS_PER_SECOND_MAX = 250;
 
   private static final int OPERATIONS_MAX = 4_000_000;
@@ -86,9 +82,7 @@ final class Load {
     }
   }
 
-  /**
-   * Stops the clients and waits for their operations in flight.
-   */
+  /** Stops the clients and waits for their operations in flight. */
   void end() throws InterruptedException {
     stopped.countDown();
     for (Thread each : threads) {
@@ -96,9 +90,7 @@ final class Load {
     }
   }
 
-  /**
-   * Waits for a client's think time, and returns whether the client must stop.
-   */
+  /** Waits for a client's think time, and returns whether the client must stop. */
   boolean shouldStopAfter(int millis) throws InterruptedException {
     return stopped.await(millis, TimeUnit.MILLISECONDS)
         || operations.incrementAndGet() >= operationsMax;

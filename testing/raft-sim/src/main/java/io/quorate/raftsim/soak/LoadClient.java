@@ -9,7 +9,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that performs writes, compare-and-set operations and reads on registers, and reconnects to a random node every few operations.
+ * A client that performs writes, compare-and-set operations and reads on registers, and reconnects
+ * to a random node every few operations.
  */
 final class LoadClient implements Runnable {
   private static final int OPERATIONS_PER_CONNECTION_MAX = 30;
@@ -25,7 +26,8 @@ final class LoadClient implements Runnable {
   private final Map<Integer, Long> known = new HashMap<>();
 
   /**
-   * The client's id in the history. An operation with an unknown outcome counts as running forever, so the client takes a new id after each.
+   * The client's id in the history. An operation with an unknown outcome counts as running forever,
+   * so the client takes a new id after each.
    */
   private long clientId;
 
@@ -82,9 +84,7 @@ final class LoadClient implements Runnable {
     }
   }
 
-  /**
-   * Reads a key and records the response.
-   */
+  /** Reads a key and records the response. */
   boolean read(NodeConnection at, int key) {
     Load.Timed timed = load.invoke(clientId, key, Register.GET, null, null);
     String[] words = ask(at, "get " + key);
@@ -101,7 +101,8 @@ final class LoadClient implements Runnable {
   private boolean write(NodeConnection at, int key, boolean put) {
     long value = load.nextValue();
     Long expected = put ? null : known.get(key);
-    Load.Timed timed = load.invoke(clientId, key, put ? Register.PUT : Register.CAS, value, expected);
+    Load.Timed timed =
+        load.invoke(clientId, key, put ? Register.PUT : Register.CAS, value, expected);
     String[] words =
         ask(
             at,

@@ -69,7 +69,9 @@ final class LogDamage {
   /** Flips one bit of a record; not of its padding, which has no checksum and no meaning. */
   String flipBit() throws IOException {
     long durablePosition = recovery().provenPosition();
-    for (long at = randomPositionBefore(durablePosition); at >= 0; at = randomPositionBefore(durablePosition)) {
+    for (long at = randomPositionBefore(durablePosition);
+        at >= 0;
+        at = randomPositionBefore(durablePosition)) {
       int bit = random.nextInt(Byte.SIZE);
       flip(at, bit);
       if (!recovery().lost().isEmpty()) {
@@ -133,7 +135,8 @@ final class LogDamage {
       if (bytes.length < STATE_BYTES) {
         return 0;
       }
-      durablePosition = Math.min(durablePosition, ByteBuffer.wrap(bytes).getLong(DURABLE_POSITION_OFFSET));
+      durablePosition =
+          Math.min(durablePosition, ByteBuffer.wrap(bytes).getLong(DURABLE_POSITION_OFFSET));
     }
     return durablePosition;
   }

@@ -13,7 +13,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /**
- * Adds nodes to the group and removes them permanently. A change is requested immediately, even while other faults are active, and is retried until it is committed.
+ * Adds nodes to the group and removes them permanently. A change is requested immediately, even
+ * while other faults are active, and is retried until it is committed.
  */
 final class MemberFaults {
   /** How many nodes there may be beyond the initial number. */
@@ -35,6 +36,7 @@ final class MemberFaults {
 
   /**
    * Creates the injector of membership changes.
+   *
    * @param nodesMin the minimum number of nodes
    * @param timeout how long a change may take after all faults have ended
    */
@@ -66,7 +68,8 @@ final class MemberFaults {
   }
 
   /** If one node joins and another leaves, the latter is removed once the new one is a voter. */
-  private Healing change(boolean joins, boolean removes, List<String> description) throws IOException {
+  private Healing change(boolean joins, boolean removes, List<String> description)
+      throws IOException {
     int before = description.size();
     List<BooleanSupplier> steps = new ArrayList<>();
     List<Long> leaves = removes ? List.of(leaving()) : List.of();
@@ -98,9 +101,7 @@ final class MemberFaults {
         });
   }
 
-  /**
-   * Selects the member to remove, with a bias towards the leader.
-   */
+  /** Selects the member to remove, with a bias towards the leader. */
   private long leaving() {
     List<Long> nodes = targets.stableMembers();
     long leader = monitor.leader();
@@ -124,7 +125,8 @@ final class MemberFaults {
     }
   }
 
-  private boolean awaitCompletion(CompletableFuture<Void> change, String what) throws InterruptedException {
+  private boolean awaitCompletion(CompletableFuture<Void> change, String what)
+      throws InterruptedException {
     try {
       change.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
       return true;

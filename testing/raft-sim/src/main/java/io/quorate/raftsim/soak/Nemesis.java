@@ -75,7 +75,14 @@ final class Nemesis {
     links = new LinkFaults(group, random);
     memberships =
         new MemberFaults(
-            group, members, monitor, targets, findings, random, load.config().nodes(), RECOVERY_MAX);
+            group,
+            members,
+            monitor,
+            targets,
+            findings,
+            random,
+            load.config().nodes(),
+            RECOVERY_MAX);
     began = ticker.nanos();
   }
 
@@ -128,7 +135,9 @@ final class Nemesis {
   }
 
   /**
-   * Injects the next of three operational faults: a full disk on the leader, slow snapshot transfers, or a busy second group that is then dropped. They are not combined with other faults, because the group must make progress while they are active. Returns whether it did.
+   * Injects the next of three operational faults: a full disk on the leader, slow snapshot
+   * transfers, or a busy second group that is then dropped. They are not combined with other
+   * faults, because the group must make progress while they are active. Returns whether it did.
    */
   private boolean operationalFault(int turn) throws IOException, InterruptedException {
     switch (turn % 3) {
@@ -237,7 +246,8 @@ final class Nemesis {
     };
   }
 
-  private Healing around(String name, LinkState state, boolean out, boolean in, List<String> description)
+  private Healing around(
+      String name, LinkState state, boolean out, boolean in, List<String> description)
       throws IOException {
     List<Long> leader = targets.leader();
     description.add(name + " " + leader);

@@ -24,21 +24,18 @@ import org.jspecify.annotations.Nullable;
  * do not affect clients. Not thread-safe; must be closed after a time-out.
  */
 final class NodeConnection implements AutoCloseable {
-  /**
-   * Marks the end of the connection. A real response is never empty.
-   */
+  /** Marks the end of the connection. A real response is never empty. */
   private static final String END = "";
 
   private final SocketChannel channel;
   private final Duration timeout;
 
-  /**
-   * Holds one response and the end marker.
-   */
+  /** Holds one response and the end marker. */
   private final BlockingQueue<String> responses = new ArrayBlockingQueue<>(2);
 
   /**
    * Connects to a node's socket file.
+   *
    * @param timeout how long to wait for each response
    * @throws IOException if the node is not listening there
    */
@@ -66,6 +63,7 @@ final class NodeConnection implements AutoCloseable {
 
   /**
    * Sends a request and waits for the response.
+   *
    * @return the response, split at spaces
    * @throws IOException if no response arrives in time; the request may have been executed
    */

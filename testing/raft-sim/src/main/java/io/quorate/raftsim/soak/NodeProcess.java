@@ -65,7 +65,12 @@ final class NodeProcess {
    * @param links the network between the nodes, to which this one was added
    */
   NodeProcess(
-      long node, Path directory, Path socketDirectory, String voters, Links links, Findings findings) {
+      long node,
+      Path directory,
+      Path socketDirectory,
+      String voters,
+      Links links,
+      Findings findings) {
     this.node = node;
     this.directory = directory;
     this.socketDirectory = socketDirectory;
@@ -194,9 +199,7 @@ final class NodeProcess {
     sendCommand("peers " + SoakNode.words(links.peers(node)));
   }
 
-  /**
-   * Sends a {@link SoakNode} command to the process's standard input, if it is running.
-   */
+  /** Sends a {@link SoakNode} command to the process's standard input, if it is running. */
   void sendCommand(String line) {
     Child current = child;
     if (current != null) {

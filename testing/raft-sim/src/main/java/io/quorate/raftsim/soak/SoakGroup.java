@@ -118,9 +118,7 @@ final class SoakGroup implements ClientEndpoints, AutoCloseable {
     }
   }
 
-  /**
-   * Returns whether a node detected possible data loss at its last start, and clears that flag.
-   */
+  /** Returns whether a node detected possible data loss at its last start, and clears that flag. */
   boolean startedInDoubt(long node) {
     return doubtful.remove(node);
   }
@@ -137,9 +135,7 @@ final class SoakGroup implements ClientEndpoints, AutoCloseable {
     return node;
   }
 
-  /**
-   * Stops a node permanently and deletes its data.
-   */
+  /** Stops a node permanently and deletes its data. */
   void decommission(long number) throws IOException {
     NodeProcess node = node(number);
     node.kill();

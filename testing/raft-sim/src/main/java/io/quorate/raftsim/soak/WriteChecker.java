@@ -7,8 +7,12 @@ import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Checks the responses that clients receive for lost and duplicated writes, independently of the linearizability check. Every write increments the version of its key, so each version belongs to one write. The following are reported as errors: two acknowledged writes with the same version, a version with two values, a read of a rejected value, and a final version that the acknowledged and indeterminate writes do not explain.
- * 
+ * Checks the responses that clients receive for lost and duplicated writes, independently of the
+ * linearizability check. Every write increments the version of its key, so each version belongs to
+ * one write. The following are reported as errors: two acknowledged writes with the same version, a
+ * version with two values, a read of a rejected value, and a final version that the acknowledged
+ * and indeterminate writes do not explain.
+ *
  * <p>Thread-safe.
  */
 final class WriteChecker {

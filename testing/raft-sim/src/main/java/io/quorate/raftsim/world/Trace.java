@@ -6,8 +6,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The trace of a run: a hash of all events and, if a consumer for text (the reader) is set, a line of text for each. Runs
- * with the same hash are identical, except with negligible probability.
+ * The trace of a run: a hash of all events and, if a consumer for text (the reader) is set, a line
+ * of text for each. Runs with the same hash are identical, except with negligible probability.
  *
  * <pre>
  *   h' = mix(h ⊕ event) × φ
@@ -49,9 +49,7 @@ public final class Trace {
     }
   }
 
-  /**
-   * Writes text that is not part of the hash, and computes it only if there is a reader.
-   */
+  /** Writes text that is not part of the hash, and computes it only if there is a reader. */
   public void say(long atNanos, Supplier<String> words) {
     if (reader != null) {
       say(atNanos, words.get());

@@ -14,9 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the faults that a simulated disk injects into the real store.
- */
+/** Tests the faults that a simulated disk injects into the real store. */
 final class WalDiskTest {
   private static final long SECOND = 1_000_000_000;
   private static final SnapshotMark BEGINNING = SnapshotMark.beginning(Membership.of(1, 2, 3));
@@ -76,11 +74,11 @@ final class WalDiskTest {
   }
 
   /**
-   * The first configuration that such a node receives may be an obsolete one in which it is a voter.
+   * The first configuration that such a node receives may be an obsolete one in which it is a
+   * voter.
    */
   @Test
-  void a_new_node_without_a_membership_is_in_doubt_until_it_has_caught_up()
-      throws IOException {
+  void a_new_node_without_a_membership_is_in_doubt_until_it_has_caught_up() throws IOException {
     World world = new World(1, null);
     SnapshotMark noMembers = SnapshotMark.beginning(Membership.NONE);
     for (NodeDisk disk : List.of(disk(world), new ModelDisk(world, 1, DiskHabits.calm()))) {

@@ -23,9 +23,7 @@ final class FakeGroup implements GroupView {
   final StoredLog agreed = new StoredLog();
   final List<String> violated = new ArrayList<>();
 
-  /**
-   * A node whose status, log and disk are set directly by a test.
-   */
+  /** A node whose status, log and disk are set directly by a test. */
   static final class Node implements NodeView {
     final long id;
     Status status = status(Role.FOLLOWER, 1, 0, 0);
@@ -59,9 +57,7 @@ final class FakeGroup implements GroupView {
           List.of());
     }
 
-    /**
-     * Sets the node's durable term, vote and entries.
-     */
+    /** Sets the node's durable term, vote and entries. */
     Node disk(long term, long vote, EntryBatch... batches) {
       StoredLog log = new StoredLog();
       for (EntryBatch batch : batches) {

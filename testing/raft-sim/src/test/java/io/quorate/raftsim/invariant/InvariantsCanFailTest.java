@@ -18,9 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that each invariant accepts correct behaviour and reports a violation.
- */
+/** Tests that each invariant accepts correct behaviour and reports a violation. */
 final class InvariantsCanFailTest {
   private final FakeGroup group = new FakeGroup();
   private final FakeGroup.Node one = group.node(1);
@@ -294,7 +292,8 @@ final class InvariantsCanFailTest {
   }
 
   /**
-   * The node was a voter only in an uncommitted configuration, so no decision depends on its lost data.
+   * The node was a voter only in an uncommitted configuration, so no decision depends on its lost
+   * data.
    */
   @Test
   void a_wiped_node_may_send_once_a_new_leader_lacks_its_uncommitted_promotion() {

@@ -24,16 +24,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests how a client records outcomes, against a fake node that always sends the same response.
- */
+/** Tests how a client records outcomes, against a fake node that always sends the same response. */
 @Timeout(300)
 final class LoadTest {
   private static final int RESPONSES = 5;
 
-  /**
-   * A generous timeout, because a late response would be recorded as an unknown outcome.
-   */
+  /** A generous timeout, because a late response would be recorded as an unknown outcome. */
   private static final Duration LONG = Duration.ofMinutes(1);
 
   @TempDir Path directory;
@@ -42,7 +38,8 @@ final class LoadTest {
   private final WriteChecker writeChecker = new WriteChecker(findings);
 
   /**
-   * Returns the history that a client records if the node always sends this response. An empty response makes the node close the connection.
+   * Returns the history that a client records if the node always sends this response. An empty
+   * response makes the node close the connection.
    */
   private List<Operation> historyFor(String response) throws Exception {
     CountDownLatch enough = new CountDownLatch(RESPONSES);
@@ -66,9 +63,7 @@ final class LoadTest {
     }
   }
 
-  /**
-   * A cluster with a single node, which listens on the given socket file.
-   */
+  /** A cluster with a single node, which listens on the given socket file. */
   private record OneDoor(Path path) implements ClientEndpoints {
     @Override
     public Collection<Long> nodeIds() {

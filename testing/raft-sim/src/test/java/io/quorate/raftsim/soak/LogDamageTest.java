@@ -26,9 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that a real node detects the corruption that {@link LogDamage} injects.
- */
+/** Tests that a real node detects the corruption that {@link LogDamage} injects. */
 @Tag("repeat")
 final class LogDamageTest {
   private static final int SEEDS = 5;
@@ -46,7 +44,8 @@ final class LogDamageTest {
   @TempDir Path directory;
 
   /**
-   * Starts a single-node group, writes commands and stops it. Returns whether the node started in doubt, that is, detected possible data loss.
+   * Starts a single-node group, writes commands and stops it. Returns whether the node started in
+   * doubt, that is, detected possible data loss.
    */
   private static boolean runNode(Path data, int commands) {
     try (RaftServer server =
@@ -79,9 +78,7 @@ final class LogDamageTest {
     }
   }
 
-  /**
-   * Uses enough seeds that some flips hit record padding, whose position depends on timing.
-   */
+  /** Uses enough seeds that some flips hit record padding, whose position depends on timing. */
   @Test
   void a_flipped_bit_is_always_detected() throws IOException {
     Path original = directory.resolve("original");

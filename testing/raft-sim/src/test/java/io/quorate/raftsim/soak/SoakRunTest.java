@@ -19,9 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Runs short soak tests with real processes on this machine.
- */
+/** Runs short soak tests with real processes on this machine. */
 final class SoakRunTest {
   private static final Duration SHORT = Duration.ofMillis(700);
 

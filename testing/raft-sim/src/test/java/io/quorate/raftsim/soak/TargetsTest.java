@@ -26,7 +26,9 @@ final class TargetsTest {
 
   private final Targets targets =
       new Targets(
-          NODES, new ClusterMonitor(NODES, Ticker.system(), new Findings(what -> {})), new Random(1));
+          NODES,
+          new ClusterMonitor(NODES, Ticker.system(), new Findings(what -> {})),
+          new Random(1));
 
   @Test
   void a_joining_node_is_not_a_candidate_for_removal() {

@@ -25,23 +25,21 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Crashes or pauses a TCC coordinator at every crash point, and checks that another one recovers from the replicated log through a different node. Three branches take minutes to explore, and are enabled with {@code -Dquorate.branches=3}.
+ * Crashes or pauses a TCC coordinator at every crash point, and checks that another one recovers
+ * from the replicated log through a different node. Three branches take minutes to explore, and are
+ * enabled with {@code -Dquorate.branches=3}.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("integration")
 final class CommitmentOnRaftTest {
   private static final int BRANCHES_MAX = Integer.getInteger("quorate.branches", 2);
 
-  /**
-   * Never called, because the crash-point explorer substitutes its own simulated participants.
-   */
+  /** Never called, because the crash-point explorer substitutes its own simulated participants. */
   private static final Participant<String, String> BANK =
       Participant.named("bank", String.class, String.class)
           .calls((ref, input) -> new Verdict.Unknown("never called"));
 
-  /**
-   * A Raft group that keeps running while coordinators crash and restart.
-   */
+  /** A Raft group that keeps running while coordinators crash and restart. */
   private record Group(RaftLogCluster cluster, List<TransactionLog> opened) implements LogHome {
     @Override
     public TransactionLog open() {
@@ -74,7 +72,8 @@ final class CommitmentOnRaftTest {
   }
 
   @Test
-  void transactions_recover_from_a_coordinator_failure_at_every_crash_point(@TempDir Path root) throws Exception {
+  void transactions_recover_from_a_coordinator_failure_at_every_crash_point(@TempDir Path root)
+      throws Exception {
     RaftLogCluster cluster = new RaftLogCluster(root, 1 << 20, 100);
     cluster.startAll();
     assertThat(cluster.leader()).isPositive();

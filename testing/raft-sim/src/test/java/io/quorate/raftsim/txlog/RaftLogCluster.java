@@ -31,9 +31,7 @@ import java.util.TreeMap;
 final class RaftLogCluster implements AutoCloseable {
   static final int NODES = 3;
 
-  /**
-   * The components of a running node.
-   */
+  /** The components of a running node. */
   record Running(RaftServer server, RaftNode node, TransactionTable table) {}
 
   private final Path root;
@@ -99,9 +97,7 @@ final class RaftLogCluster implements AutoCloseable {
     running.put(node, new Running(server, joined, table));
   }
 
-  /**
-   * Shuts down a node cleanly.
-   */
+  /** Shuts down a node cleanly. */
   void stop(long node) {
     Running stopped = running.remove(node);
     if (stopped != null) {
@@ -114,7 +110,8 @@ final class RaftLogCluster implements AutoCloseable {
   }
 
   /**
-   * Simulates a simultaneous crash of all nodes: cuts all links, then copies the data directories without a clean shutdown. The next start uses the copies.
+   * Simulates a simultaneous crash of all nodes: cuts all links, then copies the data directories
+   * without a clean shutdown. The next start uses the copies.
    */
   void crashAll() throws IOException {
     running.keySet().forEach(network::isolate);
@@ -133,7 +130,8 @@ final class RaftLogCluster implements AutoCloseable {
   }
 
   /**
-   * Copies a directory. Returns false if a file was deleted during the copy, because the result may then be a state that never existed.
+   * Copies a directory. Returns false if a file was deleted during the copy, because the result may
+   * then be a state that never existed.
    */
   private static boolean tryCopy(Path from, Path to) throws IOException {
     try {

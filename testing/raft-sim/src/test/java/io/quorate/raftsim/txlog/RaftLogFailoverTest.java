@@ -43,7 +43,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Tests the replicated transaction log under node failures, network partitions and coordinator failover.
+ * Tests the replicated transaction log under node failures, network partitions and coordinator
+ * failover.
  */
 @Execution(ExecutionMode.CONCURRENT)
 final class RaftLogFailoverTest {
@@ -80,7 +81,8 @@ final class RaftLogFailoverTest {
   }
 
   /**
-   * Opens a log with a short timeout. Retries, because opening can itself time out on a slow machine.
+   * Opens a log with a short timeout. Retries, because opening can itself time out on a slow
+   * machine.
    */
   private RaftTransactionLog openWithShortTimeout(long node, Duration timeout) {
     return await()
@@ -122,7 +124,11 @@ final class RaftLogFailoverTest {
 
   /** Sixteen threads append, each to its transaction, before, during and after an event. */
   private static void appendWhile(
-      TransactionLog log, Epoch epoch, String owner, Map<TxId, Integer> acknowledged, Runnable event)
+      TransactionLog log,
+      Epoch epoch,
+      String owner,
+      Map<TxId, Integer> acknowledged,
+      Runnable event)
       throws Exception {
     AtomicBoolean finished = new AtomicBoolean();
     CountDownLatch allAppending = new CountDownLatch(16);

@@ -14,7 +14,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Provides the contract tests with logs on a three-node group that uses real directories. Logs are opened on the nodes round-robin, so both leaders and followers are exercised. The group is restarted whenever a log is opened while no other is open, and a crash affects all nodes.
+ * Provides the contract tests with logs on a three-node group that uses real directories. Logs are
+ * opened on the nodes round-robin, so both leaders and followers are exercised. The group is
+ * restarted whenever a log is opened while no other is open, and a crash affects all nodes.
  */
 final class RaftLogHome implements LogHome {
   private final RaftLogCluster cluster;

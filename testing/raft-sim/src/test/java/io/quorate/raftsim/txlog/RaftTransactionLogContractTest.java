@@ -8,9 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/**
- * Runs the transaction log contract tests against a three-node Raft group with real fsyncs.
- */
+/** Runs the transaction log contract tests against a three-node Raft group with real fsyncs. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("integration")
 final class RaftTransactionLogContractTest extends TransactionLogContract {

@@ -32,7 +32,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Tests that TCC transactions on a replicated log survive the loss of both the Raft leader and the coordinator.
+ * Tests that TCC transactions on a replicated log survive the loss of both the Raft leader and the
+ * coordinator.
  */
 @Timeout(300)
 @Execution(ExecutionMode.CONCURRENT)
@@ -64,9 +65,7 @@ final class TccOnRaftTest {
     return RaftTransactionLog.open(through.node(), through.table(), config);
   }
 
-  /**
-   * A seat reservation resource whose confirm calls fail while it is unavailable.
-   */
+  /** A seat reservation resource whose confirm calls fail while it is unavailable. */
   private static final class Seats implements Resource<String, Integer> {
     final CountDownLatch decided = new CountDownLatch(1);
     final Set<String> held = ConcurrentHashMap.newKeySet();
@@ -96,8 +95,7 @@ final class TccOnRaftTest {
   }
 
   @Test
-  void a_decided_transaction_is_confirmed_after_leader_and_coordinator_failover()
-      throws Exception {
+  void a_decided_transaction_is_confirmed_after_leader_and_coordinator_failover() throws Exception {
     long leader = cluster.leader();
     long first = cluster.other(leader);
     long second = 6 - leader - first;

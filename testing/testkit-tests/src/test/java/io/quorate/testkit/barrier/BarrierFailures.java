@@ -33,13 +33,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Barrier tests for deadlocks, corrupt rows and misuse of the garbage collector.
- */
+/** Barrier tests for deadlocks, corrupt rows and misuse of the garbage collector. */
 public abstract class BarrierFailures extends BarrierScenarios {
 
   /**
-   * Returns whether the only other call in flight, which runs on {@code thread}, is waiting for a lock.
+   * Returns whether the only other call in flight, which runs on {@code thread}, is waiting for a
+   * lock.
    */
   protected abstract boolean isBlocked(Thread thread) throws SQLException;
 
@@ -50,7 +49,8 @@ public abstract class BarrierFailures extends BarrierScenarios {
   }
 
   /**
-   * Returns whether a deadlock rolls the whole transaction back and lets later statements start a new one.
+   * Returns whether a deadlock rolls the whole transaction back and lets later statements start a
+   * new one.
    */
   protected abstract boolean deadlockRollsAllBack();
 
@@ -137,8 +137,7 @@ public abstract class BarrierFailures extends BarrierScenarios {
   }
 
   @Test
-  void a_refusal_after_a_swallowed_deadlock_is_still_recorded()
-      throws Exception {
+  void a_refusal_after_a_swallowed_deadlock_is_still_recorded() throws Exception {
     if (!deadlockRollsAllBack()) {
       return;
     }
@@ -162,7 +161,8 @@ public abstract class BarrierFailures extends BarrierScenarios {
   }
 
   /**
-   * A competing transaction that survives a deadlock. It is the older one, which H2 spares, and has changed more rows, which MariaDB spares.
+   * A competing transaction that survives a deadlock. It is the older one, which H2 spares, and has
+   * changed more rows, which MariaDB spares.
    */
   private final class Rival implements AutoCloseable {
     private final Connection connection;
@@ -182,7 +182,8 @@ public abstract class BarrierFailures extends BarrierScenarios {
     }
 
     /**
-     * Causes a deadlock with {@code victim} and swallows the exception, as careless application code would.
+     * Causes a deadlock with {@code victim} and swallows the exception, as careless application
+     * code would.
      */
     void deadlock(Connection victim) throws SQLException {
       touch(victim, one);
@@ -239,7 +240,8 @@ public abstract class BarrierFailures extends BarrierScenarios {
 
   @ParameterizedTest
   @EnumSource(Phase.class)
-  void a_row_with_an_unknown_state_causes_an_error_and_is_unchanged(Phase phase) throws SQLException {
+  void a_row_with_an_unknown_state_causes_an_error_and_is_unchanged(Phase phase)
+      throws SQLException {
     call(ref(Phase.TRY));
     String effects = shop.effects(ref(Phase.TRY));
     run("update " + shop.table() + " set state = 6");
@@ -252,8 +254,7 @@ public abstract class BarrierFailures extends BarrierScenarios {
   }
 
   @Test
-  void garbage_collection_rejects_a_recent_or_future_cutoff()
-      throws SQLException {
+  void garbage_collection_rejects_a_recent_or_future_cutoff() throws SQLException {
     call(ref(Phase.TRY));
     BarrierGc gc = BarrierGc.of(barrier);
     Instant seconds = STARTED.plusSeconds(1);

@@ -35,9 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Barrier tests for calls that race with each other and with garbage collection.
- */
+/** Barrier tests for calls that race with each other and with garbage collection. */
 public abstract class BarrierRaces extends BarrierStatements {
   private static final int ROUNDS = 150;
 
@@ -96,9 +94,7 @@ public abstract class BarrierRaces extends BarrierStatements {
     assertThat(cancelled.get()).as("rounds that cancelled").isPositive();
   }
 
-  /**
-   * Asserts that the effects match the state of the barrier's row.
-   */
+  /** Asserts that the effects match the state of the barrier's row. */
   private void assertConsistent(
       BranchRef ref, long seed, AtomicInteger confirmed, AtomicInteger cancelled)
       throws SQLException {
@@ -117,9 +113,7 @@ public abstract class BarrierRaces extends BarrierStatements {
     }
   }
 
-  /**
-   * Retries a call until its verdict is definite.
-   */
+  /** Retries a call until its verdict is definite. */
   private Verdict callWithRetries(DataSource source, BranchRef ref) {
     for (int attempt = 1; attempt <= 50; attempt++) {
       boolean inSql = (ref.hashCode() + attempt) % 2 == 0;
@@ -165,9 +159,7 @@ public abstract class BarrierRaces extends BarrierStatements {
     }
   }
 
-  /**
-   * Returns whether the call was rejected, as too old or with a serialization failure.
-   */
+  /** Returns whether the call was rejected, as too old or with a serialization failure. */
   private boolean refused(Connection connection, BranchRef ref) throws SQLException {
     try {
       return call(connection, ref) instanceof BarrierResult.TooOld;

@@ -33,9 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Barrier tests with sequential calls, shared by all databases.
- */
+/** Barrier tests with sequential calls, shared by all databases. */
 public abstract class BarrierScenarios {
   static final Instant STARTED = Instant.parse("2020-11-01T00:00:00Z");
   static final Epoch FIRST = new Epoch("first", 7);
@@ -43,9 +41,7 @@ public abstract class BarrierScenarios {
   Shop shop;
   Barrier barrier;
 
-  /**
-   * Returns a database in which the test may create tables.
-   */
+  /** Returns a database in which the test may create tables. */
   protected abstract DataSource dataSource() throws SQLException;
 
   protected abstract Barrier barrier(String table);
@@ -70,9 +66,7 @@ public abstract class BarrierScenarios {
     return ref("order/1", phase, FIRST);
   }
 
-  /**
-   * Runs one call in its own transaction. The work records its effect and returns its phase.
-   */
+  /** Runs one call in its own transaction. The work records its effect and returns its phase. */
   BarrierResult<String> call(BranchRef ref) throws SQLException {
     try (Connection connection = shop.dataSource().getConnection()) {
       connection.setAutoCommit(false);
@@ -104,9 +98,7 @@ public abstract class BarrierScenarios {
         });
   }
 
-  /**
-   * The calls that bring a branch into each state.
-   */
+  /** The calls that bring a branch into each state. */
   enum History {
     NONE,
     TRIED(Phase.TRY),
@@ -122,7 +114,8 @@ public abstract class BarrierScenarios {
   }
 
   /**
-   * {@code state} is the row's final state, and {@code effects} lists all phases whose work has run.
+   * {@code state} is the row's final state, and {@code effects} lists all phases whose work has
+   * run.
    */
   @ParameterizedTest
   @CsvSource({
@@ -321,8 +314,7 @@ public abstract class BarrierScenarios {
   }
 
   @Test
-  void a_lost_commit_response_is_unknown_and_a_retry_resolves_it()
-      throws SQLException {
+  void a_lost_commit_response_is_unknown_and_a_retry_resolves_it() throws SQLException {
     FaultyDataSource faulty = new FaultyDataSource(shop.dataSource(), () -> Duration.ZERO);
     faulty.onCommit(
         (connection, commit) -> {
@@ -367,8 +359,7 @@ public abstract class BarrierScenarios {
   }
 
   @Test
-  void serialization_failures_are_retried_a_bounded_number_of_times()
-      throws SQLException {
+  void serialization_failures_are_retried_a_bounded_number_of_times() throws SQLException {
     FaultyDataSource faulty = new FaultyDataSource(shop.dataSource(), () -> Duration.ZERO);
     int[] failures = {3};
     faulty.onCommit(

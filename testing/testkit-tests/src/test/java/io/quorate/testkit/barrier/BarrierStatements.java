@@ -31,9 +31,7 @@ public abstract class BarrierStatements extends BarrierFailures {
     return barrier.execute(source, ref, work.answering(("did " + ref.phase()).getBytes(UTF_8)));
   }
 
-  /**
-   * Like {@link #execute}, but passes the work as SQL statements.
-   */
+  /** Like {@link #execute}, but passes the work as SQL statements. */
   Verdict perform(DataSource source, BranchRef ref) {
     return perform(source, ref, shop.effect(ref));
   }
@@ -54,14 +52,16 @@ public abstract class BarrierStatements extends BarrierFailures {
 
   @ParameterizedTest
   @EnumSource(History.class)
-  void statements_and_callbacks_give_the_same_verdicts_in_every_state(History history) throws SQLException {
+  void statements_and_callbacks_give_the_same_verdicts_in_every_state(History history)
+      throws SQLException {
     for (Phase phase : Phase.values()) {
       for (Epoch epoch : new Epoch[] {FIRST, new Epoch("older", 3), new Epoch("newer", 9)}) {
         BranchRef code = ref(phase + "-code-" + epoch.number(), phase, epoch);
         BranchRef sql = ref(phase + "-sql-" + epoch.number(), phase, epoch);
         for (Phase before : history.phases) {
           assertThat(describe(perform(ref(sql.tx().value(), before, FIRST))))
-              .isEqualTo(describe(execute(shop.dataSource(), ref(code.tx().value(), before, FIRST))));
+              .isEqualTo(
+                  describe(execute(shop.dataSource(), ref(code.tx().value(), before, FIRST))));
         }
         for (int again = 0; again < 2; again++) {
           assertThat(describe(perform(sql))).isEqualTo(describe(execute(shop.dataSource(), code)));
@@ -87,8 +87,7 @@ public abstract class BarrierStatements extends BarrierFailures {
   }
 
   @Test
-  void a_statement_that_does_not_change_exactly_one_row_is_rolled_back()
-      throws SQLException {
+  void a_statement_that_does_not_change_exactly_one_row_is_rolled_back() throws SQLException {
     for (String which : new String[] {"id < 0", "id < 2"}) {
       String update = "update " + shop.table() + "_account set spent = spent + 1 where " + which;
       Verdict verdict = perform(ref(Phase.TRY), shop.effect(ref(Phase.TRY)).then(update));
@@ -105,13 +104,13 @@ public abstract class BarrierStatements extends BarrierFailures {
   @Test
   void empty_work_still_advances_the_barrier_row() throws SQLException {
     assertThat(describe(perform(ref(Phase.TRY), SqlChanges.none()))).isEqualTo("Ok did TRY");
-    assertThat(describe(perform(ref(Phase.CONFIRM), SqlChanges.none()))).isEqualTo("Ok did CONFIRM");
+    assertThat(describe(perform(ref(Phase.CONFIRM), SqlChanges.none())))
+        .isEqualTo("Ok did CONFIRM");
     assertThat(shop.state(ref(Phase.TRY))).isEqualTo(2);
   }
 
   @Test
-  void a_lost_response_to_statements_is_unknown_and_a_retry_resolves_it()
-      throws SQLException {
+  void a_lost_response_to_statements_is_unknown_and_a_retry_resolves_it() throws SQLException {
     FaultyDataSource faulty = new FaultyDataSource(shop.dataSource(), () -> Duration.ZERO);
     faulty.onCommit(
         (connection, commit) -> {

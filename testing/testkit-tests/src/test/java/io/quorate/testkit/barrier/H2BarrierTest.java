@@ -26,7 +26,8 @@ final class H2BarrierTest extends BarrierRaces {
   }
 
   /**
-   * H2 waits for a locked key by retrying the insert, and for a locked row in {@code waitForThisToEnd}.
+   * H2 waits for a locked key by retrying the insert, and for a locked row in {@code
+   * waitForThisToEnd}.
    */
   @Override
   protected boolean isBlocked(Thread thread) {

@@ -10,9 +10,7 @@ import java.sql.Statement;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 
-/**
- * The barrier tests for MySQL and MariaDB. Subclasses supply the server.
- */
+/** The barrier tests for MySQL and MariaDB. Subclasses supply the server. */
 public abstract class InnoDbBarrier extends BarrierRaces {
   private HikariDataSource pool;
 

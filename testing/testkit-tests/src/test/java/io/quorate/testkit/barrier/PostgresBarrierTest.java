@@ -70,9 +70,7 @@ final class PostgresBarrierTest extends BarrierRaces {
     }
   }
 
-  /**
-   * Otherwise a starting service would queue for a table lock and block all other instances.
-   */
+  /** Otherwise a starting service would queue for a table lock and block all other instances. */
   @Test
   void creating_the_tables_again_waits_for_no_open_transaction() throws SQLException {
     try (Connection working = shop.dataSource().getConnection();

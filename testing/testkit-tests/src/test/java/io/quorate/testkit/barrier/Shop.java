@@ -13,7 +13,9 @@ import java.util.List;
 import javax.sql.DataSource;
 
 /**
- * A test participant with accounts whose money is available, frozen or spent. It records every effect in a table without a unique key, so that duplicates are visible, and reads the barrier's table with plain SQL.
+ * A test participant with accounts whose money is available, frozen or spent. It records every
+ * effect in a table without a unique key, so that duplicates are visible, and reads the barrier's
+ * table with plain SQL.
  */
 record Shop(DataSource dataSource, String table) {
   static final int ACCOUNTS = 8;
@@ -37,16 +39,12 @@ record Shop(DataSource dataSource, String table) {
     }
   }
 
-  /**
-   * Records the call's effect and moves one unit of money.
-   */
+  /** Records the call's effect and moves one unit of money. */
   void effect(Connection connection, BranchRef ref) throws SQLException {
     byte[] unused = effect(ref).on(connection);
   }
 
-  /**
-   * Returns the statements that record the call's effect and move one unit of money.
-   */
+  /** Returns the statements that record the call's effect and move one unit of money. */
   SqlChanges effect(BranchRef ref) {
     String move =
         switch (ref.phase()) {
@@ -64,9 +62,7 @@ record Shop(DataSource dataSource, String table) {
             Math.floorMod(ref.tx().hashCode(), ACCOUNTS));
   }
 
-  /**
-   * Returns the phases that took effect, including duplicates, in the order of {@link Phase}.
-   */
+  /** Returns the phases that took effect, including duplicates, in the order of {@link Phase}. */
   String effects(BranchRef ref) throws SQLException {
     List<String> all = new ArrayList<>();
     for (Phase phase : Phase.values()) {
@@ -86,9 +82,7 @@ record Shop(DataSource dataSource, String table) {
     return String.join(" ", all);
   }
 
-  /**
-   * Returns the state code in the branch's barrier row, or 0 if there is no row.
-   */
+  /** Returns the state code in the branch's barrier row, or 0 if there is no row. */
   int state(BranchRef ref) throws SQLException {
     return (int) number("select state from " + table + " where tx = ? and branch = ?", ref);
   }
@@ -97,9 +91,7 @@ record Shop(DataSource dataSource, String table) {
     return number("select epoch from " + table + " where tx = ? and branch = ?", ref);
   }
 
-  /**
-   * Returns the total of all money, and the frozen part of it.
-   */
+  /** Returns the total of all money, and the frozen part of it. */
   long[] moneyAndFrozen() throws SQLException {
     try (Connection connection = dataSource.getConnection();
         Statement statement = connection.createStatement();

@@ -20,9 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.testcontainers.containers.GenericContainer;
 
-/**
- * Smoke tests for the etcd container image, through its JSON gateway.
- */
+/** Smoke tests for the etcd container image, through its JSON gateway. */
 @Tag("containers")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class EtcdImageTest {

@@ -7,9 +7,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.testcontainers.mariadb.MariaDBContainer;
 
-/**
- * The barrier tests on MariaDB in a container.
- */
+/** The barrier tests on MariaDB in a container. */
 @Tag("containers")
 final class MariaDbImageBarrierTest extends InnoDbBarrier {
   private static MariaDBContainer mariaDb;

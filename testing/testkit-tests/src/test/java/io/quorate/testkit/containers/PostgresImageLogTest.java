@@ -13,9 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.testcontainers.postgresql.PostgreSQLContainer;
 
-/**
- * The transaction log contract on PostgreSQL in a container.
- */
+/** The transaction log contract on PostgreSQL in a container. */
 @Tag("containers")
 final class PostgresImageLogTest extends TransactionLogContract {
   private static PostgreSQLContainer postgres;

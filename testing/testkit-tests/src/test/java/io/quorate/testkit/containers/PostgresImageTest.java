@@ -102,9 +102,7 @@ final class PostgresImageTest {
         .waitUntilReady(postgres);
   }
 
-  /**
-   * Connects to the current host port, because the cached one is stale after a restart.
-   */
+  /** Connects to the current host port, because the cached one is stale after a restart. */
   private Connection connect() throws SQLException {
     Ports.Binding[] bindings =
         postgres

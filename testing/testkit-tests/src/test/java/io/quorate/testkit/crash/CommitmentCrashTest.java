@@ -10,9 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Crash-point tests for the atomic commitment protocol that TCC and two-phase commit share.
- */
+/** Crash-point tests for the atomic commitment protocol that TCC and two-phase commit share. */
 @Verifies({
   "INV-tx-A",
   "INV-tx-B",

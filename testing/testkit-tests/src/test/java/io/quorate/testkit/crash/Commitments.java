@@ -15,9 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Creates crash-point tests of atomic commitment with the simulator's stub participants.
- */
+/** Creates crash-point tests of atomic commitment with the simulator's stub participants. */
 public final class Commitments {
   private static final Participants ANY =
       new Participants() {
@@ -51,9 +49,7 @@ public final class Commitments {
     return registered == Registration.LAZY ? points.inquiring() : points;
   }
 
-  /**
-   * Returns a test of a transaction whose branches are all known at its start.
-   */
+  /** Returns a test of a transaction whose branches are all known at its start. */
   public static CrashPoints of(int branches, @Nullable Duration timeout, Registration registered) {
     return of(registered, new Opening(timeout, plans(branches), true));
   }

@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that a correct protocol passes, and that the exploration really injects the expected faults.
+ * Tests that a correct protocol passes, and that the exploration really injects the expected
+ * faults.
  */
 @Verifies({
   "INV-tx-A",
@@ -25,9 +26,7 @@ import org.junit.jupiter.api.Test;
 final class CorrectProtocolTest {
   private static final byte[] INPUT = {};
 
-  /**
-   * Uses participants that forget refusals, which is the hardest case for late calls.
-   */
+  /** Uses participants that forget refusals, which is the hardest case for late calls. */
   private static CrashPoints of(Relay relay) {
     return CrashPoints.of(relay, INPUT).forgettingRefusals();
   }

@@ -19,9 +19,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/**
- * Tests the public API of {@link CrashPoints}.
- */
+/** Tests the public API of {@link CrashPoints}. */
 final class CrashPointsTest {
   private static final byte[] INPUT = {};
   private static final Relay CHAIN = Relay.chain("a", "b");
@@ -114,9 +112,7 @@ final class CrashPointsTest {
         .withMessageContaining("not a pure function");
   }
 
-  /**
-   * Two accounts between which the step code transfers money.
-   */
+  /** Two accounts between which the step code transfers money. */
   private static final class Bank {
     final Map<String, Integer> balances = new HashMap<>();
     final Set<String> seen = new HashSet<>();

@@ -18,23 +18,15 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A log that violates one guarantee of the contract.
- */
+/** A log that violates one guarantee of the contract. */
 record FlawedLog(SimTransactionLog log, Kind kind) implements TransactionLog {
 
   enum Kind {
-    /**
-     * Accepts appends from a stale epoch.
-     */
+    /** Accepts appends from a stale epoch. */
     IGNORES_EPOCHS,
-    /**
-     * Acknowledges forced records before they are durable.
-     */
+    /** Acknowledges forced records before they are durable. */
     NEVER_FORCES,
-    /**
-     * Never reports a transaction as due.
-     */
+    /** Never reports a transaction as due. */
     FORGETS_WHAT_IS_DUE
   }
 

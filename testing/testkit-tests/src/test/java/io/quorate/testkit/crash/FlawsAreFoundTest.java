@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Tests that the simulator detects bugs in protocols, participants and logs, and names the right invariant.
+ * Tests that the simulator detects bugs in protocols, participants and logs, and names the right
+ * invariant.
  */
 @Verifies({
   "INV-tx-A",
@@ -93,9 +94,7 @@ final class FlawsAreFoundTest {
     throw new AssertionError("nothing found (expected: " + invariant + ")");
   }
 
-  /**
-   * Returns a test whose participants use a barrier with the given defect.
-   */
+  /** Returns a test whose participants use a barrier with the given defect. */
   private static CrashPoints participants(Relay relay, UnaryOperator<ParticipantRule> flaw) {
     CrashPoints points = CrashPoints.of(relay, INPUT).twoPhase(relay.twoPhase());
     Supplier<ParticipantRule> rules = () -> flaw.apply(new OneRowBarrier(false));

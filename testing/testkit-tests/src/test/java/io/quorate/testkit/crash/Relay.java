@@ -33,7 +33,10 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A minimal transaction protocol for testing the simulator, which is correct unless given a {@link Flaw}. In one-phase mode it is a saga: branches run in dependency order and are compensated in reverse. In two-phase mode all branches are tried, and then all are confirmed or all are cancelled.
+ * A minimal transaction protocol for testing the simulator, which is correct unless given a {@link
+ * Flaw}. In one-phase mode it is a saga: branches run in dependency order and are compensated in
+ * reverse. In two-phase mode all branches are tried, and then all are confirmed or all are
+ * cancelled.
  */
 record Relay(
     Map<String, Set<String>> after,
@@ -49,9 +52,7 @@ record Relay(
   private static final Duration BACKOFF = Duration.ofMillis(50);
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  /**
-   * Returns a saga with sequential branches.
-   */
+  /** Returns a saga with sequential branches. */
   static Relay chain(String... branches) {
     Map<String, Set<String>> after = new LinkedHashMap<>();
     String previous = null;
@@ -62,9 +63,7 @@ record Relay(
     return new Relay(after, false, null, null, null, Relay::nothing, Set.of());
   }
 
-  /**
-   * Returns a saga with parallel branches.
-   */
+  /** Returns a saga with parallel branches. */
   static Relay fan(String... branches) {
     Map<String, Set<String>> after = new LinkedHashMap<>();
     for (String branch : branches) {
@@ -73,9 +72,7 @@ record Relay(
     return new Relay(after, false, null, null, null, Relay::nothing, Set.of());
   }
 
-  /**
-   * Returns a two-phase protocol with parallel branches.
-   */
+  /** Returns a two-phase protocol with parallel branches. */
   static Relay reserving(String... branches) {
     return new Relay(fan(branches).after, true, null, null, null, Relay::nothing, Set.of());
   }
@@ -291,9 +288,7 @@ record Relay(
     return work.apply(state, call);
   }
 
-  /**
-   * Creates the next attempt of a call to a branch.
-   */
+  /** Creates the next attempt of a call to a branch. */
   static Call call(RelayState state, String branch, Phase phase) {
     BranchRef ref =
         new BranchRef(
@@ -306,9 +301,7 @@ record Relay(
     return new Call(ref, TIMEOUT);
   }
 
-  /**
-   * Encodes facts as a record body. The first record is prefixed with the protocol's ID.
-   */
+  /** Encodes facts as a record body. The first record is prefixed with the protocol's ID. */
   byte[] body(int seq, List<String> facts) {
     byte[] words = String.join(";", facts).getBytes(UTF_8);
     if (seq > 0) {
@@ -320,9 +313,7 @@ record Relay(
     return body;
   }
 
-  /**
-   * Decides whether a record needs an fsync.
-   */
+  /** Decides whether a record needs an fsync. */
   LogRecord.Force force(LogRecord.Kind kind, List<String> facts) {
     boolean lazy =
         switch (kind) {

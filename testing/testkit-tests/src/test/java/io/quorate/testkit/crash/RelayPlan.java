@@ -14,9 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Decides the next calls and timers of a {@link Relay} from its state and the current time.
- */
+/** Decides the next calls and timers of a {@link Relay} from its state and the current time. */
 final class RelayPlan {
   private static final Duration LOCK_PAUSE = Duration.ofMillis(10);
 
@@ -64,7 +62,8 @@ final class RelayPlan {
   }
 
   /**
-   * Returns when the transaction times out, or {@code null} if it has no deadline or can no longer abort.
+   * Returns when the transaction times out, or {@code null} if it has no deadline or can no longer
+   * abort.
    */
   private @Nullable Instant deadlineAt() {
     Duration within = relay.deadline();
@@ -73,9 +72,7 @@ final class RelayPlan {
         : turn.state().startedAt().plus(within);
   }
 
-  /**
-   * Returns whether the pivot has taken effect, or may have.
-   */
+  /** Returns whether the pivot has taken effect, or may have. */
   boolean isPastNoReturn() {
     String pivot = relay.pivot();
     return pivot != null
@@ -157,9 +154,7 @@ final class RelayPlan {
     }
   }
 
-  /**
-   * Two-phase branches are cancelled in parallel, and saga steps one at a time.
-   */
+  /** Two-phase branches are cancelled in parallel, and saga steps one at a time. */
   private boolean mayUndo(String branch, boolean othersLeft) {
     return relay.twoPhase() || !othersLeft;
   }

@@ -35,9 +35,7 @@ record RelayState(
     CONFLICT
   }
 
-  /**
-   * The progress of one branch.
-   */
+  /** The progress of one branch. */
   record Step(Status status, int attempts, @Nullable Instant retryAt) {
     static final Step NEW = new Step(Status.NEW, 0, null);
   }
@@ -54,9 +52,7 @@ record RelayState(
     return step(branch).status() == status;
   }
 
-  /**
-   * Applies one logged fact, which consists of space-separated words.
-   */
+  /** Applies one logged fact, which consists of space-separated words. */
   RelayState apply(String fact) {
     String[] words = fact.split(" ", -1);
     return switch (words[0]) {
@@ -87,9 +83,7 @@ record RelayState(
     };
   }
 
-  /**
-   * Records the decision and resets the attempt counters.
-   */
+  /** Records the decision and resets the attempt counters. */
   private RelayState decided(boolean how) {
     Map<String, Step> reset = new LinkedHashMap<>();
     steps.forEach((name, step) -> reset.put(name, new Step(step.status(), 0, null)));

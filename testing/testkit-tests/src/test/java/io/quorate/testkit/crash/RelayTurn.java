@@ -14,9 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Collects the facts and effects of one transition of a {@link Relay}.
- */
+/** Collects the facts and effects of one transition of a {@link Relay}. */
 final class RelayTurn {
   private final Relay relay;
   private final Instant now;

@@ -8,7 +8,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /**
- * Users store replay scripts, so their meaning must not change between releases. Each expected hash covers every event of every run.
+ * Users store replay scripts, so their meaning must not change between releases. Each expected hash
+ * covers every event of every run.
  */
 final class StoredScriptsTest {
   private static final byte[] INPUT = {};

@@ -8,9 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests a simulated disk that has no free space.
- */
+/** Tests a simulated disk that has no free space. */
 class FullDiskTest {
 
   @Test

@@ -13,9 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/**
- * Compares the checker with a brute-force oracle, on histories small enough to try every order.
- */
+/** Compares the checker with a brute-force oracle, on histories small enough to try every order. */
 final class AgainstAllOrdersTest {
   private static final int OPERATIONS_MAX = 7;
 
@@ -124,9 +122,7 @@ final class AgainstAllOrdersTest {
     assertThat(bad).isGreaterThan(200);
   }
 
-  /**
-   * Returns the history with the result of one read replaced by a random value.
-   */
+  /** Returns the history with the result of one read replaced by a random value. */
   private static List<Operation> changed(SeededRandom random, List<Operation> history) {
     List<Operation> changed = new ArrayList<>(history);
     for (int i = 0; i < changed.size(); i++) {

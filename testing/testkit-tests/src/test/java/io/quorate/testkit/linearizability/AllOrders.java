@@ -6,7 +6,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A brute-force oracle for linearizability. It tries every order against an independent register implementation, without memoization or pruning.
+ * A brute-force oracle for linearizability. It tries every order against an independent register
+ * implementation, without memoization or pruning.
  */
 final class AllOrders {
   private AllOrders() {}
@@ -35,9 +36,7 @@ final class AllOrders {
     return false;
   }
 
-  /**
-   * Returns whether an order produces the recorded results and respects real time.
-   */
+  /** Returns whether an order produces the recorded results and respects real time. */
   static boolean isOrder(List<Operation> order) {
     Object value = null;
     long latestCall = Long.MIN_VALUE;

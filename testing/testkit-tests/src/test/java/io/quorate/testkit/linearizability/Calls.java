@@ -3,9 +3,7 @@ package io.quorate.testkit.linearizability;
 import io.quorate.testkit.linearizability.Operation.Outcome;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Factory methods for operations on the key {@code x}.
- */
+/** Factory methods for operations on the key {@code x}. */
 final class Calls {
   static final String KEY = "x";
 

@@ -11,7 +11,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Generates linearizable histories by simulating a correct store. Each call takes effect at one moment between its start and end or, if its outcome is unknown, possibly later or never.
+ * Generates linearizable histories by simulating a correct store. Each call takes effect at one
+ * moment between its start and end or, if its outcome is unknown, possibly later or never.
  */
 final class Executions {
   private final SeededRandom random;
@@ -27,6 +28,7 @@ final class Executions {
 
   /**
    * Creates a generator.
+   *
    * @param values the number of distinct values, or 0 for a unique value per write
    * @param unknown the fraction of calls with an unknown outcome
    */

@@ -22,7 +22,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * Small histories whose verdicts are evident. The last arguments of each call are its start and end times.
+ * Small histories whose verdicts are evident. The last arguments of each call are its start and end
+ * times.
  */
 final class HandWrittenHistoriesTest {
   private static final Linearizability<Register.Content> CHECKER =
@@ -122,7 +123,8 @@ final class HandWrittenHistoriesTest {
 
   @Test
   void an_unknown_put_that_nobody_reads_can_make_a_cas_fail() {
-    assertLinearizable(put(1, 1, 0, 1), unknownPut(2, 9, 2), cas(1, 1, 5, false, 3, 4), get(1, 9, 5, 6));
+    assertLinearizable(
+        put(1, 1, 0, 1), unknownPut(2, 9, 2), cas(1, 1, 5, false, 3, 4), get(1, 9, 5, 6));
     assertLinearizable(put(1, 1, 0, 1), unknownPut(2, 9, 2), cas(1, 1, 5, false, 3, 4));
     assertViolation(put(1, 1, 0, 1), cas(1, 1, 5, false, 3, 4));
   }
@@ -153,7 +155,8 @@ final class HandWrittenHistoriesTest {
   @Test
   void keys_are_independent() {
     assertLinearizable(put(1, 1, 0, 1), on("y", get(1, null, 2, 3)), get(1, 1, 4, 5));
-    Violation violation = assertViolation(put(1, 1, 0, 1), on("y", get(1, 1, 2, 3)), get(1, 1, 4, 5));
+    Violation violation =
+        assertViolation(put(1, 1, 0, 1), on("y", get(1, 1, 2, 3)), get(1, 1, 4, 5));
     assertThat(violation.partition()).isEqualTo("y");
   }
 
@@ -194,9 +197,7 @@ final class HandWrittenHistoriesTest {
         .hasMessageContaining("op: \"add\" (expected: put, get or cas)");
   }
 
-  /**
-   * A counter model that overrides none of the optional pruning methods.
-   */
+  /** A counter model that overrides none of the optional pruning methods. */
   private record Sum() implements Model<Long> {
     @Override
     public Long initial() {

@@ -14,9 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that shrinking keeps the operations that prove a violation.
- */
+/** Tests that shrinking keeps the operations that prove a violation. */
 final class ShrinkingTest {
   private static final Linearizability<Register.Content> CHECKER =
       Linearizability.of(new Register());
@@ -59,9 +57,7 @@ final class ShrinkingTest {
         .contains(unknownPut(4, 1, 0), get(2, 1, 1, 2), get(2, 1, 5, 6));
   }
 
-  /**
-   * Tests the soundness argument of {@link Linearizability#shrink}.
-   */
+  /** Tests the soundness argument of {@link Linearizability#shrink}. */
   @Test
   void every_excerpt_of_a_linearizable_history_is_linearizable() {
     Seeds.check(

@@ -26,9 +26,7 @@ final class ViolationPageTest {
     return ViolationPage.render("a title", violation(List.of(operations)));
   }
 
-  /**
-   * Parses the page's SVG as XML, which also checks that it is well-formed.
-   */
+  /** Parses the page's SVG as XML, which also checks that it is well-formed. */
   private static Document drawing(String page) throws Exception {
     String svg = page.substring(page.indexOf("<svg"), page.indexOf("</svg>") + "</svg>".length());
     return DocumentBuilderFactory.newInstance()

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Runs the crash-point tests of atomic commitment on the file and PostgreSQL logs. Use {@code -Dquorate.branches=3} to include three branches, which takes minutes.
+ * Runs the crash-point tests of atomic commitment on the file and PostgreSQL logs. Use {@code
+ * -Dquorate.branches=3} to include three branches, which takes minutes.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("long")

@@ -24,24 +24,19 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a data source to inject faults. It can refuse or abort connections, intercept statements and commits, and shift the database's clock.
+ * Wraps a data source to inject faults. It can refuse or abort connections, intercept statements
+ * and commits, and shift the database's clock.
  */
 public final class FaultyDataSource implements DataSource {
 
-  /**
-   * Intercepts a COMMIT.
-   */
+  /** Intercepts a COMMIT. */
   @FunctionalInterface
   public interface CommitFault {
-    /**
-     * Runs in place of the COMMIT, and calls {@code commit} if it should happen.
-     */
+    /** Runs in place of the COMMIT, and calls {@code commit} if it should happen. */
     void around(Connection real, SqlAction commit) throws SQLException;
   }
 
-  /**
-   * An action that may throw {@link SQLException}.
-   */
+  /** An action that may throw {@link SQLException}. */
   @FunctionalInterface
   public interface SqlAction {
     void run() throws SQLException;
@@ -67,17 +62,13 @@ public final class FaultyDataSource implements DataSource {
     this.clockShift = clockShift;
   }
 
-  /**
-   * Aborts all connections and refuses new ones.
-   */
+  /** Aborts all connections and refuses new ones. */
   public void kill() {
     dead = true;
     cut();
   }
 
-  /**
-   * Aborts all open connections.
-   */
+  /** Aborts all open connections. */
   public void cut() {
     for (Connection connection : open) {
       try {
@@ -90,9 +81,7 @@ public final class FaultyDataSource implements DataSource {
     open.clear();
   }
 
-  /**
-   * Starts or ends an outage. Starting one aborts the open connections.
-   */
+  /** Starts or ends an outage. Starting one aborts the open connections. */
   public void refuse(boolean refuse) {
     dead = refuse;
     if (refuse) {
@@ -108,9 +97,7 @@ public final class FaultyDataSource implements DataSource {
     statementFault = fault;
   }
 
-  /**
-   * Sets an action that runs on the caller's thread before each connection is opened.
-   */
+  /** Sets an action that runs on the caller's thread before each connection is opened. */
   public void onConnect(SqlAction fault) {
     connectFault = fault;
   }
@@ -157,9 +144,7 @@ public final class FaultyDataSource implements DataSource {
     return invoke(connection, method, args);
   }
 
-  /**
-   * Intercepts a statement that commits, either with a trailing COMMIT or through autocommit.
-   */
+  /** Intercepts a statement that commits, either with a trailing COMMIT or through autocommit. */
   private @Nullable Object onCommit(
       Connection connection, @Nullable Object statement, Method method, Object[] args)
       throws Throwable {

@@ -21,7 +21,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Compares the durable appends per second of the transaction log and of its write-ahead log alone. The arguments are the number of virtual threads, the seconds per run and the number of runs.
+ * Compares the durable appends per second of the transaction log and of its write-ahead log alone.
+ * The arguments are the number of virtual threads, the seconds per run and the number of runs.
  */
 final class FileLogBench {
   private FileLogBench() {}

@@ -45,9 +45,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that checkpoints copy live transactions forward and reclaim the remaining space.
- */
+/** Tests that checkpoints copy live transactions forward and reclaim the remaining space. */
 class FileLogCheckpointTest {
   @TempDir Path root;
 

@@ -28,7 +28,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Injects a fault at every disk operation of a workload that covers locks, parking, lazy records, epochs, expiry, checkpoints and a clean close. The recovered log must match a prefix of the workload that includes everything acknowledged.
+ * Injects a fault at every disk operation of a workload that covers locks, parking, lazy records,
+ * epochs, expiry, checkpoints and a clean close. The recovered log must match a prefix of the
+ * workload that includes everything acknowledged.
  */
 class FileLogCrashTest {
 
@@ -62,9 +64,7 @@ class FileLogCrashTest {
     steps.add(() -> world.append(record(tx("open-2"), 3, Kind.PARK)));
   }
 
-  /**
-   * Adds short-lived transactions to the workload.
-   */
+  /** Adds short-lived transactions to the workload. */
   private static void addShortLived(
       FileLogWorld world, List<FileLogWorld.Step> steps, int from, int to) {
     for (int i = from; i < to; i++) {
@@ -79,9 +79,7 @@ class FileLogCrashTest {
     steps.add(world::checkClock);
   }
 
-  /**
-   * Runs the workload, and returns whether it completed without a failure.
-   */
+  /** Runs the workload, and returns whether it completed without a failure. */
   private static boolean runWorkload(FileLogWorld world) {
     List<FileLogWorld.Step> steps = new ArrayList<>();
     steps.add(world::open);
@@ -146,7 +144,8 @@ class FileLogCrashTest {
     for (int error = 0; error < changes; error++) {
       FileLogWorld world = newWorld();
       world.disk.plan(FaultPlan.at(error, new Fault.Fail(error * 53 % 1500)));
-      runWorkload(world); // May complete, because checkpoint and preallocation errors are not fatal.
+      runWorkload(
+          world); // May complete, because checkpoint and preallocation errors are not fatal.
       checkAfter(world, world.disk.copy().afterProcessDeath(), "error at " + error);
       checkAfter(
           world, world.disk.copy().afterPowerLoss(Choices.oldest()), "error, power at " + error);

@@ -30,7 +30,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that a finished transaction never reappears after eviction. The transaction is too large for one CARRY record, so an interrupted checkpoint or a truncation can leave a fragment without its END record.
+ * Tests that a finished transaction never reappears after eviction. The transaction is too large
+ * for one CARRY record, so an interrupted checkpoint or a truncation can leave a fragment without
+ * its END record.
  */
 class FileLogEvictionTest {
   private static final TxId BIG = tx("ended-big");
@@ -41,7 +43,8 @@ class FileLogEvictionTest {
   }
 
   /**
-   * Returns the steps that finish a large transaction that held a lock. Its first records are the oldest in the log, so the next checkpoint has to copy it.
+   * Returns the steps that finish a large transaction that held a lock. Its first records are the
+   * oldest in the log, so the next checkpoint has to copy it.
    */
   private static List<FileLogWorld.Step> endLarge(FileLogWorld world) {
     List<FileLogWorld.Step> steps = new ArrayList<>();
@@ -62,13 +65,15 @@ class FileLogEvictionTest {
     return steps;
   }
 
-  private static void runShortTransaction(FileLogWorld world, String name) throws TransactionLogException {
+  private static void runShortTransaction(FileLogWorld world, String name)
+      throws TransactionLogException {
     TxId tx = tx(name);
     world.append(body(begin(tx), new byte[900]), end(tx, 1));
   }
 
   /**
-   * Runs the steps and then short transactions until a checkpoint completes. Returns false if a step fails first.
+   * Runs the steps and then short transactions until a checkpoint completes. Returns false if a
+   * step fails first.
    */
   private static boolean untilCheckpoint(FileLogWorld world, List<FileLogWorld.Step> steps) {
     for (int i = 0; i < 30; i++) {
@@ -91,7 +96,8 @@ class FileLogEvictionTest {
   }
 
   /**
-   * Expires the large transaction, reuses its ID and lock if {@code reuseId}, and verifies recovery after each of the next four checkpoints.
+   * Expires the large transaction, reuses its ID and lock if {@code reuseId}, and verifies recovery
+   * after each of the next four checkpoints.
    */
   private static void checkEvicted(FileLogWorld world, boolean reuseId)
       throws TransactionLogException {
@@ -118,9 +124,7 @@ class FileLogEvictionTest {
     }
   }
 
-  /**
-   * Like {@link #checkEvicted}, but truncates the log at every segment boundary in turn.
-   */
+  /** Like {@link #checkEvicted}, but truncates the log at every segment boundary in turn. */
   private static void checkEveryTruncation(FileLogWorld world, boolean reuseId)
       throws TransactionLogException, IOException {
     world.advance(FileLogWorld.RETENTION);
@@ -262,9 +266,7 @@ class FileLogEvictionTest {
         .hasMessageContaining("./quorate txlog list sim");
   }
 
-  /**
-   * Renames the lock "two" to "one" in an encoded append.
-   */
+  /** Renames the lock "two" to "one" in an encoded append. */
   private static byte[] renamed(byte[] payload) {
     for (int i = 0; i + 6 <= payload.length; i++) {
       if (payload[i + 1] == 't' && payload[i + 3] == 'w' && payload[i + 5] == 'o') {

@@ -34,9 +34,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the file log under I/O errors, a full disk and its memory limits.
- */
+/** Tests the file log under I/O errors, a full disk and its memory limits. */
 class FileLogFailureTest {
 
   private static FileLogWorld opened() throws Exception {
@@ -164,8 +162,7 @@ class FileLogFailureTest {
   }
 
   @Test
-  void a_full_disk_rejects_only_new_transactions_until_space_is_reclaimed()
-      throws Exception {
+  void a_full_disk_rejects_only_new_transactions_until_space_is_reclaimed() throws Exception {
     FileLogWorld world = opened();
     for (int i = 0; i < 4; i++) {
       world.append(locking(begin(tx("open-" + i)), "lock-" + i));

@@ -21,7 +21,8 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.Stream;
 
 /**
- * A fixture for file logs in real directories. It simulates killing the process by copying the directory as it is at that moment, and opens the next log in the copy.
+ * A fixture for file logs in real directories. It simulates killing the process by copying the
+ * directory as it is at that moment, and opens the next log in the copy.
  */
 final class FileLogHome implements LogHome {
   private final Path root;
@@ -38,9 +39,7 @@ final class FileLogHome implements LogHome {
     this(root, config, task -> Thread.ofVirtual().start(task));
   }
 
-  /**
-   * Creates a fixture whose checkpoints run on {@code background}.
-   */
+  /** Creates a fixture whose checkpoints run on {@code background}. */
   FileLogHome(Path root, FileLogConfig config, Executor background) {
     this.root = root;
     this.config = config;
@@ -48,9 +47,7 @@ final class FileLogHome implements LogHome {
     this.directory = root.resolve("life-0");
   }
 
-  /**
-   * Returns a configuration with 8 MiB segments and no minimum of free disk space.
-   */
+  /** Returns a configuration with 8 MiB segments and no minimum of free disk space. */
   static FileLogConfig small() {
     return FileLogConfig.defaults()
         .withWal(WalConfig.defaults().segmentBytes(8 << 20).freeBytesMin(0));

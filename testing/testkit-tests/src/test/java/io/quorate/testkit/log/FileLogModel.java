@@ -14,23 +14,17 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A reference model that computes the expected state of a log from a sequence of requests.
- */
+/** A reference model that computes the expected state of a log from a sequence of requests. */
 final class FileLogModel {
 
-  /**
-   * An append or, if it has no records, the start of an epoch.
-   */
+  /** An append or, if it has no records, the start of an epoch. */
   record Event(long epoch, Instant earliest, List<LogRecord> records) {
     boolean starts() {
       return records.isEmpty();
     }
   }
 
-  /**
-   * The state of one transaction.
-   */
+  /** The state of one transaction. */
   private static final class Tx {
     final List<LogRecord> records = new ArrayList<>();
     long epoch;
@@ -82,18 +76,14 @@ final class FileLogModel {
     return newest;
   }
 
-  /**
-   * Removes the finished transactions that have expired at {@code now}.
-   */
+  /** Removes the finished transactions that have expired at {@code now}. */
   void forget(Instant now, java.time.Duration retention) {
     transactions
         .values()
         .removeIf(tx -> tx.status() == Status.ENDED && !now.isBefore(tx.changedAt.plus(retention)));
   }
 
-  /**
-   * Formats one line per transaction, for comparison with the real log.
-   */
+  /** Formats one line per transaction, for comparison with the real log. */
   String lines() {
     return transactions.values().stream()
         .map(tx -> line(tx.records, tx.status(), tx.last().due(), tx.epoch))
@@ -115,9 +105,7 @@ final class FileLogModel {
     return locks;
   }
 
-  /**
-   * Returns the IDs that are due at {@code now} for a newly acquired epoch.
-   */
+  /** Returns the IDs that are due at {@code now} for a newly acquired epoch. */
   Set<TxId> due(Instant now) {
     Set<TxId> ids = new HashSet<>();
     transactions.forEach(

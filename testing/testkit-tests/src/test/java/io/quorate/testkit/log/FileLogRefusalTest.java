@@ -38,7 +38,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that a log that fails to open is left byte for byte unchanged, including the torn tail and leftover spare files that recovery would otherwise repair. Only the lock file changes, because it must name its current holder.
+ * Tests that a log that fails to open is left byte for byte unchanged, including the torn tail and
+ * leftover spare files that recovery would otherwise repair. Only the lock file changes, because it
+ * must name its current holder.
  */
 class FileLogRefusalTest {
   @TempDir Path root;
@@ -91,9 +93,7 @@ class FileLogRefusalTest {
     return used;
   }
 
-  /**
-   * Appends the start of an incomplete record, as a crash would.
-   */
+  /** Appends the start of an incomplete record, as a crash would. */
   private static void tearEnd(Path directory) throws IOException {
     edit(
         segment(directory),

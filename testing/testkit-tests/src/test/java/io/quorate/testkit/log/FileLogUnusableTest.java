@@ -29,18 +29,14 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that the error for an unusable directory gives its path and a remedy.
- */
+/** Tests that the error for an unusable directory gives its path and a remedy. */
 class FileLogUnusableTest {
   @TempDir Path dir;
 
   private static final FileLogConfig CONFIG =
       FileLogConfig.defaults().withWal(WalConfig.defaults().segmentBytes(64 << 10).freeBytesMin(0));
 
-  /**
-   * A child process that keeps a log open until its standard input is closed.
-   */
+  /** A child process that keeps a log open until its standard input is closed. */
   static final class Holder {
     private Holder() {}
 

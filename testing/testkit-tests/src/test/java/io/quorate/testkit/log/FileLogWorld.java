@@ -36,7 +36,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A single-threaded harness for a file log on a simulated disk. It records every request, so that the state after a crash can be compared with {@link FileLogModel}. That state must match a prefix of the requests that includes all acknowledged ones.
+ * A single-threaded harness for a file log on a simulated disk. It records every request, so that
+ * the state after a crash can be compared with {@link FileLogModel}. That state must match a prefix
+ * of the requests that includes all acknowledged ones.
  */
 final class FileLogWorld {
   static final Duration RETENTION = Duration.ofHours(1);
@@ -75,9 +77,7 @@ final class FileLogWorld {
     return requireNonNull(log, "log");
   }
 
-  /**
-   * Returns a harness with the same history, on the disk that a crash has left.
-   */
+  /** Returns a harness with the same history, on the disk that a crash has left. */
   FileLogWorld after(SimDisk left) {
     FileLogWorld next = new FileLogWorld(left, config);
     next.nanos = nanos;
@@ -112,9 +112,7 @@ final class FileLogWorld {
     return requests.stream().mapToLong(FileLogModel.Event::epoch).max().orElse(0) + 1;
   }
 
-  /**
-   * Appends records, and adds them to the history unless they are definitely rejected.
-   */
+  /** Appends records, and adds them to the history unless they are definitely rejected. */
   void append(LogRecord... records) throws TransactionLogException {
     List<LogRecord> all = List.of(records);
     requests.add(new FileLogModel.Event(epoch.number(), wall, all));
@@ -129,27 +127,21 @@ final class FileLogWorld {
     }
   }
 
-  /**
-   * Reads the log's clock and asserts that it has not gone backwards.
-   */
+  /** Reads the log's clock and asserts that it has not gone backwards. */
   void checkClock() {
     Instant now = log().now();
     assertThat(now).isAfterOrEqualTo(lastNow);
     lastNow = now;
   }
 
-  /**
-   * Closes the log, which acknowledges all requests.
-   */
+  /** Closes the log, which acknowledges all requests. */
   void close() {
     carriedBytes += log().stats().carriedBytes();
     log().close();
     acknowledged = requests.size();
   }
 
-  /**
-   * Runs one step, and returns false if the log failed or rejected it.
-   */
+  /** Runs one step, and returns false if the log failed or rejected it. */
   boolean survives(Step step) {
     try {
       step.run();
@@ -161,9 +153,7 @@ final class FileLogWorld {
     }
   }
 
-  /**
-   * One step of a workload.
-   */
+  /** One step of a workload. */
   interface Step {
     void run() throws TransactionLogException;
   }
@@ -176,9 +166,7 @@ final class FileLogWorld {
         .collect(Collectors.joining("\n"));
   }
 
-  /**
-   * Opens the log and compares its records, due transactions and locks with the model.
-   */
+  /** Opens the log and compares its records, due transactions and locks with the model. */
   void openAndCheck() throws TransactionLogException {
     open();
     String found = lines();
@@ -212,9 +200,7 @@ final class FileLogWorld {
     assertThat(heldLocks(model)).isEqualTo(model.locks());
   }
 
-  /**
-   * Finds the holders of all locks in the history by trying to acquire them.
-   */
+  /** Finds the holders of all locks in the history by trying to acquire them. */
   private Map<String, TxId> heldLocks(FileLogModel model) throws TransactionLogException {
     Set<String> names = new HashSet<>(model.locks().keySet());
     requests.forEach(event -> event.records().forEach(r -> names.addAll(r.locks())));
@@ -234,9 +220,7 @@ final class FileLogWorld {
     return held;
   }
 
-  /**
-   * Checks that open transactions can finish, new ones can start and old epochs are fenced.
-   */
+  /** Checks that open transactions can finish, new ones can start and old epochs are fenced. */
   void checkStillWorks() throws TransactionLogException {
     for (TxHead head : log().list(EnumSet.of(Status.OPEN, Status.PARKED), null, 100_000)) {
       append(TestRecords.end(head.tx(), head.seq() + 1));

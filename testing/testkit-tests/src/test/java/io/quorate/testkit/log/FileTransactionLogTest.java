@@ -4,9 +4,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The transaction log contract on the file log.
- */
+/** The transaction log contract on the file log. */
 @Tag("repeat")
 final class FileTransactionLogTest extends TransactionLogContract {
   @TempDir Path root;

@@ -12,9 +12,7 @@ enum JdbcDatabases {
   POSTGRESQL,
   H2;
 
-  /**
-   * Creates an isolated fixture on this database.
-   */
+  /** Creates an isolated fixture on this database. */
   JdbcHome home(UnaryOperator<JdbcLogConfig.Builder> options) {
     return new JdbcHome(
         switch (this) {
@@ -30,9 +28,7 @@ enum JdbcDatabases {
     return home(builder -> builder);
   }
 
-  /**
-   * Runs an update directly on the tables, bypassing the log.
-   */
+  /** Runs an update directly on the tables, bypassing the log. */
   static int run(JdbcHome home, String sql) throws SQLException {
     try (Connection connection = home.connection();
         Statement statement = connection.createStatement()) {

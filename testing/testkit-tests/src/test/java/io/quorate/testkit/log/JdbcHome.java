@@ -26,18 +26,12 @@ import org.postgresql.ds.PGSimpleDataSource;
 /** A shard of a JDBC log on a real database, with clocks that the test moves. */
 public final class JdbcHome implements LogHome {
 
-  /**
-   * The database server of a fixture.
-   */
+  /** The database server of a fixture. */
   public interface Server {
-    /**
-     * Returns a data source whose connections can be identified as those of {@code owner}.
-     */
+    /** Returns a data source whose connections can be identified as those of {@code owner}. */
     DataSource dataSource(String owner) throws SQLException;
 
-    /**
-     * Returns once no connection of {@code owner} can still write.
-     */
+    /** Returns once no connection of {@code owner} can still write. */
     void terminate(String owner) throws SQLException;
 
     default void close() throws SQLException {}
@@ -98,7 +92,8 @@ public final class JdbcHome implements LogHome {
   }
 
   /**
-   * Creates a fixture for opening many logs in sequence. Connecting and checking the schema would dominate the run time, so each log has one connection and the tables are created only once.
+   * Creates a fixture for opening many logs in sequence. Connecting and checking the schema would
+   * dominate the run time, so each log has one connection and the tables are created only once.
    */
   public static JdbcHome forManyLogs(Server server) throws SQLException {
     DataSource source = server.dataSource("tables");
@@ -148,9 +143,7 @@ public final class JdbcHome implements LogHome {
     return requireNonNull(opened.get(log), "not a log of this home");
   }
 
-  /**
-   * Returns the fault injector between a log and its database.
-   */
+  /** Returns the fault injector between a log and its database. */
   public FaultyDataSource faults(TransactionLog log) {
     return parts(log).faults();
   }
@@ -160,16 +153,12 @@ public final class JdbcHome implements LogHome {
     return parts(log).pool();
   }
 
-  /**
-   * Opens a connection without fault injection, for inspecting the tables.
-   */
+  /** Opens a connection without fault injection, for inspecting the tables. */
   public Connection connection() throws SQLException {
     return dataSource().getConnection();
   }
 
-  /**
-   * Returns the data source of {@link #connection}.
-   */
+  /** Returns the data source of {@link #connection}. */
   public DataSource dataSource() throws SQLException {
     return server.dataSource("looker");
   }
@@ -222,9 +211,7 @@ public final class JdbcHome implements LogHome {
     return postgres("");
   }
 
-  /**
-   * Like {@link #postgres()}, with command-line options for each session.
-   */
+  /** Like {@link #postgres()}, with command-line options for each session. */
   public static Server postgres(String options) {
     return new Server() {
       @Override
@@ -241,9 +228,7 @@ public final class JdbcHome implements LogHome {
     };
   }
 
-  /**
-   * A dedicated H2 database. If it is in a file, crashing a log also crashes the database.
-   */
+  /** A dedicated H2 database. If it is in a file, crashing a log also crashes the database. */
   public static Server h2(String url) {
     return new Server() {
       @Override
@@ -266,7 +251,8 @@ public final class JdbcHome implements LogHome {
       }
 
       /**
-       * Shuts down immediately, because a normal shutdown occasionally fails an assertion inside H2.
+       * Shuts down immediately, because a normal shutdown occasionally fails an assertion inside
+       * H2.
        */
       private void shutDown() throws SQLException {
         try (Connection connection = dataSource("").getConnection();
@@ -290,7 +276,8 @@ public final class JdbcHome implements LogHome {
       }
 
       /**
-       * Waits for running commits. The sockets are already closed, so no other statement can still commit.
+       * Waits for running commits. The sockets are already closed, so no other statement can still
+       * commit.
        */
       @Override
       public void terminate(String owner) throws SQLException {

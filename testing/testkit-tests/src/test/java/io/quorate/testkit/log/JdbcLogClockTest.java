@@ -29,13 +29,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the log's clock during PostgreSQL outages. The clock may not pass a ceiling that is stored in the database, and which a background write raises.
+ * Tests the log's clock during PostgreSQL outages. The clock may not pass a ceiling that is stored
+ * in the database, and which a background write raises.
  */
 @Tag("repeat")
 final class JdbcLogClockTest {
-  /**
-   * Long enough to move the clock past its ceiling.
-   */
+  /** Long enough to move the clock past its ceiling. */
   private static final Duration BEYOND = Duration.ofSeconds(10);
 
   private static final Duration CEILING = Duration.ofSeconds(2);
@@ -68,7 +67,8 @@ final class JdbcLogClockTest {
   }
 
   /**
-   * Returns the time once no ceiling update is in flight. Callers would otherwise share that update and miss the fault that the test injects next.
+   * Returns the time once no ceiling update is in flight. Callers would otherwise share that update
+   * and miss the fault that the test injects next.
    */
   private Instant nowWithNoRaiseInFlight() {
     Instant start = log.now();
@@ -133,8 +133,7 @@ final class JdbcLogClockTest {
   }
 
   @Test
-  void during_an_outage_the_clock_stops_and_retries_with_backoff()
-      throws Exception {
+  void during_an_outage_the_clock_stops_and_retries_with_backoff() throws Exception {
     Instant before = nowWithNoRaiseInFlight();
     nanos.addAndGet(BEYOND.toNanos());
     List<Thread> raising = new CopyOnWriteArrayList<>();

@@ -11,9 +11,7 @@ import java.util.function.UnaryOperator;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the defaults and the validation of the JDBC log's configuration.
- */
+/** Tests the defaults and the validation of the JDBC log's configuration. */
 final class JdbcLogConfigTest {
 
   @Test

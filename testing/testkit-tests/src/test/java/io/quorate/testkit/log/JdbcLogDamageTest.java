@@ -28,9 +28,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Tests that a corrupt row is identified in the error, and does not affect other transactions.
- */
+/** Tests that a corrupt row is identified in the error, and does not affect other transactions. */
 final class JdbcLogDamageTest {
   private static final Duration LEASE = Duration.ofMinutes(10);
 
@@ -47,9 +45,7 @@ final class JdbcLogDamageTest {
   @SuppressWarnings("NullAway.Init")
   private Epoch epoch;
 
-  /**
-   * A test body that runs against a log with three open transactions.
-   */
+  /** A test body that runs against a log with three open transactions. */
   private interface Scenario {
     void play() throws Exception;
   }
@@ -82,7 +78,8 @@ final class JdbcLogDamageTest {
 
   @ParameterizedTest
   @EnumSource
-  void an_invalid_value_is_reported_with_its_row_and_column(JdbcDatabases database) throws Exception {
+  void an_invalid_value_is_reported_with_its_row_and_column(JdbcDatabases database)
+      throws Exception {
     on(
         database,
         () -> {
@@ -90,7 +87,8 @@ final class JdbcLogDamageTest {
           alter("update tx_log set kind = kind + 8");
           assertDamaged(() -> log.read(tx("t")), "transaction t record 0", "column kind", "8");
           alter("update tx_log set kind = seq, due = " + OUT_OF_RANGE);
-          assertDamaged(() -> log.read(tx("t")), "transaction t record 0", "column due", OUT_OF_RANGE);
+          assertDamaged(
+              () -> log.read(tx("t")), "transaction t record 0", "column due", OUT_OF_RANGE);
           alter("update tx_log set due = null, locks = 'a\\u00'");
           assertDamaged(
               () -> log.read(tx("t")), "transaction t record 0", "column locks", "a\\u00");
@@ -121,8 +119,7 @@ final class JdbcLogDamageTest {
 
   @ParameterizedTest
   @EnumSource
-  void due_and_list_skip_only_the_corrupt_row(JdbcDatabases database)
-      throws Exception {
+  void due_and_list_skip_only_the_corrupt_row(JdbcDatabases database) throws Exception {
     on(
         database,
         () -> {
@@ -159,8 +156,7 @@ final class JdbcLogDamageTest {
 
   @ParameterizedTest
   @EnumSource
-  void inconsistent_tables_fail_only_the_affected_append(JdbcDatabases database)
-      throws Exception {
+  void inconsistent_tables_fail_only_the_affected_append(JdbcDatabases database) throws Exception {
     on(
         database,
         () -> {
@@ -224,15 +220,18 @@ final class JdbcLogDamageTest {
         () -> {
           run(
               home,
-              "update tx_epoch set expires = " + OUT_OF_RANGE + " where shard = '" + home.shard() + "'");
-          assertDamaged(() -> log.acquire("node-2", LEASE), "epoch", "column expires", OUT_OF_RANGE);
+              "update tx_epoch set expires = "
+                  + OUT_OF_RANGE
+                  + " where shard = '"
+                  + home.shard()
+                  + "'");
+          assertDamaged(
+              () -> log.acquire("node-2", LEASE), "epoch", "column expires", OUT_OF_RANGE);
           run(home, "update tx_epoch set expires = 0 where shard = '" + home.shard() + "'");
         });
   }
 
-  /**
-   * Inserts a record for transaction t beyond the last sequence number in its head row.
-   */
+  /** Inserts a record for transaction t beyond the last sequence number in its head row. */
   private void insertRecordBeyondHead() throws SQLException {
     run(
         home,

@@ -13,15 +13,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests that the log's clock does not drift away from the database's.
- */
+/** Tests that the log's clock does not drift away from the database's. */
 final class JdbcLogDriftTest {
   private static final Duration LEASE = Duration.ofHours(1);
 
-  /**
-   * The maximum distance between the current time and the clock's stored upper bound.
-   */
+  /** The maximum distance between the current time and the clock's stored upper bound. */
   private static final Duration CEILING = Duration.ofSeconds(2);
 
   @ParameterizedTest
@@ -41,7 +37,8 @@ final class JdbcLogDriftTest {
 
   @ParameterizedTest
   @EnumSource
-  void after_a_clean_handover_the_clock_matches_the_database(JdbcDatabases database) throws Exception {
+  void after_a_clean_handover_the_clock_matches_the_database(JdbcDatabases database)
+      throws Exception {
     try (JdbcHome home = database.home()) {
       Instant last;
       try (JdbcTransactionLog log = home.open()) {

@@ -33,9 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the JDBC log under injected faults on a real PostgreSQL.
- */
+/** Tests the JDBC log under injected faults on a real PostgreSQL. */
 final class JdbcLogFaultsTest {
   private static final Duration LEASE = Duration.ofMinutes(10);
 
@@ -140,8 +138,7 @@ final class JdbcLogFaultsTest {
   }
 
   @Test
-  void a_long_outage_is_reported_and_lazy_records_are_written_after_it()
-      throws Exception {
+  void a_long_outage_is_reported_and_lazy_records_are_written_after_it() throws Exception {
     // No pool, because it would add its own connection timeout.
     FaultyDataSource unreliable =
         new FaultyDataSource(PostgresServer.dataSource("away"), () -> Duration.ZERO);

@@ -64,9 +64,7 @@ final class JdbcLogLivenessTest {
     home.close();
   }
 
-  /**
-   * Starts work that hangs before it commits a writing transaction, and waits until it hangs.
-   */
+  /** Starts work that hangs before it commits a writing transaction, and waits until it hangs. */
   private void freezeDuring(JdbcTransactionLog log, Callable<?> work) throws InterruptedException {
     home.faults(log)
         .onCommit(

@@ -343,9 +343,7 @@ final class JdbcLogPostgresTest {
         .hasMessageContaining("createTables");
   }
 
-  /**
-   * Repeated, because the race fails in different system catalogs with different errors.
-   */
+  /** Repeated, because the race fails in different system catalogs with different errors. */
   @Tag("integration")
   @Test
   void tables_can_be_created_concurrently() throws Exception {
@@ -367,9 +365,7 @@ final class JdbcLogPostgresTest {
     }
   }
 
-  /**
-   * Otherwise a starting standby would queue for a table lock and block all writers.
-   */
+  /** Otherwise a starting standby would queue for a table lock and block all writers. */
   @Test
   void creating_tables_that_exist_waits_for_no_open_transaction() throws Exception {
     try (JdbcHome home = new JdbcHome(JdbcHome.postgres());

@@ -26,9 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/**
- * Tests which schema the log uses, and which privileges it needs.
- */
+/** Tests which schema the log uses, and which privileges it needs. */
 final class JdbcLogSchemaTest {
   private static final TxId ID = tx("order/1");
 

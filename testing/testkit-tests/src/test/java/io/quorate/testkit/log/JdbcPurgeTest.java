@@ -25,9 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Tests the background deletion of finished transactions after their retention time.
- */
+/** Tests the background deletion of finished transactions after their retention time. */
 final class JdbcPurgeTest {
   private static final Duration LEASE = Duration.ofMinutes(10);
   private static final Duration RETENTION = Duration.ofHours(1);
@@ -65,8 +63,7 @@ final class JdbcPurgeTest {
   @ParameterizedTest
   @EnumSource
   @Tag("repeat")
-  void a_backlog_is_purged_in_small_batches(JdbcDatabases database)
-      throws Exception {
+  void a_backlog_is_purged_in_small_batches(JdbcDatabases database) throws Exception {
     try (JdbcHome home = purging(database);
         JdbcTransactionLog log = home.open()) {
       insertEnded(home, 1_200);
@@ -91,8 +88,7 @@ final class JdbcPurgeTest {
 
   @ParameterizedTest
   @EnumSource
-  void a_zero_interval_disables_background_purging(JdbcDatabases database)
-      throws Exception {
+  void a_zero_interval_disables_background_purging(JdbcDatabases database) throws Exception {
     try (JdbcHome home = database.home(b -> b.retention(RETENTION).purgeEvery(Duration.ZERO));
         JdbcTransactionLog log = home.open()) {
       Epoch epoch = log.acquire("node-1", LEASE);
@@ -105,8 +101,7 @@ final class JdbcPurgeTest {
   }
 
   @Test
-  void a_slow_purge_does_not_delete_a_transaction_that_reuses_the_id()
-      throws Exception {
+  void a_slow_purge_does_not_delete_a_transaction_that_reuses_the_id() throws Exception {
     try (JdbcHome home =
             JdbcDatabases.POSTGRESQL.home(b -> b.retention(RETENTION).purgeEvery(Duration.ZERO));
         JdbcTransactionLog log = home.open();

@@ -13,9 +13,7 @@ import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Tests the check of the schema version.
- */
+/** Tests the check of the schema version. */
 final class JdbcTableVersionTest {
   private static final Duration LEASE = Duration.ofMinutes(10);
 

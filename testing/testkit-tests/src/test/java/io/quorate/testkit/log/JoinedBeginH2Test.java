@@ -1,8 +1,6 @@
 package io.quorate.testkit.log;
 
-/**
- * Tests on H2 for starting within an application's transaction, and for purging.
- */
+/** Tests on H2 for starting within an application's transaction, and for purging. */
 final class JoinedBeginH2Test extends JoinedBeginScenarios {
   @Override
   JdbcHome newHome() {

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests purging, and joined begins: BEGIN records that are written in the caller's own database transaction.
+ * Tests purging, and joined begins: BEGIN records that are written in the caller's own database
+ * transaction.
  */
 abstract class JoinedBeginScenarios {
   private static final Duration LEASE = Duration.ofMinutes(10);

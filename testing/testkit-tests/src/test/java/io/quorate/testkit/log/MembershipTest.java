@@ -14,9 +14,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/**
- * The contract of a log that several replicas share, on PostgreSQL.
- */
+/** The contract of a log that several replicas share, on PostgreSQL. */
 final class MembershipTest extends SharedLogContract<JdbcTransactionLog> {
   private final String shard = PostgresServer.uniqueName("group_");
   private final DataSource source = PostgresServer.dataSource("members");

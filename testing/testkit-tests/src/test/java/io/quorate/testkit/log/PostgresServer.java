@@ -32,7 +32,8 @@ public final class PostgresServer {
   }
 
   /**
-   * Terminates all sessions of an application and waits until they are gone. The administrative connection is reused, because opening one is the most expensive step.
+   * Terminates all sessions of an application and waits until they are gone. The administrative
+   * connection is reused, because opening one is the most expensive step.
    */
   public static void terminate(String applicationName) throws SQLException {
     TERMINATING.lock();
@@ -46,9 +47,7 @@ public final class PostgresServer {
     }
   }
 
-  /**
-   * Like {@link #terminate(String)}, on the server of {@code administrator}.
-   */
+  /** Like {@link #terminate(String)}, on the server of {@code administrator}. */
   public static void terminate(DataSource administrator, String applicationName)
       throws SQLException {
     try (Connection connection = administrator.getConnection()) {

@@ -1,8 +1,6 @@
 package io.quorate.testkit.log;
 
-/**
- * The transaction log contract on the saga simulator's log.
- */
+/** The transaction log contract on the saga simulator's log. */
 final class SagaSimTransactionLogTest extends TransactionLogContract {
   @Override
   protected LogHome newHome() {

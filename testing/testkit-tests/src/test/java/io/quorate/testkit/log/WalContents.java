@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Reads and rewrites the records of a write-ahead log, to corrupt one while keeping its checksum valid.
+ * Reads and rewrites the records of a write-ahead log, to corrupt one while keeping its checksum
+ * valid.
  */
 final class WalContents {
   private WalContents() {}
@@ -22,9 +23,7 @@ final class WalContents {
     return records;
   }
 
-  /**
-   * Writes the records with one of them modified, or omitted if the modified payload is empty.
-   */
+  /** Writes the records with one of them modified, or omitted if the modified payload is empty. */
   static void write(
       Path directory,
       WalConfig config,

@@ -8,9 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicReference;
 
-/**
- * The transaction log contract on the simulated log.
- */
+/** The transaction log contract on the simulated log. */
 final class SimTransactionLogContractTest extends TransactionLogContract {
 
   @Override
@@ -18,9 +16,7 @@ final class SimTransactionLogContractTest extends TransactionLogContract {
     return new SimHome();
   }
 
-  /**
-   * Shared storage in which a crash keeps a random number of volatile appends.
-   */
+  /** Shared storage in which a crash keeps a random number of volatile appends. */
   private static final class SimHome implements LogHome {
     private final AtomicReference<Instant> clock =
         new AtomicReference<>(Instant.parse("2026-01-01T00:00:00Z"));
@@ -43,9 +39,7 @@ final class SimTransactionLogContractTest extends TransactionLogContract {
       clock.updateAndGet(now -> now.plus(by));
     }
 
-    /**
-     * The simulation has no separate wall clock.
-     */
+    /** The simulation has no separate wall clock. */
     @Override
     public void jumpWallClock(Duration by) {}
 

@@ -22,9 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the fault injection of the simulated log.
- */
+/** Tests the fault injection of the simulated log. */
 final class SimTransactionLogTest {
   private static final Duration LEASE = Duration.ofSeconds(10);
 

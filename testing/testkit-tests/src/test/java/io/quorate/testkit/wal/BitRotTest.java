@@ -22,14 +22,13 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that the log detects silent data corruption.
- */
+/** Tests that the log detects silent data corruption. */
 class BitRotTest {
   private static final int BLOCK = 4096;
 
   /**
-   * Writes a log of two segments whose last batch is acknowledged, and optionally followed by a seal.
+   * Writes a log of two segments whose last batch is acknowledged, and optionally followed by a
+   * seal.
    */
   private static WalWorld written(boolean sealed) {
     WalWorld world = WalWorld.opened();
@@ -59,9 +58,7 @@ class BitRotTest {
     }
   }
 
-  /**
-   * Flips at least one bit of every byte, one at a time, and counts the recovery verdicts.
-   */
+  /** Flips at least one bit of every byte, one at a time, and counts the recovery verdicts. */
   private static Map<Verdict, Integer> flipEverything(WalWorld world, long acknowledged) {
     Map<Verdict, Integer> verdicts = new EnumMap<>(Verdict.class);
     for (String segment : segments(world.disk)) {
@@ -163,7 +160,8 @@ class BitRotTest {
     world.open();
     WalRecord victim = world.appended.get(2);
     world.disk.flip(segments(world.disk).getFirst(), BLOCK + victim.start() + 20, 1);
-    WalCorruptException corruption = catchThrowableOfType(WalCorruptException.class, world::replayed);
+    WalCorruptException corruption =
+        catchThrowableOfType(WalCorruptException.class, world::replayed);
     assertThat(corruption.lost())
         .singleElement()
         .satisfies(

@@ -15,15 +15,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Tests that any failure while opening a log is propagated and unlocks the directory.
- */
+/** Tests that any failure while opening a log is propagated and unlocks the directory. */
 @Timeout(300)
 class BrokenOpeningTest {
 
-  /**
-   * Returns a log with a torn tail, which opening has to repair.
-   */
+  /** Returns a log with a torn tail, which opening has to repair. */
   private static WalWorld crashed() {
     WalWorld world = WalWorld.opened();
     world.appendDurably(200);

@@ -14,13 +14,13 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Injects a fault at every disk operation of a workload that creates, fills, seals, truncates, closes and reopens a log. The recovered log must contain every acknowledged record and accept new ones.
+ * Injects a fault at every disk operation of a workload that creates, fills, seals, truncates,
+ * closes and reopens a log. The recovered log must contain every acknowledged record and accept new
+ * ones.
  */
 class CrashPointTest {
 
-  /**
-   * Runs the workload, and returns whether it completed without a failure.
-   */
+  /** Runs the workload, and returns whether it completed without a failure. */
   private static boolean runWorkload(WalWorld world) {
     List<Runnable> steps = new ArrayList<>();
     steps.add(world::open);

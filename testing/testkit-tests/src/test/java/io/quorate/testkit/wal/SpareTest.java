@@ -26,9 +26,7 @@ import org.junit.jupiter.api.Timeout;
 class SpareTest {
   private static final String UNFINISHED = "spare.tmp";
 
-  /**
-   * Appends until the log is full, and returns the exception.
-   */
+  /** Appends until the log is full, and returns the exception. */
   private static WalFullException fill(WalWorld world) {
     for (int i = 0; i < 100; i++) {
       try {
@@ -40,9 +38,7 @@ class SpareTest {
     throw new AssertionError("never full");
   }
 
-  /**
-   * Returns a log whose disk fails each of these operations on the unfinished spare once.
-   */
+  /** Returns a log whose disk fails each of these operations on the unfinished spare once. */
   private static WalWorld failingOnce(Set<Kind> kinds) {
     WalWorld world = WalWorld.opened();
     Set<Kind> left = EnumSet.copyOf(kinds);
@@ -84,7 +80,8 @@ class SpareTest {
   }
 
   /**
-   * Returns a disk that throws an {@link OutOfMemoryError} once, while the second segment is preallocated.
+   * Returns a disk that throws an {@link OutOfMemoryError} once, while the second segment is
+   * preallocated.
    */
   private static SimDisk outOfMemoryAt(Kind kind, AtomicInteger injections) {
     SimDisk disk = new SimDisk();
@@ -93,7 +90,10 @@ class SpareTest {
         op -> {
           boolean spare = op.file().equals(UNFINISHED);
           created.addAndGet(spare && op.kind() == Kind.CREATE ? 1 : 0);
-          if (spare && created.get() == 2 && op.kind() == kind && injections.getAndIncrement() == 0) {
+          if (spare
+              && created.get() == 2
+              && op.kind() == kind
+              && injections.getAndIncrement() == 0) {
             throw new OutOfMemoryError("drill");
           }
           return Fault.NONE;

@@ -25,9 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Tests the log with its real writer thread on a disk that stalls or fails.
- */
+/** Tests the log with its real writer thread on a disk that stalls or fails. */
 @Timeout(300)
 @Tag("repeat")
 class StalledDiskTest {
@@ -57,9 +55,7 @@ class StalledDiskTest {
     assertThat(thread.isAlive()).isTrue();
   }
 
-  /**
-   * Returns whether the thread is waiting for queue space, rather than for the queue's lock.
-   */
+  /** Returns whether the thread is waiting for queue space, rather than for the queue's lock. */
   private static boolean isWaitingForSpace(Thread appender) {
     return Arrays.stream(appender.getStackTrace())
         .anyMatch(frame -> frame.getMethodName().equals("awaitUninterruptibly"));

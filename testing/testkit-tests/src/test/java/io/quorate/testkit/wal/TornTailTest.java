@@ -18,14 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Tests recovery from a power loss while the last batch is being written.
- */
+/** Tests recovery from a power loss while the last batch is being written. */
 class TornTailTest {
 
-  /**
-   * Returns final batches of different shapes, each of which reaches the disk in one write.
-   */
+  /** Returns final batches of different shapes, each of which reaches the disk in one write. */
   static Stream<Consumer<WalWorld>> batches() {
     return Stream.of(
         world -> world.append(200, true),
@@ -68,7 +64,8 @@ class TornTailTest {
   @ParameterizedTest
   @Tag("trap-9")
   @MethodSource("batches")
-  void a_batch_torn_at_any_byte_is_truncated_and_loses_nothing_acknowledged(Consumer<WalWorld> batch) {
+  void a_batch_torn_at_any_byte_is_truncated_and_loses_nothing_acknowledged(
+      Consumer<WalWorld> batch) {
     WalWorld world = base();
     batch.accept(world);
     int before = world.disk.changes();

@@ -16,9 +16,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Runs random workloads with repeated crashes on a simulated disk. A failure reports its seed.
- */
+/** Runs random workloads with repeated crashes on a simulated disk. A failure reports its seed. */
 class WalSimTest {
   private static final int SEEDS = Integer.getInteger("quorate.wal.seeds", 300);
   private static final long FIRST_SEED = Long.getLong("quorate.wal.seed", 1L);

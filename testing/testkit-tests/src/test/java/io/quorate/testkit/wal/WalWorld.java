@@ -20,7 +20,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A harness for a write-ahead log on a simulated disk. It records every append, so that each recovery can be checked: the log must hold a prefix of the appends that includes all acknowledged ones and splits no atomic append.
+ * A harness for a write-ahead log on a simulated disk. It records every append, so that each
+ * recovery can be checked: the log must hold a prefix of the appends that includes all acknowledged
+ * ones and splits no atomic append.
  */
 final class WalWorld {
   static final WalConfig SMALL =
@@ -30,9 +32,7 @@ final class WalWorld {
           .recordBytesMax(3 << 10)
           .freeBytesMin(0);
 
-  /**
-   * A requested append.
-   */
+  /** A requested append. */
   record Asked(long group, int type, int stream, long word0, byte[] payload) {}
 
   final WalConfig config;
@@ -40,14 +40,10 @@ final class WalWorld {
   @Nullable WriteAheadLog log;
   long nanos;
 
-  /**
-   * The appended records in position order. Those lost in a crash are removed after recovery.
-   */
+  /** The appended records in position order. Those lost in a crash are removed after recovery. */
   final List<WalRecord> appended = new ArrayList<>();
 
-  /**
-   * The append to which each element of {@link #appended} belongs.
-   */
+  /** The append to which each element of {@link #appended} belongs. */
   final List<Long> groups = new ArrayList<>();
 
   private long group;
@@ -180,7 +176,8 @@ final class WalWorld {
   }
 
   /**
-   * Reopens the log and checks the recovered records. Unacknowledged records that were lost are dropped from the history, so that the test can continue.
+   * Reopens the log and checks the recovered records. Unacknowledged records that were lost are
+   * dropped from the history, so that the test can continue.
    */
   void reopenAndCheck() {
     open();
@@ -214,9 +211,7 @@ final class WalWorld {
     acknowledged = Math.max(acknowledged, log().durablePosition());
   }
 
-  /**
-   * Checks that the recovered log accepts appends, and then closes and reopens cleanly.
-   */
+  /** Checks that the recovered log accepts appends, and then closes and reopens cleanly. */
   void checkStillWorks() {
     appendDurably(100);
     appendDurably(700);
@@ -226,9 +221,7 @@ final class WalWorld {
     close();
   }
 
-  /**
-   * Runs a step, and returns false if it throws a {@link WalException}.
-   */
+  /** Runs a step, and returns false if it throws a {@link WalException}. */
   static boolean survives(Runnable step) {
     try {
       step.run();
@@ -239,7 +232,8 @@ final class WalWorld {
   }
 
   /**
-   * Opens the log with the {@code REPORT} policy. Checks that it delivers only records that were appended, and reports every missing acknowledged record as lost.
+   * Opens the log with the {@code REPORT} policy. Checks that it delivers only records that were
+   * appended, and reports every missing acknowledged record as lost.
    */
   static Recovery checkReported(SimDisk disk, WalWorld truth, long acknowledged) {
     WalConfig reporting = truth.config.onRot(WalConfig.OnRot.REPORT);

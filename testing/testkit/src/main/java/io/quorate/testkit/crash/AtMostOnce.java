@@ -2,9 +2,7 @@ package io.quorate.testkit.crash;
 
 import io.quorate.core.tx.machine.Call;
 
-/**
- * Checks {@link Invariants#C}: each phase of a branch takes effect at most once.
- */
+/** Checks {@link Invariants#C}: each phase of a branch takes effect at most once. */
 final class AtMostOnce extends Invariant {
   AtMostOnce() {
     super(Invariants.C);

@@ -7,9 +7,12 @@ import io.quorate.core.tx.machine.Call;
 import io.quorate.core.tx.machine.Standing;
 
 /**
- * Checks {@link Invariants#A}, atomicity: no transaction has both a confirmed and a cancelled branch.
- * 
- * <p>Participants that obey the coordinator never report a conflict, so a hazard among them means that the coordinator has sent conflicting decisions. The other checks apply only to protocols whose TRY reserves.
+ * Checks {@link Invariants#A}, atomicity: no transaction has both a confirmed and a cancelled
+ * branch.
+ *
+ * <p>Participants that obey the coordinator never report a conflict, so a hazard among them means
+ * that the coordinator has sent conflicting decisions. The other checks apply only to protocols
+ * whose TRY reserves.
  */
 final class Atomic extends Invariant {
   Atomic() {

@@ -3,7 +3,8 @@ package io.quorate.testkit.crash;
 import io.quorate.core.tx.Phase;
 
 /**
- * The actual effects at one participant, recorded independently of the log and the protocol. Not thread-safe.
+ * The actual effects at one participant, recorded independently of the log and the protocol. Not
+ * thread-safe.
  */
 final class BranchFacts {
   private final String name;
@@ -30,9 +31,7 @@ final class BranchFacts {
     };
   }
 
-  /**
-   * Returns whether TRY took effect and was neither cancelled nor confirmed.
-   */
+  /** Returns whether TRY took effect and was neither cancelled nor confirmed. */
   boolean isReserved() {
     return isInPlace() && !isConfirmed();
   }
@@ -46,16 +45,12 @@ final class BranchFacts {
     return confirms > 0;
   }
 
-  /**
-   * Returns whether a CANCEL succeeded, even if there was nothing to undo.
-   */
+  /** Returns whether a CANCEL succeeded, even if there was nothing to undo. */
   boolean isCancelled() {
     return cancelled;
   }
 
-  /**
-   * Returns the highest epoch that the participant has seen.
-   */
+  /** Returns the highest epoch that the participant has seen. */
   long newestEpoch() {
     return newestEpoch;
   }

@@ -1,12 +1,11 @@
 package io.quorate.testkit.crash;
 
-/**
- * The remaining fault budget of one run, per {@link Fault.Kind} and in total. Not thread-safe.
- */
+/** The remaining fault budget of one run, per {@link Fault.Kind} and in total. Not thread-safe. */
 final class Budget {
 
   /**
    * The initial budget of a run.
+   *
    * @param crashes coordinator crashes and pauses
    * @param turns refusals and cancellations
    * @param mishaps all other faults, such as lost messages
@@ -14,15 +13,11 @@ final class Budget {
    */
   record Limits(int crashes, int turns, int mishaps, int total) {
 
-    /**
-     * No limits, for replaying a run whose faults are fixed.
-     */
+    /** No limits, for replaying a run whose faults are fixed. */
     static final Limits NONE =
         new Limits(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
 
-    /**
-     * Returns the maximum number of faults in a run.
-     */
+    /** Returns the maximum number of faults in a run. */
     int most() {
       return Math.min(total, crashes + turns + mishaps);
     }
@@ -56,9 +51,7 @@ final class Budget {
     total = limits.total();
   }
 
-  /**
-   * Returns whether the total budget is exhausted.
-   */
+  /** Returns whether the total budget is exhausted. */
   boolean isSpent() {
     return total == 0;
   }

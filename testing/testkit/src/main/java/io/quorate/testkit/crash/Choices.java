@@ -1,7 +1,9 @@
 package io.quorate.testkit.crash;
 
 /**
- * Resolves the nondeterminism of a run. Choice points are numbered from 0 in each run, and choice 0 means no fault. A run is fully determined by its choices, so the non-zero ones suffice to replay it.
+ * Resolves the nondeterminism of a run. Choice points are numbered from 0 in each run, and choice 0
+ * means no fault. A run is fully determined by its choices, so the non-zero ones suffice to replay
+ * it.
  */
 abstract class Choices {
   private int point;
@@ -13,6 +15,7 @@ abstract class Choices {
 
   /**
    * Chooses a fault to inject and returns its code, or 0 for none.
+   *
    * @param codes 0, followed by the codes of the candidate faults
    * @param count the number of valid elements in {@code codes}
    */
@@ -29,9 +32,7 @@ abstract class Choices {
     return count == 1 ? decided(at) : decideFree(at, count);
   }
 
-  /**
-   * Passes a choice point that has only one alternative, and returns 0.
-   */
+  /** Passes a choice point that has only one alternative, and returns 0. */
   int decided(int at) {
     return 0;
   }

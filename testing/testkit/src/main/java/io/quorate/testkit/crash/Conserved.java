@@ -4,7 +4,8 @@ import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.machine.Call;
 
 /**
- * Checks {@link Invariants#B}: CONFIRM and CANCEL take effect only after TRY and exclude each other, and TRY never takes effect after CANCEL.
+ * Checks {@link Invariants#B}: CONFIRM and CANCEL take effect only after TRY and exclude each
+ * other, and TRY never takes effect after CANCEL.
  */
 final class Conserved extends Invariant {
   Conserved() {

@@ -254,9 +254,7 @@ public final class CrashPoints {
         true, guarded, requireNonNull(reset, "reset"), requireNonNull(check, "check"));
   }
 
-  /**
-   * Returns a copy with other settings. Tests use it to substitute participants or logs.
-   */
+  /** Returns a copy with other settings. Tests use it to substitute participants or logs. */
   CrashPoints with(Settings changed) {
     return new CrashPoints(protocol, changed);
   }

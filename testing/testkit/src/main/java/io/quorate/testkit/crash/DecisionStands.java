@@ -6,7 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Checks {@link Invariants#D}: a durable decision never changes. A decision counts as durable once all appended records are.
+ * Checks {@link Invariants#D}: a durable decision never changes. A decision counts as durable once
+ * all appended records are.
  */
 final class DecisionStands extends Invariant {
   private final Map<TxFacts, Outcome.Direction> durable = new HashMap<>();

@@ -2,14 +2,10 @@ package io.quorate.testkit.crash;
 
 import java.util.Arrays;
 
-/**
- * Enumerates every sequence of choices, depth first.
- */
+/** Enumerates every sequence of choices, depth first. */
 final class DepthFirst extends Choices {
 
-  /**
-   * A choice point with more than one alternative.
-   */
+  /** A choice point with more than one alternative. */
   private static final class Fork {
     final int at;
     final int count;
@@ -39,9 +35,7 @@ final class DepthFirst extends Choices {
     passed = 0;
   }
 
-  /**
-   * Backtracks to the next sequence, or returns false if all have been explored.
-   */
+  /** Backtracks to the next sequence, or returns false if all have been explored. */
   boolean next() {
     while (depth > 0) {
       Fork last = forks[depth - 1];

@@ -21,7 +21,8 @@ final class Explorer<S> {
   }
 
   /**
-   * Explores every run within the limits by iterative deepening on the number of faults, so that the first violation found has as few faults as possible.
+   * Explores every run within the limits by iterative deepening on the number of faults, so that
+   * the first violation found has as few faults as possible.
    */
   CrashReport exhaust(Ticker ticker) {
     long startedAt = ticker.nanos();
@@ -104,7 +105,9 @@ final class Explorer<S> {
   }
 
   /**
-   * Shrinks a failing run. It first searches a bounded number of runs, fewest faults first, for a violation of the same invariant. If that bound is reached, it removes unnecessary choices from the given script instead.
+   * Shrinks a failing run. It first searches a bounded number of runs, fewest faults first, for a
+   * violation of the same invariant. If that bound is reached, it removes unnecessary choices from
+   * the given script instead.
    */
   private Script shortest(Script script, Violated violated) {
     int runs = 0;
@@ -151,9 +154,7 @@ final class Explorer<S> {
     }
   }
 
-  /**
-   * Replays a failing run with tracing enabled, and checks that it fails in the same way.
-   */
+  /** Replays a failing run with tracing enabled, and checks that it fails in the same way. */
   private CrashViolation explain(Script script, Violated violated) {
     try {
       replay(script);

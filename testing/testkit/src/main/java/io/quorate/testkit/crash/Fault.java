@@ -63,7 +63,8 @@ public enum Fault {
   LOG_AWAY_LOST(14, Kind.MISHAP);
 
   /**
-   * The category of a fault, each with its own limit per run. {@code CRASH} stops a coordinator, {@code TURN} is a refusal or cancellation, and {@code MISHAP} is any other fault.
+   * The category of a fault, each with its own limit per run. {@code CRASH} stops a coordinator,
+   * {@code TURN} is a refusal or cancellation, and {@code MISHAP} is any other fault.
    */
   enum Kind {
     CRASH,

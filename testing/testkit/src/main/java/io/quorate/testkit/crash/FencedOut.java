@@ -5,7 +5,8 @@ import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.machine.Call;
 
 /**
- * Checks {@link Invariants#I}, fencing. The log must reject an epoch as soon as a newer one is acquired, and a participant as soon as it has received a call with a newer one.
+ * Checks {@link Invariants#I}, fencing. The log must reject an epoch as soon as a newer one is
+ * acquired, and a participant as soon as it has received a call with a newer one.
  */
 final class FencedOut extends Invariant {
   FencedOut() {

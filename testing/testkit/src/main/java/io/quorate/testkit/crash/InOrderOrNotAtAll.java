@@ -4,7 +4,8 @@ import io.quorate.core.tx.machine.Call;
 import io.quorate.core.tx.machine.Standing;
 
 /**
- * Checks {@link Invariants#H}, the saga guarantee: steps run in dependency order, compensations run in reverse order, and either all steps remain in effect or none.
+ * Checks {@link Invariants#H}, the saga guarantee: steps run in dependency order, compensations run
+ * in reverse order, and either all steps remain in effect or none.
  */
 final class InOrderOrNotAtAll extends Invariant {
   InOrderOrNotAtAll() {

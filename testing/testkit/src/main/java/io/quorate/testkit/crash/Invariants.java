@@ -88,7 +88,8 @@ public final class Invariants {
   }
 
   /**
-   * Creates the checkers for one run. C precedes B, so that a duplicate effect that violates both is reported as a duplicate.
+   * Creates the checkers for one run. C precedes B, so that a duplicate effect that violates both
+   * is reported as a duplicate.
    */
   static List<Invariant> forOneRun() {
     return List.of(

@@ -6,24 +6,16 @@ import io.quorate.core.tx.log.TransactionLog;
 import java.util.List;
 import java.util.Set;
 
-/**
- * One coordinator process's handle on the log. Not thread-safe.
- */
+/** One coordinator process's handle on the log. Not thread-safe. */
 interface LogHandle {
 
-  /**
-   * Returns the log that the coordinator uses.
-   */
+  /** Returns the log that the coordinator uses. */
   TransactionLog log();
 
-  /**
-   * Returns the prefix of this run's transaction IDs.
-   */
+  /** Returns the prefix of this run's transaction IDs. */
   String prefix();
 
-  /**
-   * Returns the records to append in place of the given ones.
-   */
+  /** Returns the records to append in place of the given ones. */
   default List<LogRecord> toWrite(List<LogRecord> records) {
     return records;
   }
@@ -33,14 +25,13 @@ interface LogHandle {
 
   /**
    * Simulates a crash of the process.
+   *
    * @param kept the number of volatile appends that survive, oldest first
    * @return the handle for the next process
    */
   LogHandle crash(int kept);
 
-  /**
-   * Opens the log for another process while this one is paused. No appends are lost.
-   */
+  /** Opens the log for another process while this one is paused. No appends are lost. */
   LogHandle pause();
 
   /**
@@ -48,8 +39,6 @@ interface LogHandle {
    */
   Set<String> locks(TxId tx);
 
-  /**
-   * Releases the resources of this run.
-   */
+  /** Releases the resources of this run. */
   void end();
 }

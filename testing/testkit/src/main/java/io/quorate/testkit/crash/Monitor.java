@@ -67,7 +67,8 @@ final class Monitor {
   }
 
   /**
-   * Records that a participant's code succeeded. Code without a barrier deduplicates calls itself, so only its first success counts as an effect.
+   * Records that a participant's code succeeded. Code without a barrier deduplicates calls itself,
+   * so only its first success counts as an effect.
    */
   void effect(Call call) {
     TxFacts tx = tx(call.ref().tx());

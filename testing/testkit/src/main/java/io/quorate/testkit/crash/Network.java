@@ -14,9 +14,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates the calls in flight and the participants that receive them. Calls may be delivered in any order. The intermediate states of a call are unobservable, so its delivery, effect and reply are one event unless a fault is injected. Not thread-safe.
- * 
- * <p>A late call, whose reply no coordinator awaits, affects only its own branch and commutes with the events of all others. It therefore suffices to try delivering it before each later call to that branch, and at the end of the run.
+ * Simulates the calls in flight and the participants that receive them. Calls may be delivered in
+ * any order. The intermediate states of a call are unobservable, so its delivery, effect and reply
+ * are one event unless a fault is injected. Not thread-safe.
+ *
+ * <p>A late call, whose reply no coordinator awaits, affects only its own branch and commutes with
+ * the events of all others. It therefore suffices to try delivering it before each later call to
+ * that branch, and at the end of the run.
  */
 final class Network<S> {
   private final Run<S> run;
@@ -38,9 +42,7 @@ final class Network<S> {
     return out.size();
   }
 
-  /**
-   * Delivers one of the calls in flight, possibly with a fault.
-   */
+  /** Delivers one of the calls in flight, possibly with a fault. */
   void deliver(int index) {
     Sent<S> sent = out.remove(index);
     maybeDeliverLateCalls(sent);
@@ -153,9 +155,7 @@ final class Network<S> {
     }
   }
 
-  /**
-   * Delivers all remaining late calls, in order.
-   */
+  /** Delivers all remaining late calls, in order. */
   void deliverLateCalls() {
     List<Sent<S>> rest = List.copyOf(late);
     late.clear();
@@ -180,7 +180,8 @@ final class Network<S> {
   }
 
   /**
-   * Abandons the calls of a transaction that has left memory. Each is either lost or delivered late.
+   * Abandons the calls of a transaction that has left memory. Each is either lost or delivered
+   * late.
    */
   void orphan(SimMailbox<S> mailbox) {
     for (int i = 0; i < out.size(); i++) {
@@ -238,9 +239,7 @@ final class Network<S> {
     }
   }
 
-  /**
-   * Returns a stub participant's response, whose result is the branch name.
-   */
+  /** Returns a stub participant's response, whose result is the branch name. */
   private static Verdict stubResponse(Call call) {
     return new Verdict.Ok(call.ref().branch().getBytes(StandardCharsets.US_ASCII));
   }

@@ -1,7 +1,8 @@
 package io.quorate.testkit.crash;
 
 /**
- * Checks {@link Invariants#G}: a finished transaction leaks no lock or reservation, and one that never began has no effect.
+ * Checks {@link Invariants#G}: a finished transaction leaks no lock or reservation, and one that
+ * never began has no effect.
  */
 final class NothingLeft extends Invariant {
   NothingLeft() {

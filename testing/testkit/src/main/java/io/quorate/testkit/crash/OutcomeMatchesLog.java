@@ -6,7 +6,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks {@link Invariants#E}: the outcomes that callers receive agree with each other, the log and the participants.
+ * Checks {@link Invariants#E}: the outcomes that callers receive agree with each other, the log and
+ * the participants.
  */
 final class OutcomeMatchesLog extends Invariant {
   OutcomeMatchesLog() {

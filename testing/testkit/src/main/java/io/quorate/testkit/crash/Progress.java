@@ -3,7 +3,8 @@ package io.quorate.testkit.crash;
 import io.quorate.core.tx.log.TxHead;
 
 /**
- * Checks {@link Invariants#F}, liveness: no transaction is still open when no events remain. {@link Run} itself detects a run that never terminates.
+ * Checks {@link Invariants#F}, liveness: no transaction is still open when no events remain. {@link
+ * Run} itself detects a run that never terminates.
  */
 final class Progress extends Invariant {
   Progress() {

@@ -2,9 +2,7 @@ package io.quorate.testkit.crash;
 
 import io.quorate.testkit.seed.SeededRandom;
 
-/**
- * Makes seeded random choices, and injects faults with a low probability.
- */
+/** Makes seeded random choices, and injects faults with a low probability. */
 final class RandomWalk extends Choices {
   private final SeededRandom random;
   private final double faultRate;

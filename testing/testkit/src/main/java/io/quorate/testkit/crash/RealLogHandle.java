@@ -10,7 +10,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A handle on a log with real storage. Such a log loses {@code LAZY} records nondeterministically in a crash, so all records are written as {@code FORCED} to keep runs reproducible.
+ * A handle on a log with real storage. Such a log loses {@code LAZY} records nondeterministically
+ * in a crash, so all records are written as {@code FORCED} to keep runs reproducible.
  */
 final class RealLogHandle implements LogHandle {
   private static final AtomicLong RUNS = new AtomicLong();
@@ -19,9 +20,7 @@ final class RealLogHandle implements LogHandle {
   private final String prefix;
   private final TransactionLog log;
 
-  /**
-   * The logs that this run has open, including those of paused processes.
-   */
+  /** The logs that this run has open, including those of paused processes. */
   private final List<TransactionLog> open;
 
   private RealLogHandle(LogHome home, String prefix, List<TransactionLog> open) {

@@ -23,13 +23,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes one simulated run. It injects the faults that its {@link Choices} select, and continues until no event is left. Throws {@link Violated} if an invariant does not hold. Not thread-safe.
+ * Executes one simulated run. It injects the faults that its {@link Choices} select, and continues
+ * until no event is left. Throws {@link Violated} if an invariant does not hold. Not thread-safe.
  */
 final class Run<S> {
 
-  /**
-   * The number of transitions and messages after which a run is considered non-terminating.
-   */
+  /** The number of transitions and messages after which a run is considered non-terminating. */
   static final int MOVES_MAX = 5_000;
 
   private static final Duration OUTAGE = Duration.ofMillis(1);
@@ -148,9 +147,7 @@ final class Run<S> {
     }
   }
 
-  /**
-   * Executes one event, or returns false if none is left.
-   */
+  /** Executes one event, or returns false if none is left. */
   private boolean runNextEvent() {
     if (messages != null && messages.deliverNext(coordinator)) {
       return true;
@@ -173,9 +170,7 @@ final class Run<S> {
     return new TxId(prefix + (submission + 1));
   }
 
-  /**
-   * Lets participants cancel their reservations for transactions that are not in the log.
-   */
+  /** Lets participants cancel their reservations for transactions that are not in the log. */
   private void inquire() {
     for (int i = 0; i < settings.inputs().size(); i++) {
       TxFacts facts = monitor.tx(txId(i));
@@ -224,9 +219,7 @@ final class Run<S> {
     }
   }
 
-  /**
-   * The choice point before an append. Returns the fault to inject, if any.
-   */
+  /** The choice point before an append. Returns the fault to inject, if any. */
   @Nullable Fault faultBeforeAppend(long where) {
     clearOffers();
     offer(Fault.CRASH);
@@ -267,9 +260,7 @@ final class Run<S> {
     return injected() != null;
   }
 
-  /**
-   * Crashes a coordinator, chooses how many volatile appends survive, and starts its successor.
-   */
+  /** Crashes a coordinator, chooses how many volatile appends survive, and starts its successor. */
   void crash(SimProcess<S> by, String when) {
     int volatileAppends = by.handle().volatileAppends();
     int kept = free(volatileAppends + 1);
@@ -278,7 +269,10 @@ final class Run<S> {
   }
 
   /**
-   * Pauses a coordinator just before an append, while another acquires a newer epoch. The paused one then appends before its successor has written anything, so its sequence number is still valid and only fencing can reject it. From there the run would equal one with a crash at this point, so it is not explored further.
+   * Pauses a coordinator just before an append, while another acquires a newer epoch. The paused
+   * one then appends before its successor has written anything, so its sequence number is still
+   * valid and only fencing can reject it. From there the run would equal one with a crash at this
+   * point, so it is not explored further.
    */
   void pause(SimProcess<S> by, String when) {
     note(by.name(), "PAUSE", 0, () -> when);
@@ -306,17 +300,13 @@ final class Run<S> {
     coordinator.takeOver();
   }
 
-  /**
-   * Clears the list of candidate faults for the next choice point.
-   */
+  /** Clears the list of candidate faults for the next choice point. */
   void clearOffers() {
     offered[0] = 0;
     offers = 1;
   }
 
-  /**
-   * Adds a candidate fault, if it is enabled and within the budget.
-   */
+  /** Adds a candidate fault, if it is enabled and within the budget. */
   void offer(Fault fault) {
     if (budget.allows(fault) && settings.faults().contains(fault)) {
       offered[offers++] = fault.code();
@@ -340,15 +330,14 @@ final class Run<S> {
   private static final Fault[] FAULTS = Fault.values();
 
   /**
-   * Chooses the call to deliver next. Once the fault budget is spent, it is always the first, because runs with fewer faults already explore the other orders.
+   * Chooses the call to deliver next. Once the fault budget is spent, it is always the first,
+   * because runs with fewer faults already explore the other orders.
    */
   private int order(int calls) {
     return budget.isSpent() ? choices.free(1) : choices.free(calls);
   }
 
-  /**
-   * Chooses among alternatives that are not faults.
-   */
+  /** Chooses among alternatives that are not faults. */
   int free(int alternatives) {
     return choices.free(alternatives);
   }

@@ -9,7 +9,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The choices of one run, in the form of a replay string. {@code v1:4=2,9=1} selects alternative 2 at choice point 4, alternative 1 at point 9, and 0 (no fault) everywhere else. Immutable.
+ * The choices of one run, in the form of a replay string. {@code v1:4=2,9=1} selects alternative 2
+ * at choice point 4, alternative 1 at point 9, and 0 (no fault) everywhere else. Immutable.
  */
 final class Script {
   private static final String VERSION = "v1:";
@@ -36,6 +37,7 @@ final class Script {
 
   /**
    * Parses a replay string.
+   *
    * @throws IllegalArgumentException if it is malformed
    */
   static Script parse(String text) {
@@ -57,9 +59,7 @@ final class Script {
     return script.build();
   }
 
-  /**
-   * Returns the candidates for shrinking, each of which omits one choice.
-   */
+  /** Returns the candidates for shrinking, each of which omits one choice. */
   List<Script> shorter() {
     List<Script> shorter = new ArrayList<>();
     for (Integer at : codes.keySet()) {
@@ -70,9 +70,7 @@ final class Script {
     return shorter;
   }
 
-  /**
-   * Returns the {@link Choices} that replay this script.
-   */
+  /** Returns the {@link Choices} that replay this script. */
   Choices choices() {
     return new Choices() {
       @Override
@@ -109,9 +107,7 @@ final class Script {
     return codes.getOrDefault(at, 0);
   }
 
-  /**
-   * Thrown when a script selects an alternative that its choice point does not have.
-   */
+  /** Thrown when a script selects an alternative that its choice point does not have. */
   static final class MisfitException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 

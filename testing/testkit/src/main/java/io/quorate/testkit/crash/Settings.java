@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 
 /**
  * The configuration of an exploration.
+ *
  * @param inputs the input of each concurrent transaction
  * @param twoPhase whether TRY only reserves
  * @param faults the faults that may be injected
@@ -17,9 +18,12 @@ import java.util.function.Supplier;
  * @param runsMax the maximum number of runs
  * @param work the code that participants run
  * @param participants creates the participants of one run
- * @param inquiring whether participants query the outcome of their remaining reservations at the end of a run
+ * @param inquiring whether participants query the outcome of their remaining reservations at the
+ *     end of a run
  * @param logs creates the log of one run, given its wall clock
- * @param detectsCrashLoops whether the protocol records the calls of a transaction that has outlived two coordinators. Off by default, because the additional appends renumber the choice points of stored scripts
+ * @param detectsCrashLoops whether the protocol records the calls of a transaction that has
+ *     outlived two coordinators. Off by default, because the additional appends renumber the choice
+ *     points of stored scripts
  * @param values the values of signals and successful replies, by branch
  */
 record Settings(
@@ -35,13 +39,12 @@ record Settings(
     boolean detectsCrashLoops,
     Map<String, byte[]> values) {
 
-  /**
-   * The polling delay that a participant requests while a call is in progress.
-   */
+  /** The polling delay that a participant requests while a call is in progress. */
   static final Duration POLL = Duration.ofMillis(20);
 
   /**
    * The business logic of the participants.
+   *
    * @param performing whether the protocol's own step code runs, instead of a stub
    * @param guarded whether a barrier deduplicates calls before they reach the code
    * @param reset runs before each run

@@ -11,9 +11,11 @@ import java.util.function.Function;
 
 /**
  * A handle on a simulated log, where the caller chooses which appends a crash loses.
+ *
  * @param disk the simulated log
  * @param log the log as the coordinator sees it
- * @param view derives {@code log} from {@code disk} for each process; the identity, except in tests that inject defects
+ * @param view derives {@code log} from {@code disk} for each process; the identity, except in tests
+ *     that inject defects
  */
 record SimLogHandle(
     SimTransactionLog disk, TransactionLog log, Function<SimTransactionLog, TransactionLog> view)

@@ -25,6 +25,7 @@ final class TxFacts {
 
   /**
    * The transaction's state in the log at the end of a run.
+   *
    * @param head its head, or {@code null} if the log has no record of it
    * @param outcome the outcome recovered from the log, or {@code null} if there is no record
    * @param locks the locks that it still holds

@@ -1,7 +1,8 @@
 package io.quorate.testkit.crash;
 
 /**
- * Aborts a run when an invariant is violated. It has no stack trace, because the run's trace explains the failure.
+ * Aborts a run when an invariant is violated. It has no stack trace, because the run's trace
+ * explains the failure.
  */
 final class Violated extends RuntimeException {
   private static final long serialVersionUID = 1;

@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 public final class SimDisk implements Disk {
 
   /**
-   * A directory change that is not durable yet. It has no effect if the file it refers to is missing.
+   * A directory change that is not durable yet. It has no effect if the file it refers to is
+   * missing.
    */
   @FunctionalInterface
   private interface NameChange {
@@ -186,7 +187,8 @@ public final class SimDisk implements Disk {
   }
 
   /**
-   * A file creation. It is the only change that references a file, so copying the disk has to remap it.
+   * A file creation. It is the only change that references a file, so copying the disk has to remap
+   * it.
    */
   private record Created(String name, SimFile file) implements NameChange {
     @Override
@@ -351,7 +353,8 @@ public final class SimDisk implements Disk {
   }
 
   /**
-   * Records an operation and injects its planned fault. The caller completes the faults of writes and fsyncs.
+   * Records an operation and injects its planned fault. The caller completes the faults of writes
+   * and fsyncs.
    */
   private Fault admit(Kind kind, String file, long offset, int bytes) throws IOException {
     Fault fault = decide(kind, file, offset, bytes);

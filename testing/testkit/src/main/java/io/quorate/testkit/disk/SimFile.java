@@ -15,9 +15,7 @@ import java.util.TreeMap;
 final class SimFile {
   static final int SECTOR_BYTES = 512;
 
-  /**
-   * The versions of a sector since it was last durable, and whether the next fsync writes it.
-   */
+  /** The versions of a sector since it was last durable, and whether the next fsync writes it. */
   private static final class DirtySector {
     final List<byte[]> versions = new ArrayList<>();
     boolean awaitsFsync;
@@ -98,9 +96,7 @@ final class SimFile {
     return survivor;
   }
 
-  /**
-   * Returns an independent copy, with the same dirty sectors.
-   */
+  /** Returns an independent copy, with the same dirty sectors. */
   SimFile copy() {
     SimFile copy = new SimFile();
     copy.cached = cached.clone();
@@ -132,9 +128,7 @@ final class SimFile {
     return distinct;
   }
 
-  /**
-   * Returns a sector's bytes, padded with zeros beyond the end of the file.
-   */
+  /** Returns a sector's bytes, padded with zeros beyond the end of the file. */
   private static byte[] sector(byte[] bytes, int sector) {
     int from = Math.min(bytes.length, sector * SECTOR_BYTES);
     int to = Math.min(bytes.length, from + SECTOR_BYTES);

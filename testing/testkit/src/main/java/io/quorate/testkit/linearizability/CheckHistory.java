@@ -34,9 +34,7 @@ public final class CheckHistory {
   static final int BAD = 2;
   static final int UNDECIDED = 3;
 
-  /**
-   * The step budget for shrinking a violation before it is printed.
-   */
+  /** The step budget for shrinking a violation before it is printed. */
   private static final long SHRINK_STEPS_MAX = 20_000_000;
 
   private static final int SHOWN_MAX = 20;

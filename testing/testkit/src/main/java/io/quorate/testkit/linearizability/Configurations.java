@@ -6,13 +6,13 @@ import java.util.Map;
 
 /**
  * Memoizes the configurations (search states) that have been visited. Not thread-safe.
- * 
- * <p>Of two configurations with the same {@link Key}, one dominates the other if it has used a subset of its unknown operations, because it then has at least the same continuations. Only undominated configurations are kept.
+ *
+ * <p>Of two configurations with the same {@link Key}, one dominates the other if it has used a
+ * subset of its unknown operations, because it then has at least the same continuations. Only
+ * undominated configurations are kept.
  */
 final class Configurations {
-  /**
-   * The empty bit set.
-   */
+  /** The empty bit set. */
   static final long[] NONE = {};
 
   private final Map<Key, long[][]> visited = new HashMap<>();
@@ -50,9 +50,7 @@ final class Configurations {
     }
   }
 
-  /**
-   * Returns the number of stored configurations.
-   */
+  /** Returns the number of stored configurations. */
   long size() {
     return size;
   }
@@ -64,6 +62,7 @@ final class Configurations {
 
   /**
    * Adds a configuration, and removes those that it dominates.
+   *
    * @param used the bit set of unknown operations that it has used; must not be modified afterwards
    * @return false if an equal or dominating configuration was already visited
    */

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Derives smaller histories of one partition in ways that preserve linearizability, so that a violation in an excerpt proves a violation in the whole history. {@link Linearizability#shrink} explains each reduction. Not thread-safe.
+ * Derives smaller histories of one partition in ways that preserve linearizability, so that a
+ * violation in an excerpt proves a violation in the whole history. {@link Linearizability#shrink}
+ * explains each reduction. Not thread-safe.
  */
 final class Excerpts {
   private final Model<?> model;
@@ -19,7 +21,8 @@ final class Excerpts {
   }
 
   /**
-   * Returns the history up to a point in time. Operations in flight at that time get an unknown outcome.
+   * Returns the history up to a point in time. Operations in flight at that time get an unknown
+   * outcome.
    */
   List<Operation> until(List<Operation> operations, long nanos) {
     List<Operation> part = new ArrayList<>();
@@ -31,9 +34,7 @@ final class Excerpts {
     return part;
   }
 
-  /**
-   * Removes the given reads, and changes the outcome of the given writes to unknown.
-   */
+  /** Removes the given reads, and changes the outcome of the given writes to unknown. */
   List<Operation> without(List<Operation> operations, Collection<Operation> some) {
     Set<Operation> out = Collections.newSetFromMap(new IdentityHashMap<>());
     out.addAll(some);
@@ -49,7 +50,8 @@ final class Excerpts {
   }
 
   /**
-   * Returns the successful writes that depend on no other write, and at which an excerpt can therefore start.
+   * Returns the successful writes that depend on no other write, and at which an excerpt can
+   * therefore start.
    */
   List<Operation> beginnings(List<Operation> operations) {
     List<Operation> writes = operations.stream().filter(each -> !model.isReadOnly(each)).toList();
@@ -62,9 +64,12 @@ final class Excerpts {
   }
 
   /**
-   * Returns the history from one of its {@link #beginnings} onwards. Earlier operations and concurrent reads are dropped, and concurrent writes get an unknown outcome.
-   * 
-   * <p>In any linearization of the whole history, all remaining known operations follow {@code beginning}. Its effect does not depend on the earlier state, so the suffix that starts with it linearizes the excerpt.
+   * Returns the history from one of its {@link #beginnings} onwards. Earlier operations and
+   * concurrent reads are dropped, and concurrent writes get an unknown outcome.
+   *
+   * <p>In any linearization of the whole history, all remaining known operations follow {@code
+   * beginning}. Its effect does not depend on the earlier state, so the suffix that starts with it
+   * linearizes the excerpt.
    */
   List<Operation> from(List<Operation> operations, Operation beginning) {
     List<Operation> part = new ArrayList<>();
@@ -81,9 +86,7 @@ final class Excerpts {
     return part;
   }
 
-  /**
-   * Restores the recorded outcomes. This only adds constraints, so a violation remains one.
-   */
+  /** Restores the recorded outcomes. This only adds constraints, so a violation remains one. */
   List<Operation> recorded(List<Operation> operations) {
     return operations.stream().map(each -> originals.getOrDefault(each, each)).toList();
   }

@@ -110,7 +110,8 @@ public final class HistoryReader {
   }
 
   /**
-   * Reads one line. Lines are split before decoding, so that malformed UTF-8 is reported with the right line number.
+   * Reads one line. Lines are split before decoding, so that malformed UTF-8 is reported with the
+   * right line number.
    */
   private @Nullable String nextLine() throws IOException {
     line++;

@@ -6,7 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses one line that contains a flat JSON object (RFC 8259) without duplicate names. Each instance is used once.
+ * Parses one line that contains a flat JSON object (RFC 8259) without duplicate names. Each
+ * instance is used once.
  */
 final class JsonLine {
   /** The longest number, in characters. */
@@ -23,9 +24,7 @@ final class JsonLine {
     this.text = text;
   }
 
-  /**
-   * A syntax error, to which {@link HistoryReader} adds the line number.
-   */
+  /** A syntax error, to which {@link HistoryReader} adds the line number. */
   static final class Unreadable extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -211,9 +210,7 @@ final class JsonLine {
     return new Unreadable(new Objection("column " + (at + 1), found, rule));
   }
 
-  /**
-   * Escapes and truncates text for an error message.
-   */
+  /** Escapes and truncates text for an error message. */
   static String shown(String text) {
     boolean isLong = text.length() > SHOWN_CHARS_MAX;
     String json = Values.json(isLong ? text.substring(0, SHOWN_CHARS_MAX) : text);

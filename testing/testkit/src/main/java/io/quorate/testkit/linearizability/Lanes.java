@@ -36,9 +36,7 @@ final class Lanes {
     this.last = last;
   }
 
-  /**
-   * Lays out {@code operations}, which must be non-empty and sorted by invocation time.
-   */
+  /** Lays out {@code operations}, which must be non-empty and sorted by invocation time. */
   static Lanes of(List<Operation> operations) {
     long first = Long.MAX_VALUE;
     long last = Long.MIN_VALUE;
@@ -96,9 +94,7 @@ final class Lanes {
     return LEFT + (int) Math.round(share * (RIGHT - 40 - LEFT));
   }
 
-  /**
-   * Draws the time axis, relative to the first invocation shown.
-   */
+  /** Draws the time axis, relative to the first invocation shown. */
   void axis(StringBuilder page) {
     page.append("<g class=\"axis\">\n");
     for (int i = 0; i <= TICKS; i++) {

@@ -84,9 +84,7 @@ public final class Linearizability<S> {
     return model;
   }
 
-  /**
-   * Returns the step limit per partition.
-   */
+  /** Returns the step limit per partition. */
   long stepsMax() {
     return stepsMax;
   }

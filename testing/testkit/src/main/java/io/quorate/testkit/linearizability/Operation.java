@@ -97,16 +97,15 @@ public record Operation(
   }
 
   /**
-   * Returns a copy with an unknown outcome, which permits every linearization that this operation does.
+   * Returns a copy with an unknown outcome, which permits every linearization that this operation
+   * does.
    */
   Operation asUnknown() {
     return new Operation(
         client, key, op, argument, expected, null, Outcome.UNKNOWN, startNanos, null);
   }
 
-  /**
-   * Returns a short label, such as {@code put 5}, {@code get = 5} or {@code cas 5 → 6 = true}.
-   */
+  /** Returns a short label, such as {@code put 5}, {@code get = 5} or {@code cas 5 → 6 = true}. */
   String label() {
     StringBuilder label = new StringBuilder(op);
     if (expected != null || op.equals(Register.CAS)) {

@@ -7,8 +7,10 @@ import java.util.Optional;
 
 /**
  * Checks one partition within a step budget. Each instance is used once, by one thread.
- * 
- * <p>An initial search gets a tenth of the budget. If it is inconclusive, another tenth is spent on short {@link Excerpts} around the point where it was stuck, which can prove a violation without backtracking through the earlier history. The remaining budget goes to a full search.
+ *
+ * <p>An initial search gets a tenth of the budget. If it is inconclusive, another tenth is spent on
+ * short {@link Excerpts} around the point where it was stuck, which can prove a violation without
+ * backtracking through the earlier history. The remaining budget goes to a full search.
  */
 final class PartitionCheck<S> {
   private static final int BUDGET_DIVISOR = 10;
@@ -26,9 +28,7 @@ final class PartitionCheck<S> {
     this.stepsMax = stepsMax;
   }
 
-  /**
-   * The verdict for the partition.
-   */
+  /** The verdict for the partition. */
   sealed interface Result {
     /** Linearizable, in this order. */
     record Ordered(List<Operation> order) implements Result {}
@@ -36,9 +36,7 @@ final class PartitionCheck<S> {
     /** Not linearizable. */
     record Violated(Violation violation) implements Result {}
 
-    /**
-     * Undecided, because the search reached a limit.
-     */
+    /** Undecided, because the search reached a limit. */
     record Open(Verdict.Limit limit) implements Result {}
   }
 
@@ -67,7 +65,8 @@ final class PartitionCheck<S> {
   }
 
   /**
-   * Searches the given operations directly, without excerpts, and returns the violation if it proves one.
+   * Searches the given operations directly, without excerpts, and returns the violation if it
+   * proves one.
    */
   Optional<Violation> violation(List<Operation> operations) {
     return violation(operations, stepsMax);

@@ -6,8 +6,12 @@ import java.util.List;
 
 /**
  * The partial linearization of a search: a stack of the operations placed so far. Not thread-safe.
- * 
- * <p>An operation with a known outcome is identified by its index in the {@link Timeline}, and one with an unknown outcome by {@code -1 - index}. All known operations before {@link #base} are placed, and none after {@link #top}. The window between them is usually small, because its placed operations are concurrent with the one at {@code base}.
+ *
+ * <p>An operation with a known outcome is identified by its index in the {@link Timeline}, and one
+ * with an unknown outcome by {@code -1 - index}. All known operations before {@link #base} are
+ * placed, and none after {@link #top}. The window between them is usually small, because its placed
+ * operations are concurrent with the one at {@code base}.
+ *
  * @param <S> the state of the model
  */
 final class Placement<S> {
@@ -65,7 +69,8 @@ final class Placement<S> {
   }
 
   /**
-   * Returns the first unplaced known operation at or after {@code from}, or the number of known operations if there is none.
+   * Returns the first unplaced known operation at or after {@code from}, or the number of known
+   * operations if there is none.
    */
   int nextKnown(int from) {
     int word = from >> WORD_SHIFT;
@@ -78,7 +83,8 @@ final class Placement<S> {
   }
 
   /**
-   * Returns the earliest return time of an unplaced known operation. By real-time order, no operation invoked after it can be placed next.
+   * Returns the earliest return time of an unplaced known operation. By real-time order, no
+   * operation invoked after it can be placed next.
    */
   long deadline() {
     long earliest = Long.MAX_VALUE;
@@ -94,9 +100,7 @@ final class Placement<S> {
     return (used[unknown >> WORD_SHIFT] & (1L << unknown)) != 0;
   }
 
-  /**
-   * Returns the index of the last placed operation if its outcome is unknown, and otherwise -1.
-   */
+  /** Returns the index of the last placed operation if its outcome is unknown, and otherwise -1. */
   int lastUnknown() {
     return depth == 0 || order[depth - 1] >= 0 ? -1 : -1 - order[depth - 1];
   }
@@ -125,9 +129,7 @@ final class Placement<S> {
     state = next;
   }
 
-  /**
-   * Backtracks until {@code left} operations remain placed.
-   */
+  /** Backtracks until {@code left} operations remain placed. */
   void undoTo(int left) {
     while (depth > left) {
       depth--;
@@ -145,9 +147,7 @@ final class Placement<S> {
     }
   }
 
-  /**
-   * Returns the placed operations in order.
-   */
+  /** Returns the placed operations in order. */
   List<Operation> operations() {
     List<Operation> operations = new ArrayList<>(depth);
     for (int i = 0; i < depth; i++) {
@@ -156,9 +156,7 @@ final class Placement<S> {
     return operations;
   }
 
-  /**
-   * Returns the memoization key: the placed known operations and the model's state.
-   */
+  /** Returns the memoization key: the placed known operations and the model's state. */
   Configurations.Key key() {
     long[] window =
         top < base
@@ -167,9 +165,7 @@ final class Placement<S> {
     return new Configurations.Key(base, window, state);
   }
 
-  /**
-   * Returns the bit set of placed unknown operations.
-   */
+  /** Returns the bit set of placed unknown operations. */
   long[] used() {
     return used.length == 0 ? Configurations.NONE : used.clone();
   }

@@ -8,11 +8,32 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A depth-first search for a linearization of one partition. Each instance is used once, by one thread.
- * 
- * <p>This is Wing and Gong's algorithm with Lowe's memoization of configurations, each of which is a set of placed operations and the resulting state. Operations are called known or unknown according to their outcome. Four pruning rules limit the state explosion: <ol> <li>A read that the current state accepts is placed immediately, without trying alternatives. It changes no state, so any linearization that places it later stays valid if it is moved here. <li>Unknown operations are tried last, and identical ones in invocation order. A linearization that uses the later one first, or alone, stays valid if the two are swapped. <li>An unknown operation is placed only if it changes the state and the next operation may depend on it. Otherwise it can be omitted. <li>A configuration is skipped if a visited one dominates it, by having the same known operations and state and a subset of its unknown operations. </ol>
- * 
- * <p>The pruning never causes a false violation. Suppose that the search fails although a linearization exists. Among the visited configurations that can be completed, which include the initial one, take one with the shortest completion. By rules 1 to 3, the completion can be chosen to start with an operation that the search tried, either there or, if it does not depend on a preceding unknown operation, at the parent configuration, whose completion is no longer. The resulting configuration was visited, or by rule 4 is dominated by a visited one. Either has a shorter completion, which is a contradiction.
+ * A depth-first search for a linearization of one partition. Each instance is used once, by one
+ * thread.
+ *
+ * <p>This is Wing and Gong's algorithm with Lowe's memoization of configurations, each of which is
+ * a set of placed operations and the resulting state. Operations are called known or unknown
+ * according to their outcome. Four pruning rules limit the state explosion:
+ *
+ * <ol>
+ *   <li>A read that the current state accepts is placed immediately, without trying alternatives.
+ *       It changes no state, so any linearization that places it later stays valid if it is moved
+ *       here.
+ *   <li>Unknown operations are tried last, and identical ones in invocation order. A linearization
+ *       that uses the later one first, or alone, stays valid if the two are swapped.
+ *   <li>An unknown operation is placed only if it changes the state and the next operation may
+ *       depend on it. Otherwise it can be omitted.
+ *   <li>A configuration is skipped if a visited one dominates it, by having the same known
+ *       operations and state and a subset of its unknown operations.
+ * </ol>
+ *
+ * <p>The pruning never causes a false violation. Suppose that the search fails although a
+ * linearization exists. Among the visited configurations that can be completed, which include the
+ * initial one, take one with the shortest completion. By rules 1 to 3, the completion can be chosen
+ * to start with an operation that the search tried, either there or, if it does not depend on a
+ * preceding unknown operation, at the parent configuration, whose completion is no longer. The
+ * resulting configuration was visited, or by rule 4 is dominated by a visited one. Either has a
+ * shorter completion, which is a contradiction.
  */
 final class Search<S> {
   /** How many of the longest orders are kept. */
@@ -29,24 +50,18 @@ final class Search<S> {
   private int longestKnown = -1;
   private long evaluations;
 
-  /**
-   * A configuration on the current search path.
-   */
+  /** A configuration on the current search path. */
   private static final class Node {
     /** How many operations are placed. */
     final int depth;
 
-    /**
-     * Operations invoked after this time cannot be placed next.
-     */
+    /** Operations invoked after this time cannot be placed next. */
     final long deadline;
 
     /** The unknown operation on which the next one must depend; -1 if on none. */
     final int restrictedBy;
 
-    /**
-     * The index of the next candidate, counting known operations first and then unknown ones.
-     */
+    /** The index of the next candidate, counting known operations first and then unknown ones. */
     int cursor;
 
     Node(int depth, long deadline, int restrictedBy, int cursor) {
@@ -57,21 +72,15 @@ final class Search<S> {
     }
   }
 
-  /**
-   * The result of a search.
-   */
+  /** The result of a search. */
   sealed interface Found {
     /** An order of all known operations. */
     record Order(List<Operation> operations) implements Found {}
 
-    /**
-     * No linearization exists.
-     */
+    /** No linearization exists. */
     record NoOrder(List<Prefix> longest) implements Found {}
 
-    /**
-     * The search reached a limit before it could decide.
-     */
+    /** The search reached a limit before it could decide. */
     record LimitReached(Limit limit, List<Prefix> longest) implements Found {}
   }
 
@@ -117,7 +126,8 @@ final class Search<S> {
   }
 
   /**
-   * Places all eligible reads that the state accepts, including those that become eligible as a result.
+   * Places all eligible reads that the state accepts, including those that become eligible as a
+   * result.
    */
   private void placeReads() {
     boolean placed = true;
@@ -138,9 +148,7 @@ final class Search<S> {
     }
   }
 
-  /**
-   * Pushes the current configuration on the search path, or returns false if it is pruned.
-   */
+  /** Pushes the current configuration on the search path, or returns false if it is pruned. */
   private boolean enter() {
     Node node =
         new Node(
@@ -159,9 +167,7 @@ final class Search<S> {
     return true;
   }
 
-  /**
-   * Places the node's next candidate operation, or returns false if none is left.
-   */
+  /** Places the node's next candidate operation, or returns false if none is left. */
   private boolean placeNext(Node node) {
     int known = timeline.known.length;
     while (node.cursor < known) {
@@ -212,9 +218,7 @@ final class Search<S> {
     return model.step(placement.state(), operation);
   }
 
-  /**
-   * Records this dead end for the violation report, if it is among the longest.
-   */
+  /** Records this dead end for the violation report, if it is among the longest. */
   private void recordDeadEnd(Node node) {
     placement.undoTo(node.depth);
     int known = placement.knownPlaced();

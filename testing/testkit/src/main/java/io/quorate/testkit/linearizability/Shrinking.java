@@ -9,8 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Shrinks a violation using {@link Excerpts}. Each instance is used once.
- * 
- * <p>It first trims the history to start at a write that overwrites all earlier state, and to end as soon as the violation is evident. It then applies delta debugging to the reads and then to the writes (ddmin: Zeller, Hildebrandt, <i>Simplifying and isolating failure-inducing input</i>, 2002).
+ *
+ * <p>It first trims the history to start at a write that overwrites all earlier state, and to end
+ * as soon as the violation is evident. It then applies delta debugging to the reads and then to the
+ * writes (ddmin: Zeller, Hildebrandt, <i>Simplifying and isolating failure-inducing input</i>,
+ * 2002).
  */
 final class Shrinking<S> {
   /** How many smaller histories are tried. */
@@ -32,7 +35,8 @@ final class Shrinking<S> {
   private List<Operation> remaining;
 
   /**
-   * The write at which the history was trimmed. It masks the removed operations, so it must be kept.
+   * The write at which the history was trimmed. It masks the removed operations, so it must be
+   * kept.
    */
   private @Nullable Operation beginning;
 
@@ -59,9 +63,7 @@ final class Shrinking<S> {
         : given;
   }
 
-  /**
-   * Trims the history to its shortest violating prefix, by binary search over return times.
-   */
+  /** Trims the history to its shortest violating prefix, by binary search over return times. */
   private void cutEnd() {
     long begun = beginning == null ? Long.MIN_VALUE : Lanes.end(beginning);
     long[] ends =
@@ -86,7 +88,8 @@ final class Shrinking<S> {
   }
 
   /**
-   * Trims the history to start at a late write, stepping back exponentially until the violation remains.
+   * Trims the history to start at a late write, stepping back exponentially until the violation
+   * remains.
    */
   private void cutBeginning() {
     List<Operation> writes = excerpts.beginnings(remaining);
@@ -118,9 +121,7 @@ final class Shrinking<S> {
     } while (chunk > 1 || shorter);
   }
 
-  /**
-   * Adopts a candidate if it is smaller and still a violation.
-   */
+  /** Adopts a candidate if it is smaller and still a violation. */
   private boolean adoptIfSmaller(List<Operation> operations) {
     Optional<Violation> found = violation(operations);
     if (found.isEmpty() || found.get().operations().size() >= remaining.size()) {
@@ -137,7 +138,8 @@ final class Shrinking<S> {
     }
     checks++;
     // Limited to a fraction of the remaining budget, so that one hard candidate cannot exhaust it.
-    long stepsMax = Math.min(1 + stepsLeft / BUDGET_DIVISOR, EFFORT * (given.steps() + operations.size()));
+    long stepsMax =
+        Math.min(1 + stepsLeft / BUDGET_DIVISOR, EFFORT * (given.steps() + operations.size()));
     PartitionCheck<S> check = linearizability.stepsMax(stepsMax).partition(given.partition());
     Optional<Violation> found = check.violation(operations);
     steps += check.steps();

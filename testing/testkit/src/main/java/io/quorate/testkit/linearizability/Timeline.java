@@ -9,9 +9,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations of one partition, sorted by invocation time and split by whether their outcome is known. Immutable after construction.
- * 
- * <p>Operations that cannot affect the verdict are omitted: failed ones, reads with an unknown outcome, and unknown writes on which no later or concurrent operation may depend ({@link Model#mayDependOn}).
+ * The operations of one partition, sorted by invocation time and split by whether their outcome is
+ * known. Immutable after construction.
+ *
+ * <p>Operations that cannot affect the verdict are omitted: failed ones, reads with an unknown
+ * outcome, and unknown writes on which no later or concurrent operation may depend ({@link
+ * Model#mayDependOn}).
  */
 final class Timeline {
   private static final Comparator<Operation> BY_INVOCATION =
@@ -19,34 +22,22 @@ final class Timeline {
           .thenComparingLong(each -> each.endNanos() == null ? Long.MAX_VALUE : each.endNanos())
           .thenComparing(Operation::toString);
 
-  /**
-   * The operations with a known outcome.
-   */
+  /** The operations with a known outcome. */
   final Operation[] known;
 
-  /**
-   * The invocation time of each known operation, ascending.
-   */
+  /** The invocation time of each known operation, ascending. */
   final long[] knownStart;
 
-  /**
-   * The return time of each known operation.
-   */
+  /** The return time of each known operation. */
   final long[] knownEnd;
 
-  /**
-   * Whether each known operation is read-only.
-   */
+  /** Whether each known operation is read-only. */
   final boolean[] isReadOnly;
 
-  /**
-   * The operations with an unknown outcome.
-   */
+  /** The operations with an unknown outcome. */
   final Operation[] unknown;
 
-  /**
-   * The invocation time of each unknown operation, ascending.
-   */
+  /** The invocation time of each unknown operation, ascending. */
   final long[] unknownStart;
 
   /**
@@ -54,9 +45,7 @@ final class Timeline {
    */
   final int[] neededUntil;
 
-  /**
-   * For each unknown operation, the previous one with the same name and arguments, or -1.
-   */
+  /** For each unknown operation, the previous one with the same name and arguments, or -1. */
   final int[] twin;
 
   private Timeline(
@@ -146,9 +135,7 @@ final class Timeline {
     return end == null ? Long.MAX_VALUE : end;
   }
 
-  /**
-   * Returns all retained operations, sorted by invocation time.
-   */
+  /** Returns all retained operations, sorted by invocation time. */
   List<Operation> operations() {
     List<Operation> all = new ArrayList<>(Arrays.asList(known));
     all.addAll(Arrays.asList(unknown));

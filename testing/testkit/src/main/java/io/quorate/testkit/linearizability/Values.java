@@ -5,13 +5,13 @@ import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Normalizes and formats the values in a history: strings, numbers, booleans and null. A number that fits a 64-bit integer becomes a {@link Long}, and any other a {@link BigDecimal} without trailing zeros, so 1, 1.0 and 10e-1 are equal.
+ * Normalizes and formats the values in a history: strings, numbers, booleans and null. A number
+ * that fits a 64-bit integer becomes a {@link Long}, and any other a {@link BigDecimal} without
+ * trailing zeros, so 1, 1.0 and 10e-1 are equal.
  */
 final class Values {
 
-  /**
-   * The maximum absolute scale of a decimal number.
-   */
+  /** The maximum absolute scale of a decimal number. */
   static final int SCALE_MAX = 10_000;
 
   /** How many digits a 64-bit integer has at most. */
@@ -24,6 +24,7 @@ final class Values {
 
   /**
    * Returns the canonical representation of {@code value}.
+   *
    * @throws IllegalArgumentException if it is not a string, a finite number, a boolean or null
    */
   static @Nullable Object canonical(String field, @Nullable Object value) {
@@ -73,9 +74,7 @@ final class Values {
     return value instanceof String text ? quoted(text) : String.valueOf(value);
   }
 
-  /**
-   * Formats a value as JSON for display, and truncates long strings.
-   */
+  /** Formats a value as JSON for display, and truncates long strings. */
   static String shown(@Nullable Object value) {
     if (value instanceof String text && text.length() > SHOWN_CHARS_MAX) {
       int end = SHOWN_CHARS_MAX;

@@ -56,7 +56,8 @@ public final class ViolationPage {
   }
 
   /**
-   * Selects the operations to draw, in order of priority: the rejected candidates, the most recently placed operations, and nearby unplaced ones. The result is in invocation order.
+   * Selects the operations to draw, in order of priority: the rejected candidates, the most
+   * recently placed operations, and nearby unplaced ones. The result is in invocation order.
    */
   private List<Operation> neighbourhood() {
     Set<Operation> chosen = identitySet();
@@ -83,9 +84,7 @@ public final class ViolationPage {
     }
   }
 
-  /**
-   * Compares by identity, because two distinct operations may be equal in all fields.
-   */
+  /** Compares by identity, because two distinct operations may be equal in all fields. */
   private static Set<Operation> identitySet() {
     return Collections.newSetFromMap(new IdentityHashMap<>());
   }
@@ -178,9 +177,7 @@ public final class ViolationPage {
         .append("</text></g>\n");
   }
 
-  /**
-   * Draws each linearization point as early as its invocation and the preceding points allow.
-   */
+  /** Draws each linearization point as early as its invocation and the preceding points allow. */
   private void points(Lanes lanes) {
     long time = Long.MIN_VALUE;
     Set<Operation> visible = identitySet();
@@ -215,9 +212,7 @@ public final class ViolationPage {
     return text.substring(0, end) + "…";
   }
 
-  /**
-   * Escapes text for an HTML element or a quoted attribute.
-   */
+  /** Escapes text for an HTML element or a quoted attribute. */
   static String escaped(String text) {
     StringBuilder escaped = new StringBuilder(text.length());
     for (int i = 0; i < text.length(); i++) {

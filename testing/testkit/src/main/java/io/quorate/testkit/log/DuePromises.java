@@ -21,7 +21,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Contract tests for the query of due transactions, which drives recovery, timers and retries. An open transaction is due once the due time of its last record has passed. Without a due time, it is due once a newer epoch has been acquired.
+ * Contract tests for the query of due transactions, which drives recovery, timers and retries. An
+ * open transaction is due once the due time of its last record has passed. Without a due time, it
+ * is due once a newer epoch has been acquired.
  */
 interface DuePromises extends LogPromises {
 
@@ -68,9 +70,7 @@ interface DuePromises extends LogPromises {
     assertThat(dueIds(epoch, 10)).containsExactly("later");
   }
 
-  /**
-   * Results are ordered by due time, earliest first, and respect the limit.
-   */
+  /** Results are ordered by due time, earliest first, and respect the limit. */
   @Test
   default void the_longest_due_come_first_and_no_more_than_asked_for() throws Exception {
     Epoch epoch = acquire();
@@ -86,9 +86,7 @@ interface DuePromises extends LogPromises {
     assertThatIllegalArgumentException().isThrownBy(() -> log().due(epoch, 0));
   }
 
-  /**
-   * A transaction left by a fenced coordinator is ordered by the timestamp of its last record.
-   */
+  /** A transaction left by a fenced coordinator is ordered by the timestamp of its last record. */
   @Test
   default void what_an_older_epoch_held_counts_as_due_since_its_last_record() throws Exception {
     Epoch first = acquire();

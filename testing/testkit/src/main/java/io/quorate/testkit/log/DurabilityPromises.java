@@ -26,7 +26,8 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Contract tests for durability and for the log's monotonic clock. A {@code FORCED} record is durable when its append returns; a {@code LAZY} one may be lost in a crash.
+ * Contract tests for durability and for the log's monotonic clock. A {@code FORCED} record is
+ * durable when its append returns; a {@code LAZY} one may be lost in a crash.
  */
 interface DurabilityPromises extends LogPromises {
 
@@ -107,9 +108,7 @@ interface DurabilityPromises extends LogPromises {
     assertThat(reopen().read(tx("lazy"))).isEqualTo(all);
   }
 
-  /**
-   * Any record that a query has returned survives a crash.
-   */
+  /** Any record that a query has returned survives a crash. */
   @Test
   default void what_was_shown_is_never_lost() throws Exception {
     TxId tx = tx("shown");
@@ -128,9 +127,7 @@ interface DurabilityPromises extends LogPromises {
     }
   }
 
-  /**
-   * A lazy record is eventually flushed without any further append.
-   */
+  /** A lazy record is eventually flushed without any further append. */
   @Test
   default void a_lazy_record_alone_becomes_visible_by_itself() throws Exception {
     Epoch epoch = acquire();

@@ -20,7 +20,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Contract tests for epochs and leases. Epochs are fencing tokens and ensure that at most one coordinator writes. Leases determine only how long a successor has to wait.
+ * Contract tests for epochs and leases. Epochs are fencing tokens and ensure that at most one
+ * coordinator writes. Leases determine only how long a successor has to wait.
  */
 interface FencingPromises extends LogPromises {
 
@@ -58,9 +59,7 @@ interface FencingPromises extends LogPromises {
     assertThat(reopen().read(tx)).containsExactly(begin(tx), step(tx, 1));
   }
 
-  /**
-   * {@link Epoch#NONE} is always fenced.
-   */
+  /** {@link Epoch#NONE} is always fenced. */
   @Test
   default void nobodys_epoch_writes_nothing_not_even_before_the_first_acquire() throws Exception {
     TxId tx = tx("nobody");
@@ -187,9 +186,7 @@ interface FencingPromises extends LogPromises {
     log().acquire("bob", LEASE);
   }
 
-  /**
-   * An expired lease does not fence its holder; only a newer epoch does.
-   */
+  /** An expired lease does not fence its holder; only a newer epoch does. */
   @Test
   default void a_lease_that_ran_out_unnoticed_still_writes_until_somebody_takes_over()
       throws Exception {

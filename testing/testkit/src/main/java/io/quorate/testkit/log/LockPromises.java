@@ -19,7 +19,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Contract tests for locks, which are acquired atomically with a record and held until the transaction ends.
+ * Contract tests for locks, which are acquired atomically with a record and held until the
+ * transaction ends.
  */
 interface LockPromises extends LogPromises {
 

@@ -29,9 +29,7 @@ interface LogPromises {
   /** How many appends the tests of contention make. */
   int contendedAppends();
 
-  /**
-   * Acquires a new epoch of the current log for the default owner.
-   */
+  /** Acquires a new epoch of the current log for the default owner. */
   default Epoch acquire() {
     return acquire("node-1");
   }

@@ -31,7 +31,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Contract tests for appending and reading records, including the compare-and-set on sequence numbers.
+ * Contract tests for appending and reading records, including the compare-and-set on sequence
+ * numbers.
  */
 interface SequencePromises extends LogPromises {
 
@@ -144,9 +145,7 @@ interface SequencePromises extends LogPromises {
     assertRefused(newer, List.of(step(tx, 2)));
   }
 
-  /**
-   * An append must consist of consecutive records of one transaction.
-   */
+  /** An append must consist of consecutive records of one transaction. */
   @Test
   default void an_append_that_is_no_sequence_of_one_transaction_is_a_callers_error()
       throws Exception {

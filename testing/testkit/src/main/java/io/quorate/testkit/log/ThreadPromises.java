@@ -33,9 +33,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
-/**
- * Contract tests for concurrent use and for interrupts.
- */
+/** Contract tests for concurrent use and for interrupts. */
 interface ThreadPromises extends LogPromises {
 
   @Test
@@ -119,7 +117,11 @@ interface ThreadPromises extends LogPromises {
             for (int i = 0; i < each; i++) {
               TxId tx = tx("many-" + mine + "-" + i);
               log().append(epoch, List.of(withUniqueBody(begin(tx))));
-              log().append(epoch, List.of(lazy(withUniqueBody(step(tx, 1))), lazy(withUniqueBody(step(tx, 2)))));
+              log()
+                  .append(
+                      epoch,
+                      List.of(
+                          lazy(withUniqueBody(step(tx, 1))), lazy(withUniqueBody(step(tx, 2)))));
               log().append(epoch, List.of(withUniqueBody(step(tx, 3))));
               log().append(epoch, List.of(lazy(withUniqueBody(end(tx, 4)))));
             }
@@ -173,9 +175,7 @@ interface ThreadPromises extends LogPromises {
     onVirtualThreads(List.of(reader, reader, writer));
   }
 
-  /**
-   * Under concurrent takeovers, no record of an older epoch follows a record of a newer one.
-   */
+  /** Under concurrent takeovers, no record of an older epoch follows a record of a newer one. */
   @Test
   default void while_epochs_change_hands_no_older_one_writes_behind_a_newer() throws Exception {
     TxId tx = tx("handed-over");
@@ -248,9 +248,7 @@ interface ThreadPromises extends LogPromises {
     }
   }
 
-  /**
-   * Returns a copy of the record with a unique body.
-   */
+  /** Returns a copy of the record with a unique body. */
   private static LogRecord withUniqueBody(LogRecord r) {
     return body(r, (r.tx() + "#" + r.seq()).getBytes(US_ASCII));
   }

@@ -30,9 +30,7 @@ public final class Seeds {
   /** The system property that overrides the number of seeds for every property. */
   public static final String SEEDS_PROPERTY = "quorate.seeds";
 
-  /**
-   * The maximum number of attempts to shrink a failing list of events.
-   */
+  /** The maximum number of attempts to shrink a failing list of events. */
   private static final int SHRINKS_MAX = 2_000;
 
   private Seeds() {}
@@ -121,7 +119,8 @@ public final class Seeds {
   }
 
   /**
-   * Removes progressively smaller chunks of events, in a simplified form of delta debugging (ddmin).
+   * Removes progressively smaller chunks of events, in a simplified form of delta debugging
+   * (ddmin).
    */
   private static <T> List<T> shrink(List<T> events, EventsProperty<T> property) {
     List<T> left = events;

@@ -34,9 +34,7 @@ public final class SimEvent implements Timers.Timer {
     return cancelled;
   }
 
-  /**
-   * Orders events by time, and simultaneous ones in the order in which they were scheduled.
-   */
+  /** Orders events by time, and simultaneous ones in the order in which they were scheduled. */
   static int inOrder(SimEvent a, SimEvent b) {
     int byTime = Long.compare(a.atNanos, b.atNanos);
     return byTime != 0 ? byTime : Long.compare(a.order, b.order);

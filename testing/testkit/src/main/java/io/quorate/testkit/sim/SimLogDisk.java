@@ -35,9 +35,7 @@ final class SimLogDisk {
   /** One append that is not durable yet. */
   private record Pending(Chain chain, int size) {}
 
-  /**
-   * A record with the epoch and timestamp of its append.
-   */
+  /** A record with the epoch and timestamp of its append. */
   private record Entry(LogRecord record, long epoch, Instant at) {}
 
   private record Lease(SimTransactionLog log, Epoch epoch, Duration length, Instant until) {}
@@ -63,7 +61,8 @@ final class SimLogDisk {
   }
 
   /**
-   * Returns the other owner that holds the lease and its remaining time, or {@code null} if there is none.
+   * Returns the other owner that holds the lease and its remaining time, or {@code null} if there
+   * is none.
    */
   Map.@Nullable Entry<String, Duration> holder(String asking, Instant now) {
     Lease held = lease;
@@ -74,7 +73,8 @@ final class SimLogDisk {
   }
 
   /**
-   * Durably starts a new epoch. This flushes the caller's pending appends, or discards those of another process.
+   * Durably starts a new epoch. This flushes the caller's pending appends, or discards those of
+   * another process.
    */
   Epoch acquire(SimTransactionLog log, String owner, Duration length, Instant now) {
     if (writer == log) {
@@ -168,9 +168,7 @@ final class SimLogDisk {
     written.clear();
   }
 
-  /**
-   * Discards all appends that are not durable.
-   */
+  /** Discards all appends that are not durable. */
   void lose() {
     if (pending.isEmpty()) {
       return;
@@ -207,7 +205,8 @@ final class SimLogDisk {
   }
 
   /**
-   * Returns the heads of all transactions, unordered. With {@code all}, they include pending appends.
+   * Returns the heads of all transactions, unordered. With {@code all}, they include pending
+   * appends.
    */
   List<TxHead> heads(boolean all) {
     List<TxHead> heads = new ArrayList<>(chains.size());

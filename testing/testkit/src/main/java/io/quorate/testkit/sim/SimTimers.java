@@ -5,9 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * {@link Timers} whose tasks run as events of a {@link SimWorld}.
- */
+/** {@link Timers} whose tasks run as events of a {@link SimWorld}. */
 final class SimTimers implements Timers {
   private final SimWorld world;
   private final List<SimEvent> armed = new ArrayList<>();

@@ -345,7 +345,8 @@ public final class SimTransactionLog implements TransactionLog {
   }
 
   /**
-   * Flushes this process's pending appends and then runs a query, because queries may return only durable data.
+   * Flushes this process's pending appends and then runs a query, because queries may return only
+   * durable data.
    */
   private <T> T flushAndRead(Query<T> query) {
     return locked(

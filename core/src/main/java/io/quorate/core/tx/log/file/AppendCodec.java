@@ -15,9 +15,7 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Encodes and decodes one append. The package documentation specifies the format.
- */
+/** Encodes and decodes one append. The package documentation specifies the format. */
 final class AppendCodec {
   static final int VERSION = 1;
 
@@ -31,7 +29,8 @@ final class AppendCodec {
   private static final int HAS_LOCKS = 4;
 
   /**
-   * Marks a CARRY record of a finished transaction. It uses the sign bit of the sequence number, which is never negative.
+   * Marks a CARRY record of a finished transaction. It uses the sign bit of the sequence number,
+   * which is never negative.
    */
   private static final long ENDED_FLAG = 1L << 31;
 
@@ -39,12 +38,14 @@ final class AppendCodec {
 
   /**
    * The header that precedes the records of an append.
+   *
    * @param end the offset at which the append ends in the buffer it was read from
    */
   record Head(TxId tx, int firstSeq, long epoch, Instant time, int end) {}
 
   /**
-   * Encodes consecutive records of one transaction. The caller sets the timestamp later, with {@link #stamp}.
+   * Encodes consecutive records of one transaction. The caller sets the timestamp later, with
+   * {@link #stamp}.
    */
   static byte[] encode(long epoch, List<LogRecord> records) {
     long bytes = bytes(records);
@@ -98,7 +99,8 @@ final class AppendCodec {
   }
 
   /**
-   * Sets the timestamp of an encoded append. The clock is read under the transaction's lock, after encoding.
+   * Sets the timestamp of an encoded append. The clock is read under the transaction's lock, after
+   * encoding.
    */
   static void stamp(byte[] append, Instant time) {
     ByteBuffer.wrap(append)
@@ -106,16 +108,15 @@ final class AppendCodec {
         .putInt(TIME_AT + Long.BYTES, time.getNano());
   }
 
-  /**
-   * Returns the timestamp that {@link #stamp} has set.
-   */
+  /** Returns the timestamp that {@link #stamp} has set. */
   static Instant time(byte[] append) {
     ByteBuffer in = ByteBuffer.wrap(append);
     return Instant.ofEpochSecond(in.getLong(TIME_AT), in.getInt(TIME_AT + Long.BYTES));
   }
 
   /**
-   * Returns the second WAL header word of an append: the ID's checksum and the first sequence number.
+   * Returns the second WAL header word of an append: the ID's checksum and the first sequence
+   * number.
    */
   static long word(TxId tx, int firstSeq) {
     CRC32C crc = new CRC32C();
@@ -130,9 +131,7 @@ final class AppendCodec {
     return word(tx, firstSeq) | (ended ? ENDED_FLAG : 0);
   }
 
-  /**
-   * Returns whether the second header word of a CARRY record flags its transaction as finished.
-   */
+  /** Returns whether the second header word of a CARRY record flags its transaction as finished. */
   static boolean hasEndedFlag(long word) {
     return (word & ENDED_FLAG) != 0;
   }
@@ -142,9 +141,7 @@ final class AppendCodec {
     return in.get(in.position() + VERSION_AT) & 0xFF;
   }
 
-  /**
-   * Reads the header of an append, and leaves the buffer positioned at the first record.
-   */
+  /** Reads the header of an append, and leaves the buffer positioned at the first record. */
   static Head head(ByteBuffer in) {
     int start = in.position();
     int length = in.getInt();

@@ -15,17 +15,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts the write-ahead log. Once it holds more than {@link FileLogConfig#checkpointBytes} of obsolete data, a checkpoint copies the transactions that still have records in the older half to the end of the log, as CARRY records, and then deletes the older half.
- * 
- * <p>With {@code K} bytes of transactions in memory and {@code T = checkpointBytes}, a checkpoint starts at a log length of {@code T + 2K}. It rewrites at most {@code K} bytes and deletes about {@code T/2 + K}, so the log shrinks and write amplification is bounded.
- * 
- * <p>The invariant is that every transaction in memory can be rebuilt from the log at any moment. Segments are therefore deleted only after the copies are durable. A crash during a checkpoint leaves the originals, the copies or both, and replay ignores duplicates.
+ * Compacts the write-ahead log. Once it holds more than {@link FileLogConfig#checkpointBytes} of
+ * obsolete data, a checkpoint copies the transactions that still have records in the older half to
+ * the end of the log, as CARRY records, and then deletes the older half.
+ *
+ * <p>With {@code K} bytes of transactions in memory and {@code T = checkpointBytes}, a checkpoint
+ * starts at a log length of {@code T + 2K}. It rewrites at most {@code K} bytes and deletes about
+ * {@code T/2 + K}, so the log shrinks and write amplification is bounded.
+ *
+ * <p>The invariant is that every transaction in memory can be rebuilt from the log at any moment.
+ * Segments are therefore deleted only after the copies are durable. A crash during a checkpoint
+ * leaves the originals, the copies or both, and replay ignores duplicates.
  */
 final class Checkpointer {
   private static final Logger LOGGER = LoggerFactory.getLogger(Checkpointer.class);
 
   /**
-   * The number of bytes copied between waits for an fsync, which bounds the delay for concurrent appends.
+   * The number of bytes copied between waits for an fsync, which bounds the delay for concurrent
+   * appends.
    */
   private static final int STRIDE_BYTES = 1 << 20;
 
@@ -43,9 +50,7 @@ final class Checkpointer {
   private final AtomicLong checkpoints = new AtomicLong();
   private final AtomicLong carriedBytes = new AtomicLong();
 
-  /**
-   * After a failed checkpoint, the position that the log must reach before the next attempt.
-   */
+  /** After a failed checkpoint, the position that the log must reach before the next attempt. */
   private volatile long notBefore;
 
   private final AtomicReference<Instant> lastReclaim = new AtomicReference<>(Instant.MIN);
@@ -79,7 +84,9 @@ final class Checkpointer {
   }
 
   /**
-   * Tries to free space on a full disk by deleting the oldest segment, at most once per second. The segment's live data has to be copied into the space that is reserved for open transactions, so it is deleted only if at most an eighth of it is live.
+   * Tries to free space on a full disk by deleting the oldest segment, at most once per second. The
+   * segment's live data has to be copied into the space that is reserved for open transactions, so
+   * it is deleted only if at most an eighth of it is live.
    */
   void reclaimSpace() {
     Instant now = clock.reading();
@@ -166,7 +173,8 @@ final class Checkpointer {
   }
 
   /**
-   * Copies the transactions that have records before {@code cut}, then deletes the segments before it.
+   * Copies the transactions that have records before {@code cut}, then deletes the segments before
+   * it.
    */
   private void checkpoint(long cut, Room room) {
     carryBefore(cut, room);
@@ -211,9 +219,7 @@ final class Checkpointer {
     return !entry.isEmpty() && !entry.isForgotten() && entry.oldest() < cut;
   }
 
-  /**
-   * Prevents further checkpoints, and waits for a running one to stop.
-   */
+  /** Prevents further checkpoints, and waits for a running one to stop. */
   void stop() {
     stopped = true;
     working.lock();

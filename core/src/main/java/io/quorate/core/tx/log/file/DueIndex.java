@@ -5,15 +5,15 @@ import java.time.Instant;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
- * Orders open transactions by the time at which they need a coordinator's attention, earliest first. Transactions that the newest epoch is currently running are not indexed.
- * 
- * <p>Thread-safe. A key may be stale when a reader sees it, so readers validate it with {@link Entry#isAt}.
+ * Orders open transactions by the time at which they need a coordinator's attention, earliest
+ * first. Transactions that the newest epoch is currently running are not indexed.
+ *
+ * <p>Thread-safe. A key may be stale when a reader sees it, so readers validate it with {@link
+ * Entry#isAt}.
  */
 final class DueIndex {
 
-  /**
-   * The sort key of a transaction: its due time, then its ID.
-   */
+  /** The sort key of a transaction: its due time, then its ID. */
   record Key(Instant at, TxId tx) implements Comparable<Key> {
     @Override
     public int compareTo(Key other) {

@@ -14,12 +14,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The in-memory state of one transaction, including its encoded appends. All fields except {@link #tx} are guarded by {@link #lock}. The lock is held while a record is written, so a transaction's records have the same order in memory as in the log.
+ * The in-memory state of one transaction, including its encoded appends. All fields except {@link
+ * #tx} are guarded by {@link #lock}. The lock is held while a record is written, so a transaction's
+ * records have the same order in memory as in the log.
  */
 final class Entry {
-  /**
-   * The approximate memory overhead of a transaction, in bytes, excluding its encoded appends.
-   */
+  /** The approximate memory overhead of a transaction, in bytes, excluding its encoded appends. */
   static final int BYTES_FIXED = 512;
 
   private static final int BYTES_PER_PIECE = 40;
@@ -32,9 +32,7 @@ final class Entry {
 
   private long bytes = BYTES_FIXED;
 
-  /**
-   * The WAL position of the oldest piece. The log must not be truncated beyond it.
-   */
+  /** The WAL position of the oldest piece. The log must not be truncated beyond it. */
   private long oldest;
 
   /**
@@ -42,9 +40,7 @@ final class Entry {
    */
   private long position;
 
-  /**
-   * The sequence number of the last record, or -1 if there is none.
-   */
+  /** The sequence number of the last record, or -1 if there is none. */
   private int seq = -1;
 
   private Status status = Status.OPEN;
@@ -54,13 +50,12 @@ final class Entry {
   private Instant changedAt = Instant.MIN;
   private Set<String> locks = Set.of();
 
-  /**
-   * The entry's key in the due index, or null if it is not indexed.
-   */
+  /** The entry's key in the due index, or null if it is not indexed. */
   private DueIndex.@Nullable Key key;
 
   /**
-   * Whether the entry was removed from the table. A thread that looked it up earlier must not use it.
+   * Whether the entry was removed from the table. A thread that looked it up earlier must not use
+   * it.
    */
   private boolean forgotten;
 
@@ -108,9 +103,7 @@ final class Entry {
     return status;
   }
 
-  /**
-   * Returns the estimated memory usage, in bytes.
-   */
+  /** Returns the estimated memory usage, in bytes. */
   long bytes() {
     return bytes;
   }
@@ -121,6 +114,7 @@ final class Entry {
 
   /**
    * Applies one append.
+   *
    * @param start the append's start position in the write-ahead log
    * @param end its end position
    */
@@ -157,15 +151,14 @@ final class Entry {
     }
   }
 
-  /**
-   * Merges the pieces of a finished transaction to save memory.
-   */
+  /** Merges the pieces of a finished transaction to save memory. */
   void compact(int pieceBytesMax) {
     replacePieces(joined(pieceBytesMax));
   }
 
   /**
    * Returns the same bytes, merged into fewer pieces.
+   *
    * @param pieceBytesMax the maximum size of a merged piece; a larger append stays on its own
    */
   List<byte[]> joined(int pieceBytesMax) {
@@ -192,9 +185,7 @@ final class Entry {
     return all.array();
   }
 
-  /**
-   * Records that a checkpoint has rewritten the pieces, beginning at position {@code start}.
-   */
+  /** Records that a checkpoint has rewritten the pieces, beginning at position {@code start}. */
   void carried(List<byte[]> rewritten, long start) {
     replacePieces(rewritten);
     oldest = start;
@@ -211,7 +202,8 @@ final class Entry {
   }
 
   /**
-   * Updates the entry's key in the due index. An open transaction without a due time is due immediately if its epoch is older than {@code newest}, because its coordinator has been fenced.
+   * Updates the entry's key in the due index. An open transaction without a due time is due
+   * immediately if its epoch is older than {@code newest}, because its coordinator has been fenced.
    */
   void index(DueIndex index, long newest) {
     DueIndex.Key wanted = key(newest);
@@ -235,9 +227,7 @@ final class Entry {
     return epoch < newest ? new DueIndex.Key(changedAt, tx) : null;
   }
 
-  /**
-   * Returns whether a key that was read from the due index is still current.
-   */
+  /** Returns whether a key that was read from the due index is still current. */
   boolean isAt(DueIndex.Key seen) {
     return seen.equals(key);
   }

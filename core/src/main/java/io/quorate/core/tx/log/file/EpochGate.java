@@ -6,8 +6,12 @@ import java.util.concurrent.locks.StampedLock;
 
 /**
  * Fences appends from stale epochs.
- * 
- * <p>The invariant is that no append of an older epoch follows the record that starts a newer one. Otherwise a deposed coordinator could pass the epoch check, stall, and then change a transaction that its successor has already read. An appender therefore holds the read lock from the check until its record has a position in the write-ahead log, and {@link #advance} holds the write lock while it writes the new epoch's record.
+ *
+ * <p>The invariant is that no append of an older epoch follows the record that starts a newer one.
+ * Otherwise a deposed coordinator could pass the epoch check, stall, and then change a transaction
+ * that its successor has already read. An appender therefore holds the read lock from the check
+ * until its record has a position in the write-ahead log, and {@link #advance} holds the write lock
+ * while it writes the new epoch's record.
  */
 final class EpochGate {
   private final StampedLock lock = new StampedLock();
@@ -17,9 +21,7 @@ final class EpochGate {
     this.newest = newest;
   }
 
-  /**
-   * Writes the record of a new epoch. It runs while all appends are blocked.
-   */
+  /** Writes the record of a new epoch. It runs while all appends are blocked. */
   interface EpochWriter {
     void write(Epoch next);
   }
@@ -31,6 +33,7 @@ final class EpochGate {
 
   /**
    * Acquires the read lock if {@code epoch} is the newest, and throws otherwise.
+   *
    * @return the stamp to pass to {@link #leave}
    */
   long enter(Epoch epoch) throws FencedException {

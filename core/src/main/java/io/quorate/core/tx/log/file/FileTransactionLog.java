@@ -76,9 +76,7 @@ public final class FileTransactionLog implements TransactionLog {
   private final ReentrantLock closing = new ReentrantLock();
   private volatile boolean closed;
 
-  /**
-   * Null if the caller supplied an open write-ahead log.
-   */
+  /** Null if the caller supplied an open write-ahead log. */
   private volatile @Nullable Disk directory;
 
   private FileTransactionLog(
@@ -347,9 +345,7 @@ public final class FileTransactionLog implements TransactionLog {
     return List.copyOf(records);
   }
 
-  /**
-   * The head of a transaction, and the WAL position that must be durable before it is returned.
-   */
+  /** The head of a transaction, and the WAL position that must be durable before it is returned. */
   private record Snapshot(TxHead head, long position) {}
 
   private static @Nullable Snapshot snapshot(Entry entry) {
@@ -364,7 +360,8 @@ public final class FileTransactionLog implements TransactionLog {
   }
 
   /**
-   * Waits until the snapshots are durable, and returns their heads. Memory runs ahead of the disk, so without the wait a caller could act on a record that a crash then erases.
+   * Waits until the snapshots are durable, and returns their heads. Memory runs ahead of the disk,
+   * so without the wait a caller could act on a record that a crash then erases.
    */
   private List<TxHead> durableHeads(List<Snapshot> seen) {
     long position = 0;

@@ -17,19 +17,19 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Collects all readable transactions of a log for the command-line tool. Unlike {@link Loader}, it continues past corrupt or missing records.
+ * Collects all readable transactions of a log for the command-line tool. Unlike {@link Loader}, it
+ * continues past corrupt or missing records.
  */
 final class Findings implements WalVisitor {
 
   /**
    * A record with the epoch and timestamp of its append.
+   *
    * @param at the WAL position of the first copy that was found
    */
   record Found(LogRecord logRecord, long epoch, Instant time, long at) {}
 
-  /**
-   * The records found for one transaction. If an ID was reused, only its last use is kept.
-   */
+  /** The records found for one transaction. If an ID was reused, only its last use is kept. */
   static final class Transaction {
     private final TxId tx;
     private final TreeMap<Integer, Found> records = new TreeMap<>();
@@ -43,9 +43,7 @@ final class Findings implements WalVisitor {
       return tx;
     }
 
-    /**
-     * Returns the records in sequence order; never empty.
-     */
+    /** Returns the records in sequence order; never empty. */
     Collection<Found> records() {
       return records.values();
     }
@@ -58,9 +56,7 @@ final class Findings implements WalVisitor {
       return ended ? Status.ENDED : Status.after(last().logRecord().kind());
     }
 
-    /**
-     * Returns the number of records that are known to be missing.
-     */
+    /** Returns the number of records that are known to be missing. */
     int missing() {
       boolean endIsMissing = ended && last().logRecord().kind() != Kind.END;
       return records.lastKey() + 1 - records.size() + (endIsMissing ? 1 : 0);
@@ -104,22 +100,20 @@ final class Findings implements WalVisitor {
     Transaction transaction = known == null || begins ? new Transaction(head.tx()) : known;
     transaction.ended |= next.type() == Journal.CARRY && AppendCodec.hasEndedFlag(next.word1());
     AppendCodec.records(
-        in, head, each -> transaction.collect(new Found(each, head.epoch(), head.time(), next.start())));
+        in,
+        head,
+        each -> transaction.collect(new Found(each, head.epoch(), head.time(), next.start())));
     if (!transaction.records.isEmpty()) {
       transactions.put(head.tx(), transaction);
     }
   }
 
-  /**
-   * Returns the transactions, sorted by ID.
-   */
+  /** Returns the transactions, sorted by ID. */
   Map<TxId, Transaction> transactions() {
     return transactions;
   }
 
-  /**
-   * Returns an error message for each record that could not be decoded.
-   */
+  /** Returns an error message for each record that could not be decoded. */
   List<String> unreadable() {
     return unreadable;
   }

@@ -15,7 +15,8 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the transaction log's records to the write-ahead log, and translates WAL failures into the transaction log's exceptions. The package documentation describes the record types.
+ * Writes the transaction log's records to the write-ahead log, and translates WAL failures into the
+ * transaction log's exceptions. The package documentation describes the record types.
  */
 final class Journal {
   static final int APPEND = 1;
@@ -31,9 +32,7 @@ final class Journal {
 
   private final WriteAheadLog wal;
 
-  /**
-   * The failure that left memory inconsistent with the log, or null.
-   */
+  /** The failure that left memory inconsistent with the log, or null. */
   private volatile @Nullable Throwable broken;
 
   Journal(WriteAheadLog wal) {
@@ -42,6 +41,7 @@ final class Journal {
 
   /**
    * Queues an append. Nothing is written if this method throws.
+   *
    * @return the end position of the record
    * @throws WalFullException if the disk is full
    * @throws LogUnavailableException if the log has failed
@@ -59,7 +59,8 @@ final class Journal {
   }
 
   /**
-   * Like {@link #append}, but writes a mark: an EPOCH, TIME or CLOSE record. A mark always requests an fsync and may use the reserved space.
+   * Like {@link #append}, but writes a mark: an EPOCH, TIME or CLOSE record. A mark always requests
+   * an fsync and may use the reserved space.
    */
   long mark(int type, long epoch, Instant time, String owner) {
     byte[] name = owner.getBytes(US_ASCII);
@@ -81,15 +82,15 @@ final class Journal {
     }
   }
 
-  /**
-   * Returns the start position of a record, given its end position and payload size.
-   */
+  /** Returns the start position of a record, given its end position and payload size. */
   static long start(long end, int payloadBytes) {
     return end - WriteAheadLog.encodedBytes(payloadBytes);
   }
 
   /**
-   * Disables the log after an append was written but could not be applied in memory. Later appends would be validated against stale state, so all reads and writes fail until the log is reopened.
+   * Disables the log after an append was written but could not be applied in memory. Later appends
+   * would be validated against stale state, so all reads and writes fail until the log is reopened.
+   *
    * @return the exception for the caller to throw
    */
   IndeterminateException broken(Throwable cause) {
@@ -100,9 +101,7 @@ final class Journal {
         cause);
   }
 
-  /**
-   * Throws if memory is inconsistent with the log.
-   */
+  /** Throws if memory is inconsistent with the log. */
   void requireConsistent() {
     Throwable cause = broken;
     if (cause != null) {
@@ -114,9 +113,7 @@ final class Journal {
     }
   }
 
-  /**
-   * Waits until an append is durable. If the log fails first, the append's outcome is unknown.
-   */
+  /** Waits until an append is durable. If the log fails first, the append's outcome is unknown. */
   void confirm(long position) {
     try {
       wal.awaitDurable(position);
@@ -140,22 +137,19 @@ final class Journal {
     }
   }
 
-  /**
-   * Returns the position of the next record.
-   */
+  /** Returns the position of the next record. */
   long next() {
     return wal.nextPosition();
   }
 
-  /**
-   * Returns the oldest retained position.
-   */
+  /** Returns the oldest retained position. */
   long first() {
     return wal.firstPosition();
   }
 
   /**
    * Deletes the segments that lie entirely before {@code position}.
+   *
    * @throws WalException if the deletion fails; no data is lost
    */
   void truncateBefore(long position) {
@@ -164,6 +158,7 @@ final class Journal {
 
   /**
    * Makes all records durable and unlocks the directory.
+   *
    * @throws LogUnavailableException if some records are not known to be durable
    */
   void close() {

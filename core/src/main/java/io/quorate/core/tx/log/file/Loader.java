@@ -20,9 +20,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Rebuilds the in-memory state by replaying the write-ahead log, and validates the log without modifying it.
- * 
- * <p>A checkpoint truncates a record only if it has copied it into a later CARRY record, or if its transaction has finished and been evicted. Any other missing record therefore indicates corruption, as does an APPEND that repeats a sequence number. The log then refuses to open, because a coordinator that resumed an incomplete history could contradict an earlier decision.
+ * Rebuilds the in-memory state by replaying the write-ahead log, and validates the log without
+ * modifying it.
+ *
+ * <p>A checkpoint truncates a record only if it has copied it into a later CARRY record, or if its
+ * transaction has finished and been evicted. Any other missing record therefore indicates
+ * corruption, as does an APPEND that repeats a sequence number. The log then refuses to open,
+ * because a coordinator that resumed an incomplete history could contradict an earlier decision.
  */
 final class Loader {
   private final String directory;
@@ -33,17 +37,13 @@ final class Loader {
   private Instant latest = Instant.MIN;
   private boolean closedLast;
 
-  /**
-   * Creates a loader whose error messages name {@code directory}.
-   */
+  /** Creates a loader whose error messages name {@code directory}. */
   Loader(String directory, int appendBytesMax) {
     this.directory = directory;
     this.appendBytesMax = appendBytesMax;
   }
 
-  /**
-   * Supplies all records of the write-ahead log, in order.
-   */
+  /** Supplies all records of the write-ahead log, in order. */
   @FunctionalInterface
   interface Source {
     void replay(WalVisitor visitor);
@@ -51,9 +51,11 @@ final class Loader {
 
   /**
    * Replays the whole log. May be called only once.
+   *
    * @throws LogCorruptException if acknowledged records are missing or inconsistent
    * @throws LogFormatException if a newer release wrote the log
-   * @throws IllegalArgumentException if a record is larger than {@code appendBytesMax}, so that a checkpoint could not copy it
+   * @throws IllegalArgumentException if a record is larger than {@code appendBytesMax}, so that a
+   *     checkpoint could not copy it
    */
   Loader load(Source source) {
     try {
@@ -79,7 +81,8 @@ final class Loader {
   }
 
   /**
-   * Returns an upper bound on the times that the log's clock returned before the restart, or {@link Instant#MIN} for a new log.
+   * Returns an upper bound on the times that the log's clock returned before the restart, or {@link
+   * Instant#MIN} for a new log.
    */
   Instant floor() {
     return latest.equals(Instant.MIN) || closedLast ? latest : latest.plus(LogClock.AHEAD);
@@ -169,9 +172,7 @@ final class Loader {
     known.apply(bytes, next.start(), next.end(), head, records);
   }
 
-  /**
-   * Creates an entry for each complete transaction, and drops the fragments of evicted ones.
-   */
+  /** Creates an entry for each complete transaction, and drops the fragments of evicted ones. */
   private void assemble() {
     replayed.forEach(
         (tx, found) -> {

@@ -11,16 +11,16 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Maps each lock name to the transaction that holds it.
- * 
- * <p>Acquiring locks and writing their record are one step under one mutex. As a result, a rejected record never appears to hold a lock, and locks are granted in log order, so replay finds the same holders. Only appends that acquire or release locks contend for the mutex.
+ *
+ * <p>Acquiring locks and writing their record are one step under one mutex. As a result, a rejected
+ * record never appears to hold a lock, and locks are granted in log order, so replay finds the same
+ * holders. Only appends that acquire or release locks contend for the mutex.
  */
 final class LockTable {
 
   /** Writes the record that takes locks. */
   interface Write {
-    /**
-     * Writes the record and returns its end position, or throws if nothing was written.
-     */
+    /** Writes the record and returns its end position, or throws if nothing was written. */
     long run();
   }
 
@@ -29,6 +29,7 @@ final class LockTable {
 
   /**
    * Atomically acquires all the locks for {@code tx} and writes their record, or does neither.
+   *
    * @return the end position of the record
    */
   long take(TxId tx, Set<String> names, Write write) throws LockHeldException {
@@ -69,9 +70,7 @@ final class LockTable {
     }
   }
 
-  /**
-   * Restores the locks of a transaction that was replayed from the log.
-   */
+  /** Restores the locks of a transaction that was replayed from the log. */
   void restore(TxId tx, Set<String> names) {
     mutex.lock();
     try {
@@ -87,9 +86,7 @@ final class LockTable {
     }
   }
 
-  /**
-   * Releases the locks of a transaction whose END record has been written.
-   */
+  /** Releases the locks of a transaction whose END record has been written. */
   void free(Set<String> names) {
     mutex.lock();
     try {

@@ -9,18 +9,18 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The log's clock. It reads the wall clock once, and then advances with monotonic time.
- * 
- * <p>{@link #now} never goes backwards, even if the process crashes and the wall clock is set back before the restart. A durable record with timestamp {@code t} permits the clock to return times up to the ceiling {@code t + AHEAD}, and after a crash the clock resumes no earlier than that. A busy log raises the ceiling with its ordinary appends; an idle one writes at most one TIME record per {@link #AHEAD}.
+ *
+ * <p>{@link #now} never goes backwards, even if the process crashes and the wall clock is set back
+ * before the restart. A durable record with timestamp {@code t} permits the clock to return times
+ * up to the ceiling {@code t + AHEAD}, and after a crash the clock resumes no earlier than that. A
+ * busy log raises the ceiling with its ordinary appends; an idle one writes at most one TIME record
+ * per {@link #AHEAD}.
  */
 final class LogClock {
-  /**
-   * How far {@link #now} may run ahead of the timestamp of the last durable record.
-   */
+  /** How far {@link #now} may run ahead of the timestamp of the last durable record. */
   static final Duration AHEAD = Duration.ofSeconds(1);
 
-  /**
-   * Writes a TIME record and waits until it is durable.
-   */
+  /** Writes a TIME record and waits until it is durable. */
   interface Mark {
     void write(Instant time);
   }
@@ -31,19 +31,17 @@ final class LogClock {
   private final long baseNanos;
   private final ReentrantLock extending = new ReentrantLock();
 
-  /**
-   * The ceiling that was recovered when the log was opened.
-   */
+  /** The ceiling that was recovered when the log was opened. */
   private final Instant floor;
 
-  /**
-   * The latest time that {@link #now} may return. Never below {@link #floor}.
-   */
+  /** The latest time that {@link #now} may return. Never below {@link #floor}. */
   private volatile Instant ceiling;
 
   /**
    * Creates a clock that starts at the later of {@code floor} and {@code wall}.
-   * @param floor an upper bound on the times returned before the restart; {@link Instant#MIN} for a new log
+   *
+   * @param floor an upper bound on the times returned before the restart; {@link Instant#MIN} for a
+   *     new log
    * @param wall the current wall-clock time
    */
   LogClock(Ticker ticker, Instant floor, Instant wall, Mark mark) {
@@ -62,9 +60,7 @@ final class LogClock {
     return base.plusNanos(ticker.nanos() - baseNanos);
   }
 
-  /**
-   * Raises the ceiling after a record with this timestamp has become durable.
-   */
+  /** Raises the ceiling after a record with this timestamp has become durable. */
   void recorded(Instant time) {
     Instant allowed = time.plus(AHEAD);
     // Raised in coarse steps, so that appenders rarely contend for the lock.
@@ -84,9 +80,7 @@ final class LogClock {
     }
   }
 
-  /**
-   * Returns the current time. If the log cannot be written, the clock stops at the ceiling.
-   */
+  /** Returns the current time. If the log cannot be written, the clock stops at the ceiling. */
   Instant now() {
     Instant now = reading();
     if (!now.isAfter(ceiling)) {

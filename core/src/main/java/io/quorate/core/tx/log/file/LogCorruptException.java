@@ -12,6 +12,7 @@ public final class LogCorruptException extends RuntimeException {
 
   /**
    * Creates the exception.
+   *
    * @param at the position, as text to append to the directory name; empty for the log as a whole
    */
   LogCorruptException(String directory, String at, String what, @Nullable Throwable cause) {

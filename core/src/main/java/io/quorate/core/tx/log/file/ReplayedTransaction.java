@@ -10,34 +10,29 @@ import java.util.TreeMap;
 
 /**
  * Reassembles the appends of one transaction during replay.
- * 
- * <p>Truncation removes a prefix of the log, and a crash can cut a checkpoint's copy short. Replay may therefore see an append twice, or see later appends before earlier ones. Appends that follow a gap are buffered until a CARRY record fills it, and no gap may remain when the replay ends.
- * 
- * <p>The exception is a finished transaction that was evicted. Any fragment of it may remain, even one without the END record, in which case a flag in the CARRY record shows that it had finished.
+ *
+ * <p>Truncation removes a prefix of the log, and a crash can cut a checkpoint's copy short. Replay
+ * may therefore see an append twice, or see later appends before earlier ones. Appends that follow
+ * a gap are buffered until a CARRY record fills it, and no gap may remain when the replay ends.
+ *
+ * <p>The exception is a finished transaction that was evicted. Any fragment of it may remain, even
+ * one without the END record, in which case a flag in the CARRY record shows that it had finished.
  */
 final class ReplayedTransaction {
 
-  /**
-   * One append and its position in the write-ahead log.
-   */
+  /** One append and its position in the write-ahead log. */
   private record Found(
       byte[] bytes, long start, long end, long epoch, Instant time, List<LogRecord> records) {}
 
   private final TxId tx;
 
-  /**
-   * The appends from sequence number 0 up to the first gap.
-   */
+  /** The appends from sequence number 0 up to the first gap. */
   private final List<Found> prefix = new ArrayList<>(4);
 
-  /**
-   * The appends after a gap, keyed by their first sequence number.
-   */
+  /** The appends after a gap, keyed by their first sequence number. */
   private final TreeMap<Integer, Found> afterGap = new TreeMap<>();
 
-  /**
-   * The last sequence number in {@link #prefix}, or -1 if it is empty.
-   */
+  /** The last sequence number in {@link #prefix}, or -1 if it is empty. */
   private int prefixEnd = -1;
 
   /** The highest sequence found. */
@@ -51,7 +46,8 @@ final class ReplayedTransaction {
   private boolean foundEnd;
 
   /**
-   * Whether the original first append was found, in which case no later one can have been truncated.
+   * Whether the original first append was found, in which case no later one can have been
+   * truncated.
    */
   private final boolean hasOriginalBegin;
 
@@ -61,7 +57,8 @@ final class ReplayedTransaction {
   }
 
   /**
-   * Returns whether truncation can explain missing records: the transaction has finished, and its original first append is gone.
+   * Returns whether truncation can explain missing records: the transaction has finished, and its
+   * original first append is gone.
    */
   boolean mayBeIncomplete() {
     return ended && !hasOriginalBegin;
@@ -72,30 +69,22 @@ final class ReplayedTransaction {
     return highest;
   }
 
-  /**
-   * Returns whether the records replayed so far show that the transaction has finished.
-   */
+  /** Returns whether the records replayed so far show that the transaction has finished. */
   boolean hasEnded() {
     return ended;
   }
 
-  /**
-   * Returns the first sequence number that was written but not found, or -1 if there is none.
-   */
+  /** Returns the first sequence number that was written but not found, or -1 if there is none. */
   int missing() {
     return afterGap.isEmpty() && ended == foundEnd ? -1 : prefixEnd + 1;
   }
 
-  /**
-   * Records that a CARRY record flags the transaction as finished.
-   */
+  /** Records that a CARRY record flags the transaction as finished. */
   void markEnded() {
     ended = true;
   }
 
-  /**
-   * Adds an append, and ignores a duplicate.
-   */
+  /** Adds an append, and ignores a duplicate. */
   void apply(byte[] bytes, long start, long end, AppendCodec.Head head, List<LogRecord> records) {
     int first = head.firstSeq();
     LogRecord last = records.getLast();
@@ -113,7 +102,9 @@ final class ReplayedTransaction {
       return;
     }
     extendPrefix(found);
-    for (Found next = afterGap.remove(prefixEnd + 1); next != null; next = afterGap.remove(prefixEnd + 1)) {
+    for (Found next = afterGap.remove(prefixEnd + 1);
+        next != null;
+        next = afterGap.remove(prefixEnd + 1)) {
       extendPrefix(next);
     }
   }
@@ -123,9 +114,7 @@ final class ReplayedTransaction {
     prefixEnd = next.records().getLast().seq();
   }
 
-  /**
-   * Builds the in-memory entry. No record may be {@link #missing}.
-   */
+  /** Builds the in-memory entry. No record may be {@link #missing}. */
   Entry toEntry() {
     Entry entry = new Entry(tx);
     for (Found next : prefix) {

@@ -24,6 +24,7 @@ final class Retention {
 
   /**
    * Creates an empty retention queue.
+   *
    * @param forget removes an entry from the table; called without any entry's lock held
    */
   Retention(FileLogConfig config, Consumer<Entry> forget, RetentionWarning warning) {
@@ -44,9 +45,7 @@ final class Retention {
     }
   }
 
-  /**
-   * Adds a transaction that has just finished. The caller holds the entry's lock.
-   */
+  /** Adds a transaction that has just finished. The caller holds the entry's lock. */
   void add(Entry entry) {
     bytes.addAndGet(entry.bytes());
     size.incrementAndGet();

@@ -20,12 +20,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds all transactions in memory and validates appends against them. An append is validated, written to the journal and applied in memory under its transaction's lock. Of two appends with the same sequence number only one can therefore succeed, and memory never contains a record that the journal rejected.
+ * Holds all transactions in memory and validates appends against them. An append is validated,
+ * written to the journal and applied in memory under its transaction's lock. Of two appends with
+ * the same sequence number only one can therefore succeed, and memory never contains a record that
+ * the journal rejected.
  */
 final class Table {
-  /**
-   * The maximum size of the pieces into which a transaction's appends are merged.
-   */
+  /** The maximum size of the pieces into which a transaction's appends are merged. */
   private static final int PIECE_BYTES = 256 << 10;
 
   private final Journal journal;
@@ -68,9 +69,11 @@ final class Table {
 
   /**
    * Validates and writes an append. A rejected append changes nothing.
+   *
    * @param encoded the encoding of {@code records}, whose timestamp this method sets
    * @return the end position of the append, which may not be durable yet
-   * @throws WalFullException if the disk is full and the append is a BEGIN, or if the reserved space is exhausted too
+   * @throws WalFullException if the disk is full and the append is a BEGIN, or if the reserved
+   *     space is exhausted too
    */
   long append(Epoch epoch, List<LogRecord> records, byte[] encoded)
       throws SequenceConflictException, LockHeldException, LogFullException {
@@ -137,9 +140,7 @@ final class Table {
         : new SequenceConflictException(entry.tx, seq, entry.seq() + 1);
   }
 
-  /**
-   * Writes a validated append and applies it in memory. The caller holds the entry's lock.
-   */
+  /** Writes a validated append and applies it in memory. The caller holds the entry's lock. */
   private long write(Entry entry, Epoch epoch, List<LogRecord> records, byte[] encoded, Room room)
       throws LockHeldException {
     Instant now = clock.reading();
@@ -205,9 +206,14 @@ final class Table {
   }
 
   /**
-   * Copies a whole transaction to the end of the log, as CARRY records. The caller holds the entry's lock.
-   * 
-   * <p>Replay may find only some of the pieces: the first ones after a crash or a full disk, or the last ones after a truncation. Each piece therefore flags whether the transaction has finished. Without the flag, a fragment that lacks the END record would look like an open transaction, and a coordinator would resume it.
+   * Copies a whole transaction to the end of the log, as CARRY records. The caller holds the
+   * entry's lock.
+   *
+   * <p>Replay may find only some of the pieces: the first ones after a crash or a full disk, or the
+   * last ones after a truncation. Each piece therefore flags whether the transaction has finished.
+   * Without the flag, a fragment that lacks the END record would look like an open transaction, and
+   * a coordinator would resume it.
+   *
    * @return the number of log bytes that the copy spans
    * @throws WalFullException if the disk is full; a partial copy is harmless
    */
@@ -231,15 +237,14 @@ final class Table {
   }
 
   /**
-   * Returns a transaction's entry, or null. The caller must check under its lock that it is neither evicted nor empty.
+   * Returns a transaction's entry, or null. The caller must check under its lock that it is neither
+   * evicted nor empty.
    */
   @Nullable Entry get(TxId tx) {
     return entries.get(tx);
   }
 
-  /**
-   * Returns a weakly consistent view of all entries, which may include evicted and empty ones.
-   */
+  /** Returns a weakly consistent view of all entries, which may include evicted and empty ones. */
   Collection<Entry> all() {
     return entries.values();
   }
@@ -249,7 +254,8 @@ final class Table {
   }
 
   /**
-   * Makes the transactions that older epochs were running due for recovery. No append may be in flight.
+   * Makes the transactions that older epochs were running due for recovery. No append may be in
+   * flight.
    */
   void handOver(long newest) {
     for (Entry entry : entries.values()) {
@@ -264,9 +270,7 @@ final class Table {
     }
   }
 
-  /**
-   * Evicts finished transactions that have expired or exceed the size limit.
-   */
+  /** Evicts finished transactions that have expired or exceed the size limit. */
   void forgetEnded() {
     retention.trim(clock.reading());
   }
@@ -281,30 +285,22 @@ final class Table {
     }
   }
 
-  /**
-   * Returns the memory used by unfinished transactions, in bytes.
-   */
+  /** Returns the memory used by unfinished transactions, in bytes. */
   long liveBytes() {
     return liveBytes.get();
   }
 
-  /**
-   * Returns the memory used by finished transactions, in bytes.
-   */
+  /** Returns the memory used by finished transactions, in bytes. */
   long retainedBytes() {
     return retention.bytes();
   }
 
-  /**
-   * Returns the number of transactions in memory.
-   */
+  /** Returns the number of transactions in memory. */
   int size() {
     return entries.size();
   }
 
-  /**
-   * Returns the number of finished transactions in memory.
-   */
+  /** Returns the number of finished transactions in memory. */
   int ended() {
     return retention.size();
   }

@@ -103,9 +103,7 @@ public final class TransactionLogTool {
     return refusal.isEmpty() ? GOOD : DAMAGED;
   }
 
-  /**
-   * Returns the reason why the log would fail to open, or empty if it would open.
-   */
+  /** Returns the reason why the log would fail to open, or empty if it would open. */
   private Optional<String> refusal(WalContents contents) {
     if (!contents.recovery().lost().isEmpty()) {
       return Optional.of(contents.recovery().verdict() + ": would not open");
@@ -186,9 +184,7 @@ public final class TransactionLogTool {
     return shown.toString();
   }
 
-  /**
-   * Formats the start of a body as text if it is printable ASCII, and otherwise in hexadecimal.
-   */
+  /** Formats the start of a body as text if it is printable ASCII, and otherwise in hexadecimal. */
   private static String preview(byte[] body) {
     byte[] start = Arrays.copyOf(body, Math.min(body.length, PREVIEW_BYTES));
     if (start.length == 0) {

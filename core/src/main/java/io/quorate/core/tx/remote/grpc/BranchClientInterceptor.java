@@ -10,9 +10,7 @@ import io.grpc.MethodDescriptor;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.remote.TraceHeaders;
 
-/**
- * Adds a branch's headers to outgoing calls; see {@link TxGrpc#attach}.
- */
+/** Adds a branch's headers to outgoing calls; see {@link TxGrpc#attach}. */
 record BranchClientInterceptor(BranchRef ref, TraceHeaders trace) implements ClientInterceptor {
 
   @Override

@@ -158,7 +158,8 @@ public final class TxGrpc {
   }
 
   /**
-   * Formats a status as {@code CODE: description}, or describes the exception if it has no gRPC status.
+   * Formats a status as {@code CODE: description}, or describes the exception if it has no gRPC
+   * status.
    */
   private static String described(Status status, Throwable failure) {
     if (status.getCode() == Status.Code.UNKNOWN && status.getCause() != null) {

@@ -10,23 +10,18 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/**
- * The gRPC metadata keys for {@link TxHeaders} and for the trailers that carry verdicts.
- */
+/** The gRPC metadata keys for {@link TxHeaders} and for the trailers that carry verdicts. */
 final class TxMetadata {
 
-  /**
-   * The trailer of a refusal. Its value is ignored; the status description holds the reason.
-   */
+  /** The trailer of a refusal. Its value is ignored; the status description holds the reason. */
   static final Metadata.Key<String> REFUSED = key("tx-refused");
 
-  /**
-   * The trailer of a conflict. Its value is ignored; the status description holds the details.
-   */
+  /** The trailer of a conflict. Its value is ignored; the status description holds the details. */
   static final Metadata.Key<String> CONFLICT = key("tx-conflict");
 
   /**
-   * The trailer of a call that is still in progress. Its value is the polling delay in milliseconds.
+   * The trailer of a call that is still in progress. Its value is the polling delay in
+   * milliseconds.
    */
   static final Metadata.Key<String> ONGOING = key("tx-ongoing");
 
@@ -35,9 +30,7 @@ final class TxMetadata {
 
   private TxMetadata() {}
 
-  /**
-   * Returns a key for ASCII values. Names are case-insensitive.
-   */
+  /** Returns a key for ASCII values. Names are case-insensitive. */
   static Metadata.Key<String> key(String name) {
     return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
   }
@@ -52,9 +45,7 @@ final class TxMetadata {
             });
   }
 
-  /**
-   * Returns whether a call has any transaction header, valid or not.
-   */
+  /** Returns whether a call has any transaction header, valid or not. */
   static boolean hasTxHeaders(Metadata headers) {
     return TxHeaders.NAMES.stream()
         .filter(name -> !name.equals(TxHeaders.IDEMPOTENCY_KEY))

@@ -11,9 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Buffers a response body, and cancels the response as soon as it exceeds a size limit.
- */
+/** Buffers a response body, and cancels the response as soon as it exceeds a size limit. */
 final class BoundedBody implements BodySubscriber<byte[]> {
   private final int bytesMax;
   private final ByteArrayOutputStream collected = new ByteArrayOutputStream();

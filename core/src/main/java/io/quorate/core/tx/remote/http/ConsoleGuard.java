@@ -41,9 +41,7 @@ record ConsoleGuard(Set<String> hosts) {
     }
   }
 
-  /**
-   * Rejects cross-origin requests, even if the application's CORS configuration allows them.
-   */
+  /** Rejects cross-origin requests, even if the application's CORS configuration allows them. */
   void requireSameOrigin(ConsoleRequest request) {
     Optional<String> site = request.headers().apply("Sec-Fetch-Site");
     Optional<String> origin = request.headers().apply("Origin");

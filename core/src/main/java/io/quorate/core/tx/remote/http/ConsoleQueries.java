@@ -30,9 +30,7 @@ final class ConsoleQueries {
   /** A search result with more records shows only its status, which keeps searches cheap. */
   private static final int ROW_RECORDS_MAX = 200;
 
-  /**
-   * Enough for the steps of the largest saga, plus its {@code onEnd} action.
-   */
+  /** Enough for the steps of the largest saga, plus its {@code onEnd} action. */
   private static final int NODES_MAX = 1_001;
 
   private static final int EDGES_MAX = 20_000;

@@ -69,7 +69,8 @@ public final class HttpInquiry implements Inquiry, AutoCloseable {
     HttpRequest request = HttpRequest.newBuilder(URI.create(base + id)).timeout(timeout).build();
     HttpResponse<byte[]> response = client.send(request, BoundedBody.of(RESPONSE_BYTES_MAX));
     String epoch = response.headers().firstValue(TxHeaders.EPOCH).orElse("");
-    if ((response.statusCode() != 200 && response.statusCode() != 404) || !epoch.matches("\\d{1,18}")) {
+    if ((response.statusCode() != 200 && response.statusCode() != 404)
+        || !epoch.matches("\\d{1,18}")) {
       throw new IOException(
           "HTTP %d with %s \"%s\" (expected: 200 or 404, and an epoch)"
               .formatted(response.statusCode(), TxHeaders.EPOCH, epoch));

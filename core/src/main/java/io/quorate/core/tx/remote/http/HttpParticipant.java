@@ -133,7 +133,8 @@ public final class HttpParticipant implements AutoCloseable {
   }
 
   /**
-   * Returns whether the body is known to be complete. An HTTP/1 body without a declared length ends when the connection closes, so truncation is undetectable.
+   * Returns whether the body is known to be complete. An HTTP/1 body without a declared length ends
+   * when the connection closes, so truncation is undetectable.
    */
   private static boolean isKnownToBeComplete(HttpResponse<?> response) {
     return response.version() != HttpClient.Version.HTTP_1_1

@@ -8,9 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/**
- * The validated settings of an {@link HttpParticipantBuilder}.
- */
+/** The validated settings of an {@link HttpParticipantBuilder}. */
 record HttpParticipantConfig(
     Map<Phase, URI> targets,
     Duration timeout,

@@ -25,9 +25,7 @@ record InquiryHandler(
   static final Codec<Answer> ANSWERS = Codec.json(Answer.class);
   private static final Codec<Problem> PROBLEMS = Codec.json(Problem.class);
 
-  /**
-   * The JSON body that reports a transaction's outcome.
-   */
+  /** The JSON body that reports a transaction's outcome. */
   record Answer(
       String id,
       String outcome,
@@ -75,9 +73,7 @@ record InquiryHandler(
     }
   }
 
-  /**
-   * The JSON body of an error response.
-   */
+  /** The JSON body of an error response. */
   record Problem(String error) {}
 
   @Override

@@ -23,7 +23,8 @@ final class JsonBodies {
   }
 
   /**
-   * Reads a JSON request body. Requiring its content type prevents CSRF, because an HTML form cannot send it.
+   * Reads a JSON request body. Requiring its content type prevents CSRF, because an HTML form
+   * cannot send it.
    */
   static <T> T read(@Nullable String type, InputStream in, Codec<T> codec) throws IOException {
     if (type == null || !type.split(";", 2)[0].strip().equalsIgnoreCase("application/json")) {

@@ -22,13 +22,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The request and response bodies of {@link OperatorHandler}. Responses omit payloads, which may be confidential.
+ * The request and response bodies of {@link OperatorHandler}. Responses omit payloads, which may be
+ * confidential.
  */
 final class OperatorJson {
 
-  /**
-   * The maximum number of records shown for a transaction. Older ones are omitted.
-   */
+  /** The maximum number of records shown for a transaction. Older ones are omitted. */
   static final int RECORDS_MAX = 1_000;
 
   static final Codec<Heads> HEADS = Codec.json(Heads.class);
@@ -43,9 +42,7 @@ final class OperatorJson {
 
   private OperatorJson() {}
 
-  /**
-   * A request to resolve a parked branch.
-   */
+  /** A request to resolve a parked branch. */
   record ToResolve(
       String branch, Resolution.Action action, String by, String why, Optional<String> result) {
     Command toCommand(TxId tx) {
@@ -65,9 +62,7 @@ final class OperatorJson {
     return encoded.map(text -> text.getBytes(UTF_8));
   }
 
-  /**
-   * A filter that selects the parked branches to retry. All given conditions must match.
-   */
+  /** A filter that selects the parked branches to retry. All given conditions must match. */
   record ToRetry(
       Optional<String> definition,
       Optional<String> branch,
@@ -84,9 +79,7 @@ final class OperatorJson {
   /** How many branches are retried. */
   record Retried(int retried) {}
 
-  /**
-   * The operator's name and reason in a cancel or retry-all request.
-   */
+  /** The operator's name and reason in a cancel or retry-all request. */
   record ToCancel(String by, String why) {
     Command toCommand(TxId tx) {
       return new Command(tx, Action.CANCEL, Optional.empty(), Optional.empty(), by, why);
@@ -95,6 +88,7 @@ final class OperatorJson {
 
   /**
    * A page of transactions.
+   *
    * @param next the cursor for the next page; absent on the last page
    */
   record Heads(List<Head> transactions, @Nullable String next) {}
@@ -109,9 +103,7 @@ final class OperatorJson {
     }
   }
 
-  /**
-   * A transaction's status as of its last record.
-   */
+  /** A transaction's status as of its last record. */
   record Head(
       String id,
       String status,
@@ -132,9 +124,7 @@ final class OperatorJson {
     }
   }
 
-  /**
-   * The details of one transaction.
-   */
+  /** The details of one transaction. */
   record View(
       Head head,
       String protocol,
@@ -157,9 +147,7 @@ final class OperatorJson {
     }
   }
 
-  /**
-   * A transaction's state, as its protocol reports it.
-   */
+  /** A transaction's state, as its protocol reports it. */
   record Stands(InquiryHandler.Answer outcome, String direction, List<Branch> branches) {
     static Stands of(Standing standing) {
       return new Stands(
@@ -188,9 +176,7 @@ final class OperatorJson {
     }
   }
 
-  /**
-   * One log record, without its body.
-   */
+  /** One log record, without its body. */
   record Line(
       int seq, String kind, String force, @Nullable Instant due, List<String> locks, int bytes) {
     static Line of(LogRecord record) {
@@ -204,9 +190,7 @@ final class OperatorJson {
     }
   }
 
-  /**
-   * One decision by an operator.
-   */
+  /** One decision by an operator. */
   record Decided(Instant at, String branch, String action, String by, String why) {
     static Decided of(Decision decision) {
       Resolution resolution = decision.resolution();

@@ -4,15 +4,11 @@ import com.sun.net.httpserver.HttpExchange;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/**
- * Parses request paths. They are not split into segments, because an ID may contain slashes.
- */
+/** Parses request paths. They are not split into segments, because an ID may contain slashes. */
 final class RequestPath {
   private RequestPath() {}
 
-  /**
-   * Returns the raw path after the context's path, without a leading slash.
-   */
+  /** Returns the raw path after the context's path, without a leading slash. */
   static String below(HttpExchange exchange) {
     String path = exchange.getRequestURI().getRawPath();
     String context = exchange.getHttpContext().getPath();
@@ -25,7 +21,8 @@ final class RequestPath {
   }
 
   /**
-   * Decodes percent-encoding. {@code URLDecoder} is meant for forms, and would turn a plus sign into a space.
+   * Decodes percent-encoding. {@code URLDecoder} is meant for forms, and would turn a plus sign
+   * into a space.
    */
   static String decoded(String raw) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(raw.length());

@@ -6,9 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The query parameters of a request, each of which may occur only once.
- */
+/** The query parameters of a request, each of which may occur only once. */
 record RequestQuery(Map<String, String> values) {
   RequestQuery {
     values = Map.copyOf(values);
@@ -16,6 +14,7 @@ record RequestQuery(Map<String, String> values) {
 
   /**
    * Parses a query string.
+   *
    * @param raw the percent-encoded query, or {@code null} if there is none
    * @param names the allowed parameters
    * @throws IllegalArgumentException if a parameter is unknown or repeated

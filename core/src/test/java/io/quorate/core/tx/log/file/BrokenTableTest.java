@@ -25,7 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.helpers.NOPLogger;
 
 /**
- * Injects errors into appends. An error before the record is written must change nothing. An error after that must disable the log, because memory no longer matches the journal.
+ * Injects errors into appends. An error before the record is written must change nothing. An error
+ * after that must disable the log, because memory no longer matches the journal.
  */
 class BrokenTableTest {
   @TempDir Path root;
@@ -39,7 +40,8 @@ class BrokenTableTest {
                   .idleAfter(Duration.ofMinutes(1))); // No idle seal shifts positions.
 
   /**
-   * Far in the future, so that finished transactions have not expired when the log reopens on the real clock.
+   * Far in the future, so that finished transactions have not expired when the log reopens on the
+   * real clock.
    */
   private static final Instant LATER = Instant.parse("2999-01-01T00:00:00Z");
 
@@ -53,9 +55,7 @@ class BrokenTableTest {
     return new LogRecord(TX, seq, kind, Force.FORCED, null, Set.of(locks), new byte[] {1});
   }
 
-  /**
-   * A list that throws after a given number of reads.
-   */
+  /** A list that throws after a given number of reads. */
   private static final class FailingList extends AbstractList<LogRecord> {
     private final List<LogRecord> records;
     private int left;
@@ -110,7 +110,8 @@ class BrokenTableTest {
   }
 
   /**
-   * Fails an append at each access to its records in turn, and returns how many failures were indeterminate.
+   * Fails an append at each access to its records in turn, and returns how many failures were
+   * indeterminate.
    */
   private int failAtEveryAccess(String name, List<LogRecord> before, LogRecord... broken)
       throws Exception {

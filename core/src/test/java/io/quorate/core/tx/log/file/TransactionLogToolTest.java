@@ -188,7 +188,8 @@ class TransactionLogToolTest {
   }
 
   @Test
-  void a_locked_log_a_missing_log_an_unknown_id_and_bad_usage_have_distinct_errors() throws Exception {
+  void a_locked_log_a_missing_log_an_unknown_id_and_bad_usage_have_distinct_errors()
+      throws Exception {
     Path directory = written();
     assertThat(run("show", directory, "order-9")).isEqualTo(2);
     assertThat(err.toString(UTF_8)).contains("no transaction order-9");

@@ -65,9 +65,7 @@ final class ByteService implements AutoCloseable {
     stopServer();
   }
 
-  /**
-   * A blocking stub like those that protoc generates.
-   */
+  /** A blocking stub like those that protoc generates. */
   static final class Stub extends AbstractBlockingStub<Stub> {
     Stub(Channel channel, CallOptions options) {
       super(channel, options);

@@ -130,7 +130,9 @@ class HttpParticipantTest {
 
   @Test
   void a_header_distinguishes_a_conflict_from_a_refusal() throws Exception {
-    assertThat(verdictFor("HTTP/1.1 409 Conflict\r\ntx-conflict: true\r\nContent-Length: 4\r\n\r\nheld"))
+    assertThat(
+            verdictFor(
+                "HTTP/1.1 409 Conflict\r\ntx-conflict: true\r\nContent-Length: 4\r\n\r\nheld"))
         .isEqualTo(new Verdict.Conflict("held"));
   }
 
@@ -148,7 +150,8 @@ class HttpParticipantTest {
   }
 
   private static Duration tooEarly(String header) throws IOException {
-    Verdict verdict = verdictFor("HTTP/1.1 425 Too Early\r\n" + header + "Content-Length: 0\r\n\r\n");
+    Verdict verdict =
+        verdictFor("HTTP/1.1 425 Too Early\r\n" + header + "Content-Length: 0\r\n\r\n");
     return ((Verdict.Ongoing) verdict).pollAfter();
   }
 
@@ -168,9 +171,11 @@ class HttpParticipantTest {
   @ParameterizedTest
   @ValueSource(ints = {301, 302, 303, 307, 308})
   void a_redirect_is_not_followed(int status) throws Exception {
-    try (RawServer elsewhere = RawServer.responding("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")) {
+    try (RawServer elsewhere =
+        RawServer.responding("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")) {
       String location = "Location: " + elsewhere.uri() + "\r\n";
-      assertThat(verdictFor("HTTP/1.1 " + status + " X\r\n" + location + "Content-Length: 0\r\n\r\n"))
+      assertThat(
+              verdictFor("HTTP/1.1 " + status + " X\r\n" + location + "Content-Length: 0\r\n\r\n"))
           .isInstanceOf(Verdict.Unknown.class);
       assertThat(elsewhere.requests()).isEmpty();
     }
@@ -213,8 +218,7 @@ class HttpParticipantTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\na"})
-  void the_timeout_covers_both_the_headers_and_the_body(String sent)
-      throws Exception {
+  void the_timeout_covers_both_the_headers_and_the_body(String sent) throws Exception {
     CountDownLatch hungUp = new CountDownLatch(1);
     try (RawServer slow =
             new RawServer(
@@ -258,7 +262,8 @@ class HttpParticipantTest {
                     hungUp.countDown();
                   }
                 });
-        HttpParticipant participant = withLongTimeouts(endless.uri()).responseBytesMax(1000).build()) {
+        HttpParticipant participant =
+            withLongTimeouts(endless.uri()).responseBytesMax(1000).build()) {
       assertThat(participant.call(Refs.ref(Phase.TRY), BODY))
           .isEqualTo(new Verdict.Unknown("IOException: an answer of more than 1000 bytes"));
       assertThat(hungUp.await(60, TimeUnit.SECONDS)).isTrue();
@@ -270,7 +275,8 @@ class HttpParticipantTest {
   private static Verdict boundedBy(int bytesMax, String body) throws IOException {
     String head = "HTTP/1.1 200 OK\r\nContent-Length: " + body.length() + "\r\n\r\n";
     try (RawServer server = RawServer.responding(head + body);
-        HttpParticipant participant = withLongTimeouts(server.uri()).responseBytesMax(bytesMax).build()) {
+        HttpParticipant participant =
+            withLongTimeouts(server.uri()).responseBytesMax(bytesMax).build()) {
       return participant.call(Refs.ref(Phase.TRY), BODY);
     }
   }
@@ -365,9 +371,7 @@ class HttpParticipantTest {
     }
   }
 
-  /**
-   * Returns a builder whose timeouts are long enough for an overloaded machine.
-   */
+  /** Returns a builder whose timeouts are long enough for an overloaded machine. */
   static HttpParticipantBuilder withLongTimeouts(URI base) {
     Duration timeout = Duration.ofSeconds(60);
     return HttpParticipant.builder(base).connectTimeout(timeout).timeout(timeout);

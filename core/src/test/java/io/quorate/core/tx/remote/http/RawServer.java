@@ -16,13 +16,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * A socket server that responds with arbitrary bytes, for testing malformed and truncated HTTP responses.
+ * A socket server that responds with arbitrary bytes, for testing malformed and truncated HTTP
+ * responses.
  */
 final class RawServer implements AutoCloseable {
 
-  /**
-   * Handles a connection after a complete request has been read.
-   */
+  /** Handles a connection after a complete request has been read. */
   @FunctionalInterface
   interface Answer {
     void to(Socket socket, OutputStream out) throws IOException;
@@ -39,9 +38,7 @@ final class RawServer implements AutoCloseable {
     Thread.ofVirtual().start(this::accept);
   }
 
-  /**
-   * Returns a server that responds with this text and then closes the connection.
-   */
+  /** Returns a server that responds with this text and then closes the connection. */
   static RawServer responding(String text) throws IOException {
     return new RawServer((socket, out) -> out.write(text.getBytes(ISO_8859_1)));
   }

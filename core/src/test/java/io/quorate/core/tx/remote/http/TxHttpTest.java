@@ -245,9 +245,7 @@ class TxHttpTest {
     assertThat(raw(chunks)).doesNotContain("HTTP/1.1 200").doesNotContain("reached");
   }
 
-  /**
-   * Sends a raw request, half-closes the socket and returns the response.
-   */
+  /** Sends a raw request, half-closes the socket and returns the response. */
   private String raw(String request) throws IOException {
     try (Socket socket =
         new Socket(InetAddress.getLoopbackAddress(), server.getAddress().getPort())) {

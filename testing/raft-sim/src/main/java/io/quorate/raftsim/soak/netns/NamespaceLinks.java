@@ -80,6 +80,7 @@ public final class NamespaceLinks implements Links {
 
   /**
    * Cleans up after earlier runs that were killed, and creates a bridge without nodes.
+   *
    * @throws IOException if namespaces cannot be created on this machine; nothing is left behind
    */
   public static NamespaceLinks make() throws IOException {
@@ -169,9 +170,7 @@ public final class NamespaceLinks implements Links {
     return new PeerAddress(address(node), PORT);
   }
 
-  /**
-   * Does nothing, because every node listens on the same fixed port.
-   */
+  /** Does nothing, because every node listens on the same fixed port. */
   @Override
   public void listens(long node, int port) {}
 
@@ -241,9 +240,7 @@ public final class NamespaceLinks implements Links {
     return "namespaces";
   }
 
-  /**
-   * Deletes the namespaces. If that fails, a later run deletes them.
-   */
+  /** Deletes the namespaces. If that fails, a later run deletes them. */
   @Override
   public void close() {
     lock.lock();

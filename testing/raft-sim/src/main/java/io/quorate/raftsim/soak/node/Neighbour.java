@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A noisy neighbour: a second, single-node group that writes heavily to the server's shared log and is then dropped.
+ * A noisy neighbour: a second, single-node group that writes heavily to the server's shared log and
+ * is then dropped.
  */
 final class Neighbour implements StateMachine {
   private static final int GROUP = 1;

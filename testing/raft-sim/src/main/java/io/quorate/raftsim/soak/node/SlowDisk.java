@@ -32,7 +32,9 @@ public final class SlowDisk implements ForwardingDisk {
   }
 
   /**
-   * Delays each fsync that starts from now on. If the delay is removed, waiting fsyncs continue immediately.
+   * Delays each fsync that starts from now on. If the delay is removed, waiting fsyncs continue
+   * immediately.
+   *
    * @param by the delay; 0 for none
    */
   public void delay(Duration by) {
@@ -45,9 +47,7 @@ public final class SlowDisk implements ForwardingDisk {
     }
   }
 
-  /**
-   * Sets whether {@link #usableBytes} reports a full disk instead of the actual free space.
-   */
+  /** Sets whether {@link #usableBytes} reports a full disk instead of the actual free space. */
   public void full(boolean value) {
     isFull = value;
   }

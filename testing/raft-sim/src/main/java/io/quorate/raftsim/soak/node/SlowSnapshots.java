@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A dynamic proxy for a transport that can slow down its snapshot transfers.
+ *
  * @param pauseMillis the delay before each chunk is read
  */
 record SlowSnapshots(Transport transport, AtomicLong pauseMillis) implements InvocationHandler {

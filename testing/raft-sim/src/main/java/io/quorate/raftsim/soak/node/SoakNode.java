@@ -44,8 +44,9 @@ import java.util.stream.Stream;
  * that it had acknowledged. It reads commands from standard input: {@code full true|false}, {@code
  * snapshots MILLISECONDS} for {@link SlowSnapshots}, {@code neighbour} for a {@link Neighbour},
  * {@code slow MILLISECONDS} delays each fsync of the log, and {@code peers PEER=HOST:PORT,...}
- * replaces the addresses of the other nodes. The end of standard input means that the parent process has exited, so this one exits immediately, without closing anything. Exit code {@value #STOPPED}: the node has
- * stopped by itself.
+ * replaces the addresses of the other nodes. The end of standard input means that the parent
+ * process has exited, so this one exits immediately, without closing anything. Exit code {@value
+ * #STOPPED}: the node has stopped by itself.
  *
  * @hidden
  */
@@ -59,9 +60,7 @@ public final class SoakNode {
 
   private static final int ORPHANED = 3;
 
-  /**
-   * The listen backlog, which must hold the clients that connect while this process is paused.
-   */
+  /** The listen backlog, which must hold the clients that connect while this process is paused. */
   private static final int CLIENTS_MAX = 4096;
 
   /**
@@ -74,9 +73,7 @@ public final class SoakNode {
 
   private SoakNode() {}
 
-  /**
-   * Runs a node; the arguments are described in the class documentation.
-   */
+  /** Runs a node; the arguments are described in the class documentation. */
   public static void main(String[] arguments) throws IOException {
     long self = Long.parseLong(arguments[0]);
     Path directory = Path.of(arguments[1]);

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 
 final class LinkProxyTest {
   /**
-   * How long to wait to confirm that nothing is delivered. A working link would deliver much sooner.
+   * How long to wait to confirm that nothing is delivered. A working link would deliver much
+   * sooner.
    */
   private static final int SILENT_MILLIS = 200;
 

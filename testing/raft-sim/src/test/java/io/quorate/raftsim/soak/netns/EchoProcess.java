@@ -12,14 +12,15 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 
 /**
- * An echo server and client that runs in a node's network namespace. The arguments are {@code LISTEN-HOST PORT OTHER-HOST}. Each line of standard input is a timeout in milliseconds: the process sends one byte to the other host, always over the same connection, and prints whether an echo arrived in time.
+ * An echo server and client that runs in a node's network namespace. The arguments are {@code
+ * LISTEN-HOST PORT OTHER-HOST}. Each line of standard input is a timeout in milliseconds: the
+ * process sends one byte to the other host, always over the same connection, and prints whether an
+ * echo arrived in time.
  */
 public final class EchoProcess {
   private EchoProcess() {}
 
-  /**
-   * Runs the process until its standard input is closed.
-   */
+  /** Runs the process until its standard input is closed. */
   public static void main(String[] arguments) throws IOException {
     int port = Integer.parseInt(arguments[1]);
     ServerSocket listener = new ServerSocket();
@@ -28,7 +29,9 @@ public final class EchoProcess {
     BufferedReader in = new BufferedReader(new InputStreamReader(System.in, US_ASCII));
     System.out.println("ready");
     Socket connection = null;
-    for (String timeoutMillis = in.readLine(); timeoutMillis != null; timeoutMillis = in.readLine()) {
+    for (String timeoutMillis = in.readLine();
+        timeoutMillis != null;
+        timeoutMillis = in.readLine()) {
       if (connection == null) {
         connection = new Socket(arguments[2], port);
         connection.setTcpNoDelay(true);

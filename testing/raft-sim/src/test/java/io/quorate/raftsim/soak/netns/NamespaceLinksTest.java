@@ -18,13 +18,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests packet loss, isolation and cleanup with two nodes in real network namespaces.
- */
+/** Tests packet loss, isolation and cleanup with two nodes in real network namespaces. */
 @Tag("long")
 final class NamespaceLinksTest {
   /**
-   * How long to wait to confirm that nothing is delivered. A working link would deliver much sooner.
+   * How long to wait to confirm that nothing is delivered. A working link would deliver much
+   * sooner.
    */
   private static final int SILENT_MILLIS = 200;
 
@@ -52,7 +51,8 @@ final class NamespaceLinksTest {
   private BufferedReader caller(long node, long other) throws IOException {
     List<String> command = new ArrayList<>(links.at(node));
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), EchoProcess.class.getName()));
+    command.addAll(
+        List.of("-cp", System.getProperty("java.class.path"), EchoProcess.class.getName()));
     command.add(links.bind(node).host());
     command.add(Integer.toString(links.bind(node).port()));
     command.add(requireNonNull(links.peers(node).get(other)).host());

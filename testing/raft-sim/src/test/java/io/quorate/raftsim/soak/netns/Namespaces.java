@@ -4,14 +4,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 
-/**
- * A JUnit assumption for tests that need network namespaces.
- */
+/** A JUnit assumption for tests that need network namespaces. */
 public final class Namespaces {
   private Namespaces() {}
 
   /**
-   * Skips the calling test unless root privileges, {@code ip}, {@code nft} and bridges are available.
+   * Skips the calling test unless root privileges, {@code ip}, {@code nft} and bridges are
+   * available.
    */
   public static void assumeAvailable() {
     String why = "";

@@ -18,7 +18,8 @@ final class RunMarkTest {
   @TempDir Path folder;
 
   /**
-   * A process that simulates another run: it takes a lock file, prints its name, and waits to be killed.
+   * A process that simulates another run: it takes a lock file, prints its name, and waits to be
+   * killed.
    */
   static final class OtherRun {
     private OtherRun() {}
