@@ -48,6 +48,9 @@ final class ClassificationRules {
 
   /** Returns rules that ask this classifier before all others. */
   ClassificationRules with(Classifier first) {
+    if (classifiers.isEmpty()) {
+      return new ClassificationRules(List.of(first));
+    }
     List<Classifier> all = new ArrayList<>(classifiers);
     all.addFirst(first);
     return new ClassificationRules(List.copyOf(all));
@@ -91,10 +94,10 @@ final class ClassificationRules {
   }
 
   private @Nullable Classification custom(List<? extends @Nullable Object> outcomes) {
-    for (Classifier classifier : classifiers) {
+    for (int i = 0; i < classifiers.size(); i++) {
       try {
-        for (Object outcome : outcomes) {
-          Classification found = classifier.classify(outcome);
+        for (int j = 0; j < outcomes.size(); j++) {
+          Classification found = classifiers.get(i).classify(outcomes.get(j));
           if (found != null) {
             return found;
           }

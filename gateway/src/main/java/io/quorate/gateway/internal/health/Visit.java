@@ -55,7 +55,7 @@ public final class Visit {
 
   /** Reports a response that is not a server error. */
   public void succeeded() {
-    if (!isCounted.getAndSet(true)) {
+    if (!isCounted.get() && !isCounted.getAndSet(true)) {
       endpoint.succeeded(this);
     }
   }

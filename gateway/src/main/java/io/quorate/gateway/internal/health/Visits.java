@@ -2,8 +2,8 @@ package io.quorate.gateway.internal.health;
 
 import io.quorate.resilience.Classification;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -18,7 +18,10 @@ public final class Visits {
   public record Choice<E>(E endpoint, Visit visit) {}
 
   private final BooleanSupplier isClientSlower;
-  private final List<Visit> visits = new CopyOnWriteArrayList<>();
+  private final AtomicReference<@Nullable Link> latest = new AtomicReference<>();
+
+  /** The visits so far, latest first. Most requests have only one. */
+  private record Link(Visit visit, @Nullable Link earlier) {}
 
   /** Creates the state of a request whose timeouts may be the client's fault. */
   public Visits(BooleanSupplier isClientSlower) {
@@ -34,14 +37,10 @@ public final class Visits {
    * @param all the candidates, including those that the load balancer keeps in reserve
    */
   public <E> Choice<E> select(Supplier<E> next, List<E> all, Function<E, EndpointHealth> health) {
-    Function<E, Choice<E>> choose =
-        each ->
-            new Choice<>(
-                each,
-                new Visit(health.apply(each), () -> all.stream().map(health), isClientSlower));
+
     Choice<E> tried = null;
     for (int i = 0; i < DRAWS_MAX; i++) {
-      Choice<E> drawn = choose.apply(next.get());
+      Choice<E> drawn = choose(all, health, next.get());
       if (!hasTried(drawn.visit.endpoint())) {
         if (isAdmitted(drawn.visit)) {
           return begin(drawn);
@@ -54,29 +53,41 @@ public final class Visits {
       return begin(tried);
     }
     for (E each : all) {
-      Choice<E> other = choose.apply(each);
+      Choice<E> other = choose(all, health, each);
       if (isAdmitted(other.visit)) {
         return begin(other);
       }
     }
-    return begin(choose.apply(all.get(ThreadLocalRandom.current().nextInt(all.size()))));
+    return begin(choose(all, health, all.get(ThreadLocalRandom.current().nextInt(all.size()))));
+  }
+
+  private <E> Choice<E> choose(List<E> all, Function<E, EndpointHealth> health, E endpoint) {
+    return new Choice<>(
+        endpoint,
+        new Visit(health.apply(endpoint), () -> all.stream().map(health), isClientSlower));
   }
 
   private boolean hasTried(EndpointHealth endpoint) {
-    return !visits.isEmpty() && visits.stream().anyMatch(each -> each.endpoint().equals(endpoint));
+    for (Link link = latest.get(); link != null; link = link.earlier()) {
+      if (link.visit().endpoint().equals(endpoint)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean isAdmitted(Visit visit) {
-    return !visit.wasEjected() || (visits.isEmpty() && visit.endpoint().admits(visit));
+    return !visit.wasEjected() || (latest.get() == null && visit.endpoint().admits(visit));
   }
 
   private <E> Choice<E> begin(Choice<E> choice) {
-    visits.add(choice.visit);
+    latest.updateAndGet(earlier -> new Link(choice.visit, earlier));
     return choice;
   }
 
   private @Nullable Visit last() {
-    return visits.isEmpty() ? null : visits.getLast();
+    Link link = latest.get();
+    return link == null ? null : link.visit();
   }
 
   /**
