@@ -73,7 +73,7 @@ final class Http2Exchange extends Exchange {
   }
 
   void onClosed(ResetBudget resets) {
-    resets.streamClosed(!isResponseComplete, ticker.nanos() - begunNanos);
+    resets.streamClosed(!isResponseComplete, isResponseComplete ? 0 : ticker.nanos() - begunNanos);
     receiveWindow.release();
     unsent.unreserve();
     if (linger != null) {
@@ -119,9 +119,7 @@ final class Http2Exchange extends Exchange {
   @Override
   void acceptMore(int bytes) {
     try {
-      if (!isRequestComplete
-          && !isResponseComplete
-          && receiveWindow.consume(bytes, ticker.nanos())) {
+      if (!isRequestComplete && !isResponseComplete && receiveWindow.consume(bytes, ticker)) {
         owner.flushSoon();
       }
     } catch (Http2Exception e) {
