@@ -12,7 +12,9 @@ import java.sql.SQLException;
 import java.util.List;
 import javax.sql.DataSource;
 
-/** A log that can be joined and whose appends are measured; all else passes through. */
+/**
+ * A {@link MeteredLog} that also delegates the methods of {@link JoinableLog}.
+ */
 final class MeteredJoinableLog extends MeteredLog implements JoinableLog {
   private final JoinableLog log;
 

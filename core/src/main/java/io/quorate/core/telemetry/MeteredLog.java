@@ -18,7 +18,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A log whose appends are measured. All else passes through. */
+/**
+ * A log decorator that records the duration of each append.
+ */
 sealed class MeteredLog implements TransactionLog permits MeteredJoinableLog {
   private final TransactionLog log;
   private final TxMetrics metrics;

@@ -12,7 +12,9 @@ import java.util.Objects;
 public final class ScopeVersion {
   private ScopeVersion() {}
 
-  /** That of the jar which holds a class; {@code unknown} outside of a jar. */
+  /**
+   * Returns the version of the jar that contains a class, or {@code unknown} if there is none.
+   */
   public static String of(Class<?> type) {
     return Objects.requireNonNullElse(type.getPackage().getImplementationVersion(), "unknown");
   }

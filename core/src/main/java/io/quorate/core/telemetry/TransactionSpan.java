@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransactionSpan {
 
-  /** A call that has not been answered. */
+  /**
+   * A call in flight, with its span.
+   */
   record OpenCall(BranchRef ref, Span span, Context context, long startedNanos) {}
 
   private record Slot(String branch, Phase phase) {}
@@ -29,19 +31,22 @@ final class TransactionSpan {
   private final Span span;
   private final Context context;
 
-  /** When the transaction began; {@code null} where it did not begin in this process. */
+  /**
+   * When the transaction began, or {@code null} if it was recovered from the log.
+   */
   private final @Nullable Long beganNanos;
 
   private final Map<Slot, OpenCall> calls = new HashMap<>();
-  private boolean over;
+  private boolean hasEnded;
 
-  /** Why it ends with its last open call; {@code null} where it does not. */
+  /**
+   * Why the transaction was parked, or {@code null}. If set, the span ends with its last open call.
+   */
   private @Nullable String parked;
 
   /**
-   * Begins with a span that is open.
-   *
-   * @param context has {@code span} as its span
+   * Wraps a span that has been started.
+   * @param context a context whose current span is {@code span}
    */
   TransactionSpan(
       @Nullable ProtocolId protocol, Span span, Context context, @Nullable Long beganNanos) {
@@ -71,20 +76,22 @@ final class TransactionSpan {
     return beganNanos;
   }
 
-  boolean isOver() {
+  boolean hasEnded() {
     lock.lock();
     try {
-      return over;
+      return hasEnded;
     } finally {
       lock.unlock();
     }
   }
 
-  /** Opens a call. An open call of the same branch and phase has been abandoned. */
+  /**
+   * Registers a call, and ends the span of an earlier call of the same branch and phase as abandoned.
+   */
   void open(OpenCall call) {
     lock.lock();
     try {
-      if (over) {
+      if (hasEnded) {
         abandon(call);
         return;
       }
@@ -97,7 +104,9 @@ final class TransactionSpan {
     }
   }
 
-  /** Takes the open call that {@code ref} names; {@code null} where it is not open (any more). */
+  /**
+   * Removes and returns an open call, or returns {@code null} if that call is not open.
+   */
   @Nullable OpenCall close(BranchRef ref) {
     lock.lock();
     try {
@@ -137,21 +146,23 @@ final class TransactionSpan {
   }
 
   private void endIfParked() {
-    if (!over && parked != null && calls.isEmpty()) {
+    if (!hasEnded && parked != null && calls.isEmpty()) {
       span.setAttribute(TxAttributes.ERROR_TYPE, "parked");
       span.setStatus(StatusCode.ERROR, parked);
       end("parked");
     }
   }
 
-  /** Ends the span and what is open below it. Idempotent. */
+  /**
+   * Ends the span and the spans of its open calls. Idempotent.
+   */
   void end(String outcome) {
     lock.lock();
     try {
-      if (over) {
+      if (hasEnded) {
         return;
       }
-      over = true;
+      hasEnded = true;
       calls.values().forEach(TransactionSpan::abandon);
       calls.clear();
       span.setAttribute(TxAttributes.OUTCOME, outcome);

@@ -9,9 +9,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest {@link TransactionSpan} of each transaction that has not ended, up to a bound: beyond
- * it, the one that began longest ago is no longer followed. The spans of parked transactions have
- * ended, and are kept for the link from the next one.
+ * A bounded map from each unfinished transaction to its latest {@link TransactionSpan}. When it is full, the oldest span is ended and evicted. The span of a parked transaction stays in the map after it has ended, so that the next span can link to it. Thread-safe.
  */
 final class TransactionSpans {
   private final ReentrantLock lock = new ReentrantLock();
@@ -31,26 +29,26 @@ final class TransactionSpans {
     }
   }
 
-  void put(TxId tx, TransactionSpan stretch) {
-    List<TransactionSpan> left = new ArrayList<>(1);
+  void put(TxId tx, TransactionSpan span) {
+    List<TransactionSpan> evicted = new ArrayList<>(1);
     lock.lock();
     try {
-      // Removed first, so that the order is by when the stretch began.
+      // Removed first, so that the insertion order is the order in which the spans began.
       TransactionSpan before = byTx.remove(tx);
       if (before != null) {
-        left.add(before);
+        evicted.add(before);
       }
-      byTx.put(tx, stretch);
+      byTx.put(tx, span);
       if (byTx.size() > max) {
         var eldest = byTx.entrySet().iterator();
-        left.add(eldest.next().getValue());
+        evicted.add(eldest.next().getValue());
         eldest.remove();
       }
     } finally {
       lock.unlock();
     }
-    // Outside of the lock: the end of a span may run an exporter.
-    left.forEach(TransactionSpans::leave);
+    // Outside the lock, because ending a span may run an exporter.
+    evicted.forEach(TransactionSpans::endAsLeft);
   }
 
   @Nullable TransactionSpan remove(TxId tx) {
@@ -62,20 +60,22 @@ final class TransactionSpans {
     }
   }
 
-  /** Leaves all of them. */
+  /**
+   * Ends and removes all spans.
+   */
   void clear() {
-    List<TransactionSpan> left;
+    List<TransactionSpan> evicted;
     lock.lock();
     try {
-      left = List.copyOf(byTx.values());
+      evicted = List.copyOf(byTx.values());
       byTx.clear();
     } finally {
       lock.unlock();
     }
-    left.forEach(TransactionSpans::leave);
+    evicted.forEach(TransactionSpans::endAsLeft);
   }
 
-  private static void leave(TransactionSpan stretch) {
-    stretch.end("left");
+  private static void endAsLeft(TransactionSpan span) {
+    span.end("left");
   }
 }

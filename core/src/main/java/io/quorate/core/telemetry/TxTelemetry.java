@@ -67,7 +67,7 @@ public final class TxTelemetry implements CallScope, HandoverObserver, AutoClose
   private final TxMetrics metrics;
   private final Ticker ticker;
   private final Function<TxId, SpanContext> origins;
-  private final TransactionSpans stretches = new TransactionSpans(FOLLOWED_MAX);
+  private final TransactionSpans spans = new TransactionSpans(FOLLOWED_MAX);
 
   private TxTelemetry(
       OpenTelemetry openTelemetry, Ticker ticker, Function<TxId, SpanContext> origins) {
@@ -110,7 +110,7 @@ public final class TxTelemetry implements CallScope, HandoverObserver, AutoClose
       case TxEvent.RetryScheduled retry -> retryScheduled(retry);
       case TxEvent.WaitingForLock waiting -> waitingForLock(waiting);
       case TxEvent.Decided decided ->
-          mark(
+          addEvent(
               decided.tx(),
               "quorate.tx.decided",
               Attributes.builder()
@@ -126,7 +126,7 @@ public final class TxTelemetry implements CallScope, HandoverObserver, AutoClose
   private void began(TxEvent.Began began) {
     metrics.started(began.protocol());
     SpanBuilder span = span(began.tx(), began.protocol()).setParent(Context.current());
-    follow(began.tx(), began.protocol(), span, Context.current(), ticker.nanos());
+    track(began.tx(), began.protocol(), span, Context.current(), ticker.nanos());
   }
 
   private void recovered(TxEvent.Recovered recovered) {
@@ -137,20 +137,20 @@ public final class TxTelemetry implements CallScope, HandoverObserver, AutoClose
             .setParent(parent)
             .setAttribute(TxAttributes.RECOVERED, true)
             .setAttribute("quorate.tx.records", (long) recovered.records());
-    TransactionSpan before = stretches.get(recovered.tx());
+    TransactionSpan before = spans.get(recovered.tx());
     SpanContext link = before != null ? before.spanContext() : origins.apply(recovered.tx());
     if (link.isValid()) {
       span.addLink(link);
     }
-    // The time before it was recovered does not count.
-    follow(recovered.tx(), recovered.protocol(), span, parent, null);
+    // A recovered transaction has no start time on this ticker, so no duration is recorded.
+    track(recovered.tx(), recovered.protocol(), span, parent, null);
   }
 
   private void resolved(TxEvent.Resolved resolved) {
     TxId tx = resolved.tx();
     resumed(tx);
     String action = resolved.resolution().action().name().toLowerCase(Locale.ROOT);
-    mark(
+    addEvent(
         tx,
         "quorate.tx.resolved",
         Attributes.builder()
@@ -161,12 +161,12 @@ public final class TxTelemetry implements CallScope, HandoverObserver, AutoClose
 
   /** The transaction's open span, or a new one linked to the previous one. */
   private @Nullable TransactionSpan resumed(TxId tx) {
-    TransactionSpan before = stretches.get(tx);
-    if (before == null || !before.isOver()) {
+    TransactionSpan before = spans.get(tx);
+    if (before == null || !before.hasEnded()) {
       return before;
     }
     SpanBuilder span = span(tx, before.protocol()).setNoParent().addLink(before.spanContext());
-    return follow(tx, before.protocol(), span, Context.root(), before.beganNanos());
+    return track(tx, before.protocol(), span, Context.root(), before.beganNanos());
   }
 
   private SpanBuilder span(TxId tx, @Nullable ProtocolId protocol) {
@@ -181,43 +181,43 @@ public final class TxTelemetry implements CallScope, HandoverObserver, AutoClose
         .setAttribute(TxAttributes.VERSION, (long) protocol.version());
   }
 
-  private TransactionSpan follow(
+  private TransactionSpan track(
       TxId tx,
       @Nullable ProtocolId protocol,
       SpanBuilder builder,
       Context parent,
       @Nullable Long beganNanos) {
     Span span = builder.startSpan();
-    TransactionSpan stretch = new TransactionSpan(protocol, span, parent.with(span), beganNanos);
-    stretches.put(tx, stretch);
-    return stretch;
+    TransactionSpan txSpan = new TransactionSpan(protocol, span, parent.with(span), beganNanos);
+    spans.put(tx, txSpan);
+    return txSpan;
   }
 
   private void called(TxEvent.Called called) {
     BranchRef ref = called.ref();
-    TransactionSpan stretch = resumed(called.tx());
-    if (stretch == null) {
+    TransactionSpan txSpan = resumed(called.tx());
+    if (txSpan == null) {
       return;
     }
     Span span =
         tracer
             .spanBuilder(TxMetrics.phase(ref) + " " + ref.branch())
             .setSpanKind(SpanKind.CLIENT)
-            .setParent(stretch.context())
+            .setParent(txSpan.context())
             .setAttribute(TxAttributes.ID, called.tx().value())
             .setAttribute(TxAttributes.BRANCH, ref.branch())
             .setAttribute(TxAttributes.PHASE, TxMetrics.phase(ref))
             .setAttribute(TxAttributes.ATTEMPT, (long) ref.attempt())
             .setAttribute(TxAttributes.EPOCH, ref.epoch().number())
             .startSpan();
-    Context context = stretch.context().with(span);
-    stretch.open(new TransactionSpan.OpenCall(ref, span, context, ticker.nanos()));
+    Context context = txSpan.context().with(span);
+    txSpan.open(new TransactionSpan.OpenCall(ref, span, context, ticker.nanos()));
   }
 
   private void answered(TxEvent.Answered answered) {
-    TransactionSpan stretch = stretches.get(answered.tx());
-    TransactionSpan.OpenCall call = stretch == null ? null : stretch.close(answered.ref());
-    if (stretch == null || call == null) {
+    TransactionSpan txSpan = spans.get(answered.tx());
+    TransactionSpan.OpenCall call = txSpan == null ? null : txSpan.close(answered.ref());
+    if (txSpan == null || call == null) {
       return;
     }
     String verdict =
@@ -232,8 +232,8 @@ public final class TxTelemetry implements CallScope, HandoverObserver, AutoClose
     if (errorType != null) {
       call.span().setAttribute(TxAttributes.ERROR_TYPE, errorType);
     }
-    metrics.answered(
-        stretch.protocol(),
+    metrics.callFinished(
+        txSpan.protocol(),
         answered.ref(),
         verdict,
         errorType,
@@ -242,7 +242,9 @@ public final class TxTelemetry implements CallScope, HandoverObserver, AutoClose
     call.span().end();
   }
 
-  /** A verdict has an exception as its text, which begins with the name of the class. */
+  /**
+   * Returns the {@code error.type}. The cause of an unknown verdict may begin with an exception class.
+   */
   private static @Nullable String errorType(Verdict verdict) {
     if (verdict instanceof Verdict.Unknown(String cause)) {
       Matcher thrown = CLASS_NAME.matcher(cause);
@@ -258,7 +260,7 @@ public final class TxTelemetry implements CallScope, HandoverObserver, AutoClose
 
   private void retryScheduled(TxEvent.RetryScheduled retry) {
     metrics.retried(protocolOf(retry.tx()), retry.ref());
-    mark(
+    addEvent(
         retry.tx(),
         "quorate.tx.retry",
         Attributes.builder()
@@ -271,7 +273,7 @@ public final class TxTelemetry implements CallScope, HandoverObserver, AutoClose
 
   private void waitingForLock(TxEvent.WaitingForLock waiting) {
     metrics.waitedForLock(protocolOf(waiting.tx()));
-    mark(
+    addEvent(
         waiting.tx(),
         "quorate.tx.lock.wait",
         Attributes.builder()
@@ -282,7 +284,7 @@ public final class TxTelemetry implements CallScope, HandoverObserver, AutoClose
 
   private void parked(TxEvent.Parked parked) {
     metrics.parked(protocolOf(parked.tx()), parked.branch());
-    mark(
+    addEvent(
         parked.tx(),
         "quorate.tx.parked",
         Attributes.builder()
@@ -290,22 +292,22 @@ public final class TxTelemetry implements CallScope, HandoverObserver, AutoClose
             .put("quorate.tx.why", parked.why())
             .put("quorate.tx.attempts", (long) parked.attempts())
             .build());
-    TransactionSpan stretch = stretches.get(parked.tx());
-    if (stretch != null) {
-      stretch.park(parked.branch() + ": " + parked.why());
+    TransactionSpan txSpan = spans.get(parked.tx());
+    if (txSpan != null) {
+      txSpan.park(parked.branch() + ": " + parked.why());
     }
   }
 
   private void ended(TxEvent.Ended ended) {
     String outcome = ended.done() ? "done" : "undone";
-    TransactionSpan stretch = stretches.remove(ended.tx());
-    Long beganNanos = stretch == null ? null : stretch.beganNanos();
+    TransactionSpan txSpan = spans.remove(ended.tx());
+    Long beganNanos = txSpan == null ? null : txSpan.beganNanos();
     metrics.ended(
-        stretch == null ? null : stretch.protocol(),
+        txSpan == null ? null : txSpan.protocol(),
         outcome,
         beganNanos == null ? -1 : ticker.nanos() - beganNanos);
-    if (stretch != null) {
-      stretch.end(outcome);
+    if (txSpan != null) {
+      txSpan.end(outcome);
     }
   }
 
@@ -316,22 +318,22 @@ public final class TxTelemetry implements CallScope, HandoverObserver, AutoClose
    */
   @Override
   public void onHandover(TxId tx) {
-    TransactionSpan span = stretches.get(tx);
-    if (span != null && !span.isOver()) {
+    TransactionSpan span = spans.get(tx);
+    if (span != null && !span.hasEnded()) {
       span.end("left");
     }
   }
 
-  private void mark(TxId tx, String name, Attributes attributes) {
-    TransactionSpan stretch = stretches.get(tx);
-    if (stretch != null) {
-      stretch.span().addEvent(name, attributes);
+  private void addEvent(TxId tx, String name, Attributes attributes) {
+    TransactionSpan txSpan = spans.get(tx);
+    if (txSpan != null) {
+      txSpan.span().addEvent(name, attributes);
     }
   }
 
   private @Nullable ProtocolId protocolOf(TxId tx) {
-    TransactionSpan stretch = stretches.get(tx);
-    return stretch == null ? null : stretch.protocol();
+    TransactionSpan txSpan = spans.get(tx);
+    return txSpan == null ? null : txSpan.protocol();
   }
 
   private static double seconds(Duration duration) {
@@ -344,8 +346,8 @@ public final class TxTelemetry implements CallScope, HandoverObserver, AutoClose
    */
   public TraceHeaders traceHeaders() {
     return ref -> {
-      TransactionSpan stretch = stretches.get(ref.tx());
-      return stretch == null ? Map.of() : TraceHeaders.of(stretch.contextOf(ref));
+      TransactionSpan txSpan = spans.get(ref.tx());
+      return txSpan == null ? Map.of() : TraceHeaders.of(txSpan.contextOf(ref));
     };
   }
 
@@ -357,8 +359,8 @@ public final class TxTelemetry implements CallScope, HandoverObserver, AutoClose
 
   @Override
   public Scope around(BranchRef ref) {
-    TransactionSpan stretch = stretches.get(ref.tx());
-    return entered(stretch == null ? Context.current() : stretch.contextOf(ref));
+    TransactionSpan txSpan = spans.get(ref.tx());
+    return entered(txSpan == null ? Context.current() : txSpan.contextOf(ref));
   }
 
   @SuppressWarnings("MustBeClosedChecker") // Closed by the caller that opened the scope.
@@ -425,7 +427,7 @@ public final class TxTelemetry implements CallScope, HandoverObserver, AutoClose
    */
   @Override
   public void close() {
-    stretches.clear();
+    spans.clear();
   }
 
   /** A registration of gauges, which are reported until it is closed. */

@@ -24,7 +24,9 @@ public record BranchRef(
   /** The maximum length of a branch name, in characters. */
   public static final int BRANCH_LENGTH_MAX = 64;
 
-  /** Between transaction and branch in a key. No branch has it, so no two branches share a key. */
+  /**
+   * Separates the ID from the branch in a key. Branch names exclude it, so keys are unambiguous.
+   */
   private static final char KEY_SEPARATOR = '#';
 
   public BranchRef {

@@ -2,7 +2,9 @@ package io.quorate.core.tx;
 
 import static java.util.Objects.requireNonNull;
 
-/** The rule that ids and branch names share. */
+/**
+ * Validates transaction IDs, branch names and owner names.
+ */
 final class Names {
   private Names() {}
 

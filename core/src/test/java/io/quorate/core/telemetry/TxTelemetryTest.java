@@ -142,7 +142,7 @@ class TxTelemetryTest {
   }
 
   @Test
-  void a_refusal_is_business_and_not_an_error() {
+  void a_refusal_is_not_a_span_error() {
     BranchRef stock = ref("stock", Phase.TRY, 1);
     on(began(), called(stock), answered(stock, new Verdict.No("sold out")));
     assertThat(span("try stock").getStatus()).isEqualTo(StatusData.unset());
@@ -152,7 +152,7 @@ class TxTelemetryTest {
   }
 
   @Test
-  void not_knowing_and_a_conflict_are_errors_with_their_cause() {
+  void unknown_and_conflict_verdicts_are_span_errors_with_their_cause() {
     BranchRef stock = ref("stock", Phase.CANCEL, 1);
     BranchRef pay = ref("pay", Phase.CANCEL, 1);
     on(
@@ -172,7 +172,7 @@ class TxTelemetryTest {
   }
 
   @Test
-  void a_recovered_transaction_links_to_where_it_began_and_does_not_pretend_to_go_on() {
+  void a_recovered_transaction_gets_a_root_span_that_links_to_its_origin() {
     origin =
         SpanContext.create(
             "0123456789abcdef0123456789abcdef",
@@ -196,15 +196,15 @@ class TxTelemetryTest {
   }
 
   @Test
-  void a_recovery_in_the_same_process_ends_the_stretch_before_it_and_links_to_it() {
+  void a_recovery_in_the_same_process_ends_the_previous_span_and_links_to_it() {
     BranchRef stock = ref("stock", Phase.TRY, 1);
     on(began(), called(stock), new TxEvent.Recovered(TX, ORDER, 2), new TxEvent.Ended(TX, true));
-    List<SpanData> stretches = all("saga place-order");
-    assertThat(stretches).hasSize(2);
-    assertThat(stretches.get(0).getAttributes().get(TxAttributes.OUTCOME)).isEqualTo("left");
-    assertThat(stretches.get(1).getLinks())
+    List<SpanData> txSpans = all("saga place-order");
+    assertThat(txSpans).hasSize(2);
+    assertThat(txSpans.get(0).getAttributes().get(TxAttributes.OUTCOME)).isEqualTo("left");
+    assertThat(txSpans.get(1).getLinks())
         .extracting(LinkData::getSpanContext)
-        .containsExactly(stretches.get(0).getSpanContext());
+        .containsExactly(txSpans.get(0).getSpanContext());
     assertThat(span("try stock").getAttributes().get(TxAttributes.VERDICT)).isEqualTo("abandoned");
     on(answered(stock, ok()));
     assertThat(all("try stock")).as("a late answer changes nothing").hasSize(1);
@@ -245,7 +245,7 @@ class TxTelemetryTest {
   }
 
   @Test
-  void a_sibling_called_after_the_parking_is_traced_in_a_stretch_of_its_own() {
+  void a_call_after_parking_is_traced_under_a_new_transaction_span() {
     BranchRef pay = ref("pay", Phase.CANCEL, 1);
     on(began(), new TxEvent.Parked(TX, "stock", "reset", 9), called(pay), answered(pay, ok()));
     telemetry.close();
@@ -255,7 +255,7 @@ class TxTelemetryTest {
   }
 
   @Test
-  void a_call_that_is_made_again_ends_the_one_given_up() {
+  void a_retry_ends_the_span_of_the_abandoned_attempt() {
     BranchRef first = ref("stock", Phase.TRY, 1);
     BranchRef second = ref("stock", Phase.TRY, 2);
     on(
@@ -271,7 +271,7 @@ class TxTelemetryTest {
   }
 
   @Test
-  void metrics_tell_protocol_branch_and_outcome() {
+  void metrics_have_protocol_branch_and_outcome_attributes() {
     BranchRef stock = ref("stock", Phase.TRY, 1);
     on(
         began(),
@@ -307,7 +307,7 @@ class TxTelemetryTest {
   }
 
   @Test
-  void what_only_the_log_knows_is_asked_for_until_the_watch_is_closed() {
+  void gauges_are_reported_until_the_watch_is_closed() {
     try (TxTelemetry.Watch watch = telemetry.watch(() -> 3, () -> Duration.ofMillis(1500))) {
       assertThat(point("quorate.tx.parked").longValue()).isEqualTo(3);
       MetricData lag = metric("quorate.tx.recovery.lag");
@@ -340,7 +340,7 @@ class TxTelemetryTest {
   }
 
   @Test
-  void the_number_of_transactions_followed_is_bounded_and_all_are_counted() {
+  void the_number_of_tracked_transactions_is_bounded_but_all_are_counted() {
     int many = TxTelemetry.FOLLOWED_MAX + 5;
     for (int i = 0; i < many; i++) {
       telemetry.on(new TxEvent.Began(new TxId("t" + i), ORDER));
@@ -357,7 +357,7 @@ class TxTelemetryTest {
   }
 
   @Test
-  void events_of_many_transactions_may_come_at_once() throws Exception {
+  void events_of_concurrent_transactions_are_all_recorded() throws Exception {
     List<Callable<Void>> tasks = new ArrayList<>();
     for (int i = 0; i < 64; i++) {
       TxId tx = new TxId("t" + i);
@@ -396,7 +396,7 @@ class TxTelemetryTest {
   }
 
   @Test
-  void an_append_is_measured_by_force_and_failure() throws Exception {
+  void append_durations_are_recorded_by_durability_and_error_type() throws Exception {
     FakeLog fake = new FakeLog(nanos);
     var log = telemetry.log(fake);
     log.append(Epoch.NONE, List.of(fake.record(false), fake.record(true)));

@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A transaction within another one. */
+/**
+ * Tests the conversion of a nested transaction's outcome into a participant's verdict.
+ */
 class OutcomeTest {
   private static final TxId TX = new TxId("inner/1");
 
@@ -16,7 +18,7 @@ class OutcomeTest {
   }
 
   @Test
-  void as_a_branch_it_says_what_it_knows_and_no_more() {
+  void each_outcome_converts_to_the_matching_verdict() {
     assertThat(((Verdict.Ok) verdict(new Outcome.Done<>(TX, "ab"))).result()).hasSize(2);
     assertThat(verdict(new Outcome.Undone<>(TX, "too dear"))).isEqualTo(new Verdict.No("too dear"));
     assertThat(verdict(new Outcome.Pending<>(TX, Outcome.Direction.FORWARD, List.of())))

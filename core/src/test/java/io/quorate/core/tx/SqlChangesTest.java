@@ -21,7 +21,7 @@ final class SqlChangesTest {
         "update t set id = 1; commit",
         "delete from t where id = 1 RETURNING id",
       })
-  void what_is_not_one_change_is_refused(String sql) {
+  void anything_but_a_single_insert_update_or_delete_is_rejected(String sql) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> SqlChanges.change(sql))
         .withMessageContaining("sql: \"" + sql + "\" (expected: one insert, update or delete");
@@ -34,12 +34,12 @@ final class SqlChangesTest {
         "\n  update t\n  set returning_customer = true",
         "delete from t -- all of it",
       })
-  void one_change_is_taken(String sql) {
+  void a_single_insert_update_or_delete_is_accepted(String sql) {
     assertThatNoException().isThrownBy(() -> SqlChanges.change(sql));
   }
 
   @Test
-  void only_a_statement_can_refuse() {
+  void or_refuse_requires_a_preceding_statement() {
     assertThatIllegalStateException().isThrownBy(() -> SqlChanges.none().orRefuse("no"));
   }
 }

@@ -7,16 +7,15 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A series of calls that were {@linkplain Verdict.Unknown#notSent not sent} or found an earlier one
- * {@linkplain Verdict.Unknown#inProgress in progress}. They use up no attempt until the patience
- * has run out. Kept in memory only, so that an overloaded participant causes no writes to the log.
- *
+ * A series of calls that were {@linkplain Verdict.Unknown#notSent not sent} or found an earlier one {@linkplain Verdict.Unknown#inProgress in progress}. Such calls do not count as attempts during a retry window, which the API calls <i>patience</i>. The series is kept only in memory, so that an overloaded participant causes no writes to the log.
  * @param since when the series began; {@code null} if there is none
  * @param repeats the number of calls in it
  * @param wasSent whether a call may have reached the participant
  */
 public record Deferral(@Nullable Instant since, int repeats, boolean wasSent) {
-  /** The patience of a step or participant that sets none. */
+  /**
+   * The default retry window of a step or participant.
+   */
   public static final Duration PATIENCE = Duration.ofMinutes(1);
 
   /** Before the first response. */
@@ -31,7 +30,9 @@ public record Deferral(@Nullable Instant since, int repeats, boolean wasSent) {
   private static final Retry BACKOFF =
       Retry.exponential(Duration.ofMillis(50), Duration.ofSeconds(2));
 
-  /** Checks a patience that the application has set. */
+  /**
+   * Validates a retry window that the application has set.
+   */
   public static Duration requirePatience(String owner, Duration patience) {
     if (patience.isNegative() || patience.compareTo(PATIENCE_MAX) > 0) {
       throw new IllegalArgumentException(
@@ -45,12 +46,16 @@ public record Deferral(@Nullable Instant since, int repeats, boolean wasSent) {
     return verdict.isNotSent() || verdict.isInProgress();
   }
 
-  /** The ordinary unknown outcome that a verdict counts as when the patience has run out. */
+  /**
+   * Converts a verdict into an ordinary failed attempt, once the retry window has expired.
+   */
   public static Verdict.Unknown exhausted(Verdict.Unknown verdict) {
     return new Verdict.Unknown(GAVE_UP + verdict.cause());
   }
 
-  /** The state after an attempt with this cause, so that patience is not granted for each one. */
+  /**
+   * Returns the state after a failed attempt. An expired retry window does not start again.
+   */
   public static Deferral afterAttempt(String cause) {
     return cause.startsWith(GAVE_UP) ? EXHAUSTED : SENT;
   }
@@ -65,7 +70,9 @@ public record Deferral(@Nullable Instant since, int repeats, boolean wasSent) {
     return since != null && !wasSent;
   }
 
-  /** The backoff before the next call; {@code null} when the patience has run out. */
+  /**
+   * Returns the backoff before the next call, or {@code null} if the retry window has expired.
+   */
   public @Nullable Duration backoff(
       Verdict.Unknown verdict, Instant now, Duration patience, long seed) {
     if (since == null || !now.isBefore(since.plus(patience))) {

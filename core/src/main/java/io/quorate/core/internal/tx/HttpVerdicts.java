@@ -83,7 +83,7 @@ public final class HttpVerdicts {
 
   private static Duration pollAfter(Function<String, Optional<String>> headers) {
     String seconds = headers.apply(RETRY_AFTER).orElse("").strip();
-    // A date counts from the server's own, so that the clocks need not agree.
+    // A date is measured from the response's Date header, so that clock skew has no effect.
     Optional<Instant> until = date(headers.apply(RETRY_AFTER));
     Optional<Instant> now = date(headers.apply("Date"));
     if (until.isPresent() && now.isPresent()) {

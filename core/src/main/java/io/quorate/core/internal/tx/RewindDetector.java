@@ -30,7 +30,9 @@ import org.slf4j.Logger;
  * or there is other evidence, so a healthy log costs no query. Thread-safe.
  */
 public final class RewindDetector {
-  /** How far a repair raises the counter, to pass the lost tokens that only other processes saw. */
+  /**
+   * How far a repair raises the counter. The gap skips lost fencing tokens that were issued to other processes, which must never be issued again.
+   */
   public static final long TOKEN_GAP = 1_000_000;
 
   private static final int RECENT_APPENDS = 1 << 14;
@@ -53,8 +55,7 @@ public final class RewindDetector {
   }
 
   /**
-   * The knowledge from before a query. Responses can overtake each other, so a reading must not be
-   * compared with anything that was learned while its query was in flight.
+   * The detector's state before a query. Responses can arrive out of order, so comparing a reading with one that arrived while its query was in flight could report a false rewind.
    */
   public record Baseline(Reading highest, int audits) {}
 
@@ -90,9 +91,8 @@ public final class RewindDetector {
   private volatile @Nullable String evidence;
 
   /**
-   * Creates a detector that knows nothing yet.
-   *
-   * @param retention the time after which a finished transaction may be missing for a good reason
+   * Creates a detector without any readings.
+   * @param retention the time after which a finished transaction may have been purged
    */
   public RewindDetector(
       String shard, Storage storage, Ticker ticker, Duration retention, Logger logger) {

@@ -10,17 +10,23 @@ public final class UnstorableResultException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
   private static final String PREFIX = "the result cannot be stored: ";
 
-  /** Takes over the message of the exception that names the limit. */
+  /**
+   * Creates the exception with the message of its cause, which names the exceeded limit.
+   */
   public UnstorableResultException(RuntimeException cause) {
     super(cause.getMessage(), cause);
   }
 
-  /** The message names the limit. */
+  /**
+   * Creates the exception with a message that names the exceeded limit.
+   */
   public UnstorableResultException(String message) {
     super(message);
   }
 
-  /** The verdict of the call: it has had its effect, but the log cannot hold the proof. */
+  /**
+   * Returns the verdict for a call that has taken effect, but whose result cannot be recorded.
+   */
   public Verdict.Unknown toVerdict() {
     return new Verdict.Unknown(PREFIX + getMessage());
   }

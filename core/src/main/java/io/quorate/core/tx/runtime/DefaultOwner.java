@@ -6,10 +6,7 @@ import java.net.UnknownHostException;
 import java.security.SecureRandom;
 
 /**
- * The owner's name where none is given: {@code pid@host#} and eight hexadecimal digits drawn once
- * for each JVM. Process and host tell a person where to look; the digits tell two containers apart
- * that have the same process id and, on a shared network, the same host name. Two processes with
- * the same owner would take the log from each other immediately.
+ * Builds the default owner name: {@code pid@host#} followed by eight random hexadecimal digits. The process ID and host help an operator to find the process. The digits distinguish containers that have the same process ID and host name, which would otherwise fence each other.
  */
 final class DefaultOwner {
   private static final int DIGITS = 8;
@@ -20,13 +17,15 @@ final class DefaultOwner {
     return of(ProcessHandle.current().pid(), host(), new SecureRandom().nextInt());
   }
 
-  /** The name made of these; any host name becomes printable ASCII and is cut to what fits. */
-  static String of(long pid, String host, int drawn) {
+  /**
+   * Formats the name. The host name is converted to printable ASCII and truncated to fit.
+   */
+  static String of(long pid, String host, int random) {
     String process = pid + "@";
-    String digits = String.format("#%0" + DIGITS + "x", drawn);
-    int room = Epoch.OWNER_LENGTH_MAX - process.length() - digits.length();
-    StringBuilder printable = new StringBuilder(Math.min(room, host.length()));
-    for (int i = 0; i < host.length() && printable.length() < room; i++) {
+    String digits = String.format("#%0" + DIGITS + "x", random);
+    int hostLengthMax = Epoch.OWNER_LENGTH_MAX - process.length() - digits.length();
+    StringBuilder printable = new StringBuilder(Math.min(hostLengthMax, host.length()));
+    for (int i = 0; i < host.length() && printable.length() < hostLengthMax; i++) {
       char c = host.charAt(i);
       printable.append(c <= ' ' || c > '~' ? '-' : c);
     }
@@ -34,7 +33,7 @@ final class DefaultOwner {
   }
 
   private static String host() {
-    // The environment first: looking a name up may wait for a name server.
+    // The environment comes first, because a DNS lookup may block.
     for (String variable : new String[] {"HOSTNAME", "COMPUTERNAME"}) {
       String named = System.getenv(variable);
       if (named != null && !named.isBlank()) {
@@ -43,7 +42,7 @@ final class DefaultOwner {
     }
     try {
       return InetAddress.getLocalHost().getHostName();
-    } catch (UnknownHostException nameless) {
+    } catch (UnknownHostException unresolved) {
       return "";
     }
   }

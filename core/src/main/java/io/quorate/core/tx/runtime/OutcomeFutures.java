@@ -26,7 +26,7 @@ public final class OutcomeFutures {
   private OutcomeFutures() {}
 
   /**
-   * As {@code thenApply}; when the result is cancelled or times out, {@code source} is abandoned.
+   * Works like {@code thenApply}, and abandons {@code source} if the result is cancelled or times out.
    */
   public static <A, B> CompletableFuture<B> mapped(
       CompletableFuture<A> source, Function<A, B> map) {
@@ -112,7 +112,9 @@ public final class OutcomeFutures {
     }
   }
 
-  /** Without a stack trace, which would cost more than the rest of a poll. */
+  /**
+   * Marks an abandoned future. It has no stack trace, because callers that poll create many.
+   */
   private static final class Abandoned extends CompletionException {
     private static final long serialVersionUID = 1;
 

@@ -27,12 +27,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class Standby<C extends AutoCloseable> implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(Standby.class);
-  private static final Duration LOOK_EVERY = Duration.ofMillis(250);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   private final Callable<C> opener;
   private final Predicate<C> isRunning;
   private final BackgroundLoop loop =
-      new BackgroundLoop("quorate-standby", LOOK_EVERY, this::keepOpen, this::onFailure);
+      new BackgroundLoop("quorate-standby", POLL_INTERVAL, this::keepOpen, this::onFailure);
   private final AtomicReference<@Nullable C> open = new AtomicReference<>();
   private volatile String why = "it has not asked for the log yet";
   private volatile @Nullable Thread opening;
@@ -83,7 +83,7 @@ public final class Standby<C extends AutoCloseable> implements AutoCloseable {
       closeCoordinator();
       tryToOpen();
     }
-    return LOOK_EVERY;
+    return POLL_INTERVAL;
   }
 
   private void tryToOpen() throws Exception {

@@ -12,30 +12,32 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads transactions of a log without holding it. Thread-safe.
- *
+ * Reads the outcomes of transactions without acquiring their log. Thread-safe.
  * @hidden
  */
 @Internal
 public final class TransactionReader {
   private final Views views;
 
-  /** Reads by these protocols. */
+  /**
+   * Creates a reader that interprets records with the given protocols.
+   */
   public TransactionReader(TransactionLog log, List<? extends TransactionProtocol<?>> protocols) {
     List<TransactionProtocol<?>> all = List.copyOf(protocols);
     views = new Views(log, Epoch.NONE, () -> all, false);
   }
 
-  /** What is durably known of a transaction; empty where the log does not know the id. */
+  /**
+   * Returns the durable outcome of a transaction so far, or empty if the ID is unknown.
+   */
   public Optional<Outcome<byte[]>> outcome(TxId tx) {
     return views.outcome(tx, false, protocol -> false);
   }
 
   /**
-   * Checks that a start asks for the very transaction that has its id.
-   *
-   * @param history the records under that id
-   * @throws ReusedIdException when they are of another definition or input, or cannot be seen
+   * Checks that a repeated start has the same definition and input as the stored transaction.
+   * @param history the stored records with that ID
+   * @throws ReusedIdException if the definition or input differs, or {@code history} is empty
    */
   public static void requireSame(
       TransactionProtocol<?> protocol, TxId tx, List<LogRecord> history, byte[] input) {

@@ -16,9 +16,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Waiting for another owner's lease to run out. */
+/**
+ * Tests how opening a runtime waits for another owner's lease to expire.
+ */
 class AcquireWaitTest {
-  private final AtomicInteger asked = new AtomicInteger();
+  private final AtomicInteger attempts = new AtomicInteger();
   private Rig rig;
 
   @BeforeEach
@@ -38,7 +40,7 @@ class AcquireWaitTest {
             TransactionLog.class.getClassLoader(),
             new Class<?>[] {TransactionLog.class},
             (proxy, method, args) -> {
-              if (method.getName().equals("acquire") && asked.getAndIncrement() < times) {
+              if (method.getName().equals("acquire") && attempts.getAndIncrement() < times) {
                 throw new EpochHeldException("log", "ann", Duration.ofMillis(2));
               }
               return method.invoke(rig.log, args);
@@ -46,23 +48,23 @@ class AcquireWaitTest {
   }
 
   @Test
-  void it_asks_again_when_the_lease_should_have_run_out() throws Exception {
+  void acquisition_is_retried_when_the_lease_is_due_to_expire() throws Exception {
     RuntimeConfig config = Rig.QUICK.withAcquireWait(Duration.ofMinutes(1));
     assertThat(acquire(heldFor(3), config).number()).isEqualTo(1);
-    assertThat(asked).hasValue(4);
+    assertThat(attempts).hasValue(4);
   }
 
   @Test
-  void without_patience_it_fails_at_once_and_names_the_holder() {
+  void a_zero_wait_fails_immediately_and_names_the_holder() {
     RuntimeConfig config = Rig.QUICK.withAcquireWait(Duration.ZERO);
     assertThatThrownBy(() -> acquire(heldFor(3), config))
         .isInstanceOf(EpochHeldException.class)
         .hasMessageContaining("ann");
-    assertThat(asked).hasValue(1);
+    assertThat(attempts).hasValue(1);
   }
 
   @Test
-  void an_interrupt_ends_the_waiting_and_is_kept() {
+  void an_interrupt_ends_the_wait_and_its_status_is_preserved() {
     RuntimeConfig config = Rig.QUICK.withAcquireWait(Duration.ofMinutes(1));
     Thread.currentThread().interrupt();
     try {

@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is in force around participants' code, and what it cannot break. */
+/**
+ * Tests context propagation around participant calls, and the isolation of failing scopes.
+ */
 @Timeout(300)
 class CallScopeTest {
   @TempDir Path directory;
@@ -42,11 +44,13 @@ class CallScopeTest {
         });
   }
 
-  /** Notes what happens to it. */
-  private final class Noting implements CallScope {
+  /**
+   * Records when its scopes are entered and closed.
+   */
+  private final class RecordingScope implements CallScope {
     private final String name;
 
-    Noting(String name) {
+    RecordingScope(String name) {
       this.name = name;
     }
 
@@ -76,8 +80,8 @@ class CallScopeTest {
   }
 
   @Test
-  void each_surrounds_the_begin_and_the_call_and_they_nest() throws Exception {
-    RuntimeConfig config = Rig.QUICK.observedBy(new Noting("a")).observedBy(new Noting("b"));
+  void scopes_nest_around_the_begin_and_around_each_call() throws Exception {
+    RuntimeConfig config = Rig.QUICK.observedBy(new RecordingScope("a")).observedBy(new RecordingScope("b"));
     try (TransactionRuntime runtime = rig.open(config, relay())) {
       assertThat(get(start(runtime, "t", "1"))).isInstanceOf(Outcome.Done.class);
     }
@@ -86,8 +90,10 @@ class CallScopeTest {
         .containsSubsequence("a around leg-0", "b around leg-0", "works", "b closes", "a closes");
   }
 
-  /** Fails wherever it is asked. */
-  private static final class Failing implements CallScope {
+  /**
+   * Throws when it captures a context, opens a scope or closes one.
+   */
+  private static final class FailingScope implements CallScope {
     @Override
     public void on(TxEvent event) {}
 
@@ -108,10 +114,10 @@ class CallScopeTest {
   }
 
   @Test
-  void one_that_fails_hurts_neither_the_transaction_nor_the_others() throws Exception {
-    List<TxEvent> told = new CopyOnWriteArrayList<>();
+  void a_failing_scope_affects_neither_the_transaction_nor_other_scopes() throws Exception {
+    List<TxEvent> events = new CopyOnWriteArrayList<>();
     RuntimeConfig config =
-        Rig.QUICK.observedBy(new Failing()).observedBy(new Noting("b")).observedBy(told::add);
+        Rig.QUICK.observedBy(new FailingScope()).observedBy(new RecordingScope("b")).observedBy(events::add);
     try (TransactionRuntime runtime = rig.open(config, relay())) {
       assertThat(get(start(runtime, "t", "2"))).isInstanceOf(Outcome.Done.class);
     }
@@ -119,6 +125,6 @@ class CallScopeTest {
         .containsSubsequence("b enters", "b began", "b leaves")
         .containsSubsequence("b around leg-0", "works", "b closes")
         .containsSubsequence("b around leg-1", "works", "b closes");
-    assertThat(told).isNotEmpty();
+    assertThat(events).isNotEmpty();
   }
 }

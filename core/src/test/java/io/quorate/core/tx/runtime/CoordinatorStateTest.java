@@ -21,13 +21,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a coordinator says of itself, and when. */
+/**
+ * Tests the coordinator's state and the notifications that its listeners receive.
+ */
 @Timeout(300)
 @Tag("repeat")
 class CoordinatorStateTest {
   @TempDir Path directory;
   private Rig rig;
-  private final List<CoordinatorState> told = new CopyOnWriteArrayList<>();
+  private final List<CoordinatorState> notifications = new CopyOnWriteArrayList<>();
   private final RuntimeConfig watched =
       Rig.QUICK
           .withLease(Duration.ofSeconds(9))
@@ -35,7 +37,7 @@ class CoordinatorStateTest {
               state -> {
                 throw new AssertionError("a listener's own");
               })
-          .watchedBy(told::add);
+          .watchedBy(notifications::add);
 
   @BeforeEach
   void open() {
@@ -51,9 +53,9 @@ class CoordinatorStateTest {
     return rig.open(watched, Relay.of(ref -> Relay.ok()));
   }
 
-  private void letTheLoopTurn() {
-    int looks = rig.log.looks.get();
-    await().until(() -> rig.log.looks.get() >= looks + 5);
+  private void awaitMorePolls() {
+    int polls = rig.log.polls.get();
+    await().until(() -> rig.log.polls.get() >= polls + 5);
   }
 
   private static void awaitStatus(TransactionRuntime runtime, CoordinatorState.Status status) {
@@ -61,64 +63,64 @@ class CoordinatorStateTest {
   }
 
   @Test
-  void a_log_that_goes_away_and_comes_back_is_two_changes_however_often_it_was_asked()
+  void an_outage_causes_two_notifications_however_many_polls_fail()
       throws Exception {
     try (TransactionRuntime runtime = running()) {
       assertThat(runtime.state()).isEqualTo(new CoordinatorState(RUNNING, ""));
-      rig.log.away(true);
+      rig.log.unavailable(true);
       awaitStatus(runtime, LOG_AWAY);
       assertThat(runtime.state().why()).contains("away");
       assertThat(runtime.isRunning()).as("it takes work still").isTrue();
-      letTheLoopTurn();
-      rig.log.away(false);
+      awaitMorePolls();
+      rig.log.unavailable(false);
       awaitStatus(runtime, RUNNING);
-      letTheLoopTurn();
-      assertThat(told).extracting(CoordinatorState::status).containsExactly(LOG_AWAY, RUNNING);
+      awaitMorePolls();
+      assertThat(notifications).extracting(CoordinatorState::status).containsExactly(LOG_AWAY, RUNNING);
       assertThat(get(start(runtime, "a", "1"))).isInstanceOf(Outcome.Done.class);
     }
   }
 
   @Test
-  void a_renewal_that_fails_for_whatever_reason_is_told_and_repeated() throws Exception {
+  void a_failed_renewal_is_reported_and_retried() throws Exception {
     try (TransactionRuntime runtime = running()) {
       List<Throwable> failures =
           new ArrayList<>(
               List.of(new IllegalStateException("odd"), new StackOverflowError("deep")));
-      // The last one stays: time may pass for one renewal more than is waited for.
+      // The last failure repeats, because more renewals may run than the test waits for.
       rig.log.renewalsFail(
           () -> failures.size() > 1 ? failures.removeFirst() : failures.getFirst());
       rig.advanceUntil(Duration.ofSeconds(3), () -> rig.log.renewals.get() >= 2);
       awaitStatus(runtime, LOG_AWAY);
-      letTheLoopTurn();
+      awaitMorePolls();
       assertThat(runtime.state().status())
           .as("what is due could be read, but the lease is not renewed")
           .isEqualTo(LOG_AWAY);
       rig.log.renewalsFail(() -> null);
-      rig.advanceUntil(Duration.ofSeconds(3), () -> told.size() >= 2);
-      assertThat(told).extracting(CoordinatorState::status).containsExactly(LOG_AWAY, RUNNING);
-      assertThat(told.getFirst().why()).contains("odd");
+      rig.advanceUntil(Duration.ofSeconds(3), () -> notifications.size() >= 2);
+      assertThat(notifications).extracting(CoordinatorState::status).containsExactly(LOG_AWAY, RUNNING);
+      assertThat(notifications.getFirst().why()).contains("odd");
     }
   }
 
   @Test
-  void one_that_was_taken_over_says_so_once_and_for_all() throws Exception {
+  void a_fenced_coordinator_reports_stopped_exactly_once() throws Exception {
     TransactionRuntime runtime = running();
     rig.log.fenceAll();
     awaitStatus(runtime, STOPPED);
     assertThat(runtime.isRunning()).isFalse();
     assertThat(runtime.state().why()).contains("another coordinator has taken over");
     runtime.close();
-    assertThat(told).extracting(CoordinatorState::status).containsExactly(STOPPED);
+    assertThat(notifications).extracting(CoordinatorState::status).containsExactly(STOPPED);
   }
 
   @Test
-  void one_that_is_closed_has_stopped_and_can_be_opened_again() throws Exception {
+  void a_closed_coordinator_reports_stopped_and_its_log_can_be_reopened() throws Exception {
     TransactionRuntime first = running();
     first.close();
     assertThat(first.isRunning()).isFalse();
     assertThat(first.state())
         .isEqualTo(new CoordinatorState(STOPPED, "the coordinator was closed"));
-    assertThat(told).containsExactly(first.state());
+    assertThat(notifications).containsExactly(first.state());
     rig.reopenLog();
     try (TransactionRuntime second = running()) {
       assertThat(second.isRunning()).isTrue();
@@ -127,11 +129,11 @@ class CoordinatorStateTest {
   }
 
   @Test
-  void a_log_that_stays_away_ends_with_the_coordinator_as_stopped() throws Exception {
+  void closing_during_an_outage_reports_stopped() throws Exception {
     TransactionRuntime runtime = running();
-    rig.log.away(true);
+    rig.log.unavailable(true);
     awaitStatus(runtime, LOG_AWAY);
     runtime.close();
-    assertThat(told).extracting(CoordinatorState::status).containsExactly(LOG_AWAY, STOPPED);
+    assertThat(notifications).extracting(CoordinatorState::status).containsExactly(LOG_AWAY, STOPPED);
   }
 }

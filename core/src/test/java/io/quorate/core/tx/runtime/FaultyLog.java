@@ -24,38 +24,50 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A real log between which and its user things go wrong on command. */
+/**
+ * A log decorator that injects faults and counts calls.
+ */
 final class FaultyLog implements TransactionLog {
 
-  /** What goes wrong with an append. */
+  /**
+   * The faults that can be injected into an append.
+   */
   enum Fault {
     NONE,
-    /** The answer is lost, the records are not. */
+    /**
+     * The records are written, but the response is lost.
+     */
     LOST_ANSWER,
-    /** The answer is lost, and so are the records. */
+    /**
+     * The request is lost: nothing is written, and the result is reported as indeterminate.
+     */
     LOST_RECORDS,
     /** Nothing is written. */
     UNAVAILABLE,
     /** Another coordinator has taken over. */
     FENCED,
-    /** No room. */
+    /**
+     * The disk is full.
+     */
     FULL
   }
 
-  /** Chooses what goes wrong. */
+  /**
+   * Chooses the fault for each append.
+   */
   interface Plan {
     Fault faultAt(List<LogRecord> records);
   }
 
   private final TransactionLog real;
   private volatile Plan plan = records -> Fault.NONE;
-  private volatile boolean away;
+  private volatile boolean unavailable;
   private volatile boolean fencedElsewhere;
   private volatile Supplier<? extends @Nullable Throwable> renewalFailure = () -> null;
-  private volatile Supplier<? extends @Nullable Throwable> lookFailure = () -> null;
+  private volatile Supplier<? extends @Nullable Throwable> pollFailure = () -> null;
   private final Map<TxId, Supplier<? extends @Nullable Throwable>> unreadable =
       new ConcurrentHashMap<>();
-  final AtomicInteger looks = new AtomicInteger();
+  final AtomicInteger polls = new AtomicInteger();
   final Map<TxId, Integer> reads = new ConcurrentHashMap<>();
   final AtomicReference<Runnable> afterNextRead = new AtomicReference<>(() -> {});
   final AtomicInteger appends = new AtomicInteger();
@@ -70,12 +82,16 @@ final class FaultyLog implements TransactionLog {
     this.plan = plan;
   }
 
-  /** While away, nothing answers. */
-  void away(boolean away) {
-    this.away = away;
+  /**
+   * Starts or ends an outage, during which reads, appends and renewals fail.
+   */
+  void unavailable(boolean unavailable) {
+    this.unavailable = unavailable;
   }
 
-  /** Reading this transaction fails, until it heals. */
+  /**
+   * Makes reads of this transaction fail until {@link #heal} is called.
+   */
   void unreadable(TxId tx, Supplier<? extends Throwable> failure) {
     unreadable.put(tx, failure);
   }
@@ -84,14 +100,18 @@ final class FaultyLog implements TransactionLog {
     unreadable.remove(tx);
   }
 
-  /** Renewing fails with what this gives, unless that is {@code null}. */
+  /**
+   * Makes each renewal throw the supplied failure, unless that is {@code null}.
+   */
   void renewalsFail(Supplier<? extends @Nullable Throwable> failure) {
     renewalFailure = failure;
   }
 
-  /** Asking for what is due fails with what this gives, unless that is {@code null}. */
-  void looksFail(Supplier<? extends @Nullable Throwable> failure) {
-    lookFailure = failure;
+  /**
+   * Makes each poll for due transactions throw the supplied failure, unless that is {@code null}.
+   */
+  void pollsFail(Supplier<? extends @Nullable Throwable> failure) {
+    pollFailure = failure;
   }
 
   private static void failWith(@Nullable Throwable failure) {
@@ -103,13 +123,15 @@ final class FaultyLog implements TransactionLog {
     }
   }
 
-  /** Another coordinator has taken over: every epoch is an older one. */
+  /**
+   * Simulates a takeover by another coordinator, which fences every epoch.
+   */
   void fenceAll() {
     fencedElsewhere = true;
   }
 
-  private void requireThere() {
-    if (away) {
+  private void requireAvailable() {
+    if (unavailable) {
       refusals.incrementAndGet();
       throw new LogUnavailableException("away");
     }
@@ -130,7 +152,7 @@ final class FaultyLog implements TransactionLog {
   public void renew(Epoch epoch) throws FencedException {
     renewals.incrementAndGet();
     failWith(renewalFailure.get());
-    requireThere();
+    requireAvailable();
     requireNewest(epoch);
     real.renew(epoch);
   }
@@ -144,7 +166,7 @@ final class FaultyLog implements TransactionLog {
   public void append(Epoch epoch, List<LogRecord> records)
       throws FencedException, SequenceConflictException, LockHeldException, LogFullException {
     appends.incrementAndGet();
-    requireThere();
+    requireAvailable();
     requireNewest(epoch);
     switch (plan.faultAt(records)) {
       case NONE -> real.append(epoch, records);
@@ -162,7 +184,7 @@ final class FaultyLog implements TransactionLog {
 
   @Override
   public List<LogRecord> read(TxId tx) {
-    requireThere();
+    requireAvailable();
     reads.merge(tx, 1, Integer::sum);
     failWith(unreadable.getOrDefault(tx, () -> null).get());
     List<LogRecord> history = real.read(tx);
@@ -172,22 +194,22 @@ final class FaultyLog implements TransactionLog {
 
   @Override
   public Optional<TxHead> head(TxId tx) {
-    requireThere();
+    requireAvailable();
     return real.head(tx);
   }
 
   @Override
   public List<TxHead> due(Epoch epoch, int limit) throws FencedException {
-    looks.incrementAndGet();
-    requireThere();
-    failWith(lookFailure.get());
+    polls.incrementAndGet();
+    requireAvailable();
+    failWith(pollFailure.get());
     requireNewest(epoch);
     return real.due(epoch, limit);
   }
 
   @Override
   public List<TxHead> list(Set<TxHead.Status> statuses, @Nullable TxId after, int limit) {
-    requireThere();
+    requireAvailable();
     return real.list(statuses, after, limit);
   }
 

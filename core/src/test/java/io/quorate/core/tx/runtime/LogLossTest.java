@@ -35,7 +35,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The log does not answer, answers late, or belongs to somebody else by now. */
+/**
+ * Tests the runtime under log outages, indeterminate appends, fencing and shutdown.
+ */
 @Tag("repeat")
 class LogLossTest {
   @TempDir Path directory;
@@ -52,7 +54,7 @@ class LogLossTest {
     rig.close();
   }
 
-  private Relay willing() {
+  private Relay succeeding() {
     return Relay.of(
         ref -> {
           called.add(ref.branch());
@@ -61,10 +63,10 @@ class LogLossTest {
   }
 
   @Test
-  void an_append_without_an_answer_is_read_back_and_happens_once() throws Exception {
+  void an_indeterminate_append_is_read_back_and_written_exactly_once() throws Exception {
     List<FaultyLog.Fault> faults =
         List.of(FaultyLog.Fault.LOST_ANSWER, FaultyLog.Fault.LOST_RECORDS);
-    try (TransactionRuntime runtime = rig.open(willing())) {
+    try (TransactionRuntime runtime = rig.open(succeeding())) {
       for (FaultyLog.Fault fault : faults) {
         for (int at = 0; at < 4; at++) {
           called.clear();
@@ -86,47 +88,47 @@ class LogLossTest {
   }
 
   @Test
-  void while_the_log_is_away_callers_hear_pending_and_it_goes_on_when_the_log_is_back()
+  void callers_get_pending_during_an_outage_and_the_transaction_resumes_afterwards()
       throws Exception {
-    CountDownLatch out = new CountDownLatch(1);
+    CountDownLatch callStarted = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     Relay relay =
         Relay.of(
             ref -> {
               called.add(ref.branch() + "#" + ref.attempt());
-              out.countDown();
+              callStarted.countDown();
               await(go);
               return Relay.ok();
             });
     try (TransactionRuntime runtime = rig.open(relay)) {
-      var answer = start(runtime, "a", "2");
-      await(out);
-      rig.log.away(true);
+      var result = start(runtime, "a", "2");
+      await(callStarted);
+      rig.log.unavailable(true);
       go.countDown();
-      assertThat(get(answer)).isInstanceOf(Outcome.Pending.class);
+      assertThat(get(result)).isInstanceOf(Outcome.Pending.class);
       int refused = rig.log.refusals.get();
       await("further polls of the log").until(() -> rig.log.refusals.get() >= refused + 3);
-      rig.log.away(false);
+      rig.log.unavailable(false);
       assertThat(get(start(runtime, "a", "2"))).isInstanceOf(Outcome.Done.class);
       assertThat(rig.log.read(tx("a"))).hasSize(3);
     }
   }
 
   @Test
-  void a_caller_that_asks_for_a_change_while_the_log_is_lost_is_told_so() throws Exception {
-    CountDownLatch out = new CountDownLatch(2);
+  void a_cancellation_fails_if_the_log_is_unavailable_or_the_coordinator_is_fenced() throws Exception {
+    CountDownLatch callStarted = new CountDownLatch(2);
     CountDownLatch go = new CountDownLatch(1);
     Relay relay =
         Relay.of(
             ref -> {
-              out.countDown();
+              callStarted.countDown();
               await(go);
               return Relay.ok();
             });
     try (TransactionRuntime runtime = rig.open(relay)) {
       var a = start(runtime, "a", "1");
       var b = start(runtime, "b", "1");
-      await(out);
+      await(callStarted);
       rig.log.plan(records -> FaultyLog.Fault.UNAVAILABLE);
       assertThatThrownBy(() -> get(runtime.cancel(tx("a"), "why not")))
           .cause()
@@ -142,14 +144,14 @@ class LogLossTest {
   }
 
   @Test
-  void once_fenced_it_stops_says_pending_and_interrupts_its_calls() throws Exception {
-    CountDownLatch out = new CountDownLatch(2);
+  void a_fenced_runtime_stops_returns_pending_and_interrupts_its_calls() throws Exception {
+    CountDownLatch callStarted = new CountDownLatch(2);
     CountDownLatch interrupted = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     Relay relay =
         Relay.of(
             ref -> {
-              out.countDown();
+              callStarted.countDown();
               if (ref.tx().equals(tx("trigger"))) {
                 await(go);
                 return Relay.ok();
@@ -164,7 +166,7 @@ class LogLossTest {
     TransactionRuntime runtime = rig.open(relay);
     var trigger = start(runtime, "trigger", "1");
     var other = start(runtime, "other", "1");
-    await(out);
+    await(callStarted);
     rig.log.acquire("somebody-else", Duration.ofSeconds(10));
     go.countDown();
     assertThat(get(trigger)).isInstanceOf(Outcome.Pending.class);
@@ -181,50 +183,50 @@ class LogLossTest {
   }
 
   @Test
-  void a_renewal_that_is_fenced_stops_it_and_one_that_fails_is_repeated() throws Exception {
-    CountDownLatch out = new CountDownLatch(1);
+  void a_failed_renewal_is_retried_but_a_fenced_one_stops_the_runtime() throws Exception {
+    CountDownLatch callStarted = new CountDownLatch(1);
     Relay stuck =
         Relay.of(
             ref -> {
-              out.countDown();
+              callStarted.countDown();
               await(new CountDownLatch(1));
               return Relay.ok();
             });
     RuntimeConfig config =
         Rig.QUICK.withLease(Duration.ofSeconds(9)).withPollInterval(Duration.ofMinutes(1));
     TransactionRuntime runtime = rig.open(config, stuck);
-    var answer = start(runtime, "a", "1");
-    await(out);
-    rig.log.away(true);
+    var result = start(runtime, "a", "1");
+    await(callStarted);
+    rig.log.unavailable(true);
     rig.advanceUntil(Duration.ofSeconds(3), () -> rig.log.renewals.get() >= 3);
-    rig.log.away(false);
-    assertThat(answer).isNotDone();
+    rig.log.unavailable(false);
+    assertThat(result).isNotDone();
     rig.log.fenceAll();
     rig.advanceUntil(Duration.ofSeconds(3), runtime.engine().lifecycle()::isStopped);
-    assertThat(get(answer)).isInstanceOf(Outcome.Pending.class);
+    assertThat(get(result)).isInstanceOf(Outcome.Pending.class);
     runtime.close();
   }
 
   @Test
-  void closing_refuses_new_work_lets_calls_answer_and_writes_what_they_said() throws Exception {
-    CountDownLatch out = new CountDownLatch(1);
+  void closing_rejects_new_work_and_records_the_results_of_calls_in_flight() throws Exception {
+    CountDownLatch callStarted = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     Relay relay =
         Relay.of(
             ref -> {
-              out.countDown();
+              callStarted.countDown();
               await(go);
               return Relay.ok();
             });
     TransactionRuntime runtime = rig.open(relay);
-    var answer = start(runtime, "a", "1");
-    await(out);
+    var result = start(runtime, "a", "1");
+    await(callStarted);
     Thread closer = Thread.startVirtualThread(runtime::close);
     await().until(() -> !runtime.engine().lifecycle().isRunning());
     assertThatThrownBy(() -> start(runtime, "b", "1"))
         .isInstanceOf(CoordinatorStoppedException.class);
     go.countDown();
-    assertThat(get(answer)).isInstanceOf(Outcome.Done.class);
+    assertThat(get(result)).isInstanceOf(Outcome.Done.class);
     closer.join();
     runtime.close();
     assertThat(rig.log.read(tx("a"))).hasSize(2);
@@ -233,10 +235,11 @@ class LogLossTest {
   @Test
   void a_closed_runtime_starts_no_call_and_writes_nothing_more() throws Exception {
     int relays = 50;
-    CountDownLatch out = new CountDownLatch(relays);
+    CountDownLatch callStarted = new CountDownLatch(relays);
     AtomicBoolean closed = new AtomicBoolean();
     AtomicInteger late = new AtomicInteger();
-    // A relay makes many calls: it is all of them that have to be under way, not as many calls.
+    // Counts distinct transactions rather than calls, so that all of them have started before
+    // close.
     Set<TxId> seen = ConcurrentHashMap.newKeySet();
     Relay relay =
         Relay.of(
@@ -245,25 +248,25 @@ class LogLossTest {
                 late.incrementAndGet();
               }
               if (seen.add(ref.tx())) {
-                out.countDown();
+                callStarted.countDown();
               }
               return Relay.ok();
             });
-    RuntimeConfig hasty = Rig.QUICK.withCloseWait(Duration.ZERO);
-    TransactionRuntime runtime = rig.open(hasty, relay);
-    List<CompletableFuture<Outcome<byte[]>>> answers = new ArrayList<>();
+    RuntimeConfig noCloseWait = Rig.QUICK.withCloseWait(Duration.ZERO);
+    TransactionRuntime runtime = rig.open(noCloseWait, relay);
+    List<CompletableFuture<Outcome<byte[]>>> results = new ArrayList<>();
     for (int i = 0; i < relays; i++) {
-      answers.add(start(runtime, "r-" + i, "100000"));
+      results.add(start(runtime, "r-" + i, "100000"));
     }
-    await(out);
+    await(callStarted);
     runtime.close();
     closed.set(true);
     int appends = rig.log.appends.get();
     rig.reopenLog();
     assertThat(rig.log.appends).hasValue(0);
     assertThat(late).hasValue(0);
-    for (CompletableFuture<Outcome<byte[]>> answer : answers) {
-      assertThat(get(answer)).isInstanceOf(Outcome.Pending.class);
+    for (CompletableFuture<Outcome<byte[]>> result : results) {
+      assertThat(get(result)).isInstanceOf(Outcome.Pending.class);
     }
     assertThat(appends).isPositive();
     assertThat(rig.log.list(Set.of(io.quorate.core.tx.log.TxHead.Status.OPEN), null, 100))
@@ -271,19 +274,19 @@ class LogLossTest {
   }
 
   @Test
-  void an_interrupt_of_close_is_kept_and_close_completes() throws Exception {
-    CountDownLatch out = new CountDownLatch(1);
+  void close_completes_on_an_interrupted_thread_and_preserves_the_interrupt() throws Exception {
+    CountDownLatch callStarted = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     Relay relay =
         Relay.of(
             ref -> {
-              out.countDown();
+              callStarted.countDown();
               await(go);
               return Relay.ok();
             });
     TransactionRuntime runtime = rig.open(relay);
-    var answer = start(runtime, "a", "1");
-    await(out);
+    var result = start(runtime, "a", "1");
+    await(callStarted);
     AtomicBoolean kept = new AtomicBoolean();
     Thread closer =
         Thread.startVirtualThread(
@@ -296,37 +299,37 @@ class LogLossTest {
     assertThatThrownBy(() -> start(runtime, "b", "1"))
         .isInstanceOf(CoordinatorStoppedException.class);
     go.countDown();
-    assertThat(get(answer)).isInstanceOf(Outcome.Done.class);
+    assertThat(get(result)).isInstanceOf(Outcome.Done.class);
     closer.join();
     assertThat(kept).isTrue();
   }
 
   @Test
-  void a_writer_that_cannot_find_out_says_so_and_never_that_nothing_was_written() throws Exception {
+  void an_append_that_cannot_be_read_back_stays_indeterminate() throws Exception {
     Epoch epoch = rig.log.acquire("rig", Duration.ofSeconds(10));
     LogWriter writer =
         new LogWriter(
             rig.log,
             Retry.exponential(Duration.ofMillis(1), Duration.ofMillis(1)).attempts(3),
             delay -> {});
-    LogRecord begin = willing().enlist(tx("a"), input("1"), rig.log.now());
+    LogRecord begin = succeeding().enlist(tx("a"), input("1"), rig.log.now());
     rig.log.plan(
         records -> {
-          rig.log.away(true);
+          rig.log.unavailable(true);
           return FaultyLog.Fault.LOST_ANSWER;
         });
     assertThatThrownBy(() -> writer.append(epoch, List.of(begin)))
         .isInstanceOf(IndeterminateException.class);
-    rig.log.away(false);
+    rig.log.unavailable(false);
     assertThat(rig.log.read(tx("a"))).hasSize(1);
   }
 
   @Test
-  void a_writer_that_finds_somebody_elses_record_reports_the_conflict() throws Exception {
+  void reading_back_a_different_record_is_a_sequence_conflict() throws Exception {
     Epoch epoch = rig.log.acquire("rig", Duration.ofSeconds(10));
     LogWriter writer = new LogWriter(rig.log, LogWriter.READ_BACK, delay -> {});
-    LogRecord mine = willing().enlist(tx("a"), input("1"), rig.log.now());
-    LogRecord theirs = willing().enlist(tx("a"), input("2"), rig.log.now());
+    LogRecord mine = succeeding().enlist(tx("a"), input("1"), rig.log.now());
+    LogRecord theirs = succeeding().enlist(tx("a"), input("2"), rig.log.now());
     AtomicBoolean once = new AtomicBoolean();
     rig.log.plan(
         records -> {
@@ -346,7 +349,7 @@ class LogLossTest {
   }
 
   @Test
-  void after_the_log_came_back_nothing_was_called_more_often_than_it_had_to_be() throws Exception {
+  void a_call_is_repeated_only_if_its_result_could_not_be_recorded() throws Exception {
     ConcurrentHashMap<String, Integer> calls = new ConcurrentHashMap<>();
     Relay relay =
         Relay.of(
@@ -379,9 +382,9 @@ class LogLossTest {
   }
 
   @Test
-  void a_writer_does_not_take_an_equal_record_of_its_successor_for_its_own() throws Exception {
+  void reading_back_an_identical_record_of_a_successor_is_a_sequence_conflict() throws Exception {
     Epoch replaced = rig.log.acquire("rig", Duration.ofSeconds(10));
-    List<LogRecord> records = List.of(willing().enlist(tx("a"), input("1"), rig.log.now()));
+    List<LogRecord> records = List.of(succeeding().enlist(tx("a"), input("1"), rig.log.now()));
     rig.log.append(rig.log.acquire("rig", Duration.ofSeconds(10)), records);
     rig.log.plan(any -> FaultyLog.Fault.LOST_RECORDS);
     LogWriter writer = new LogWriter(rig.log, LogWriter.READ_BACK, delay -> {});

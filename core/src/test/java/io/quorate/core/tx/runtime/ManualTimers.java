@@ -7,9 +7,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Timers that a test moves. Tasks run on a thread of their own, in order. */
+/**
+ * Timers on a simulated clock that the test advances. Tasks run in order on a separate thread.
+ */
 public final class ManualTimers implements Timers {
-  /** Equal to itself only. */
+  /**
+   * A scheduled task. It is not a record, because cancellation compares by identity.
+   */
   private static final class Armed {
     private final long at;
     private final Runnable task;
@@ -49,7 +53,9 @@ public final class ManualTimers implements Timers {
     }
   }
 
-  /** How many tasks wait. */
+  /**
+   * Returns the number of scheduled tasks.
+   */
   public int waiting() {
     lock.lock();
     try {
@@ -59,7 +65,9 @@ public final class ManualTimers implements Timers {
     }
   }
 
-  /** Lets time pass and runs what becomes due, before it returns. */
+  /**
+   * Advances the clock, and returns when the tasks that became due have run.
+   */
   public void advance(Duration by) throws InterruptedException {
     List<Armed> due = new ArrayList<>();
     lock.lock();

@@ -33,7 +33,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What was left unfinished, and what waits for its time. */
+/**
+ * Tests that unfinished and due transactions are loaded from the log and resumed.
+ */
 @Tag("repeat")
 class RecoveryLoopTest {
   @TempDir Path directory;
@@ -64,46 +66,46 @@ class RecoveryLoopTest {
   }
 
   @Test
-  void what_a_process_left_unfinished_is_finished_by_the_next() throws Exception {
-    CountDownLatch out = new CountDownLatch(1);
+  void the_next_runtime_finishes_an_unfinished_transaction() throws Exception {
+    CountDownLatch inFlight = new CountDownLatch(1);
     Relay stuck =
         Relay.of(
             ref -> {
               if (ref.branch().equals("leg-0")) {
                 return Relay.ok();
               }
-              out.countDown();
+              inFlight.countDown();
               await(new CountDownLatch(1));
               return Relay.ok();
             });
     TransactionRuntime first = rig.open(Rig.QUICK.withCloseWait(Duration.ZERO), stuck);
-    var answer = start(first, "a", "3");
-    await(out);
+    var result = start(first, "a", "3");
+    await(inFlight);
     first.close();
-    assertThat(get(answer)).isInstanceOf(Outcome.Pending.class);
+    assertThat(get(result)).isInstanceOf(Outcome.Pending.class);
 
     rig.reopenLog();
     ConcurrentHashMap<String, Integer> calls = new ConcurrentHashMap<>();
-    Relay willing =
+    Relay succeeding =
         Relay.of(
             ref -> {
               calls.merge(ref.branch(), 1, Integer::sum);
               return Relay.ok();
             });
-    try (TransactionRuntime second = rig.open(willing)) {
+    try (TransactionRuntime second = rig.open(succeeding)) {
       assertThat(get(start(second, "a", "3"))).isInstanceOf(Outcome.Done.class);
       assertThat(calls).as("done legs are not run again").containsOnlyKeys("leg-1", "leg-2");
     }
   }
 
   @Test
-  void ten_thousand_are_taken_up_a_few_at_a_time_past_those_that_cannot_be() throws Exception {
+  void a_large_backlog_is_recovered_with_bounded_concurrency_despite_unreadable_entries() throws Exception {
     int open = 10_000;
     int recoveriesMax = 16;
     Epoch before = rig.log.acquire("rig", Duration.ofSeconds(10));
     Relay writer = Relay.of(ref -> Relay.ok());
     for (int i = 0; i < 150; i++) {
-      // The oldest of all, so that they stand in front.
+      // The unreadable transactions are the oldest, so every poll returns them first.
       byte[] body =
           switch (i % 3) {
             case 0 -> writer.enlist(tx("x"), input("not a number"), rig.log.now()).body();
@@ -121,18 +123,18 @@ class RecoveryLoopTest {
       rig.log.append(before, List.of(lazyBegin("open-" + i, body)));
     }
 
-    AtomicInteger out = new AtomicInteger();
-    AtomicInteger outMax = new AtomicInteger();
+    AtomicInteger inFlight = new AtomicInteger();
+    AtomicInteger inFlightMax = new AtomicInteger();
     CountDownLatch lastLegs = new CountDownLatch(open);
     CountDownLatch firstTwoCalls = new CountDownLatch(2);
     Relay counting =
         Relay.of(
             ref -> {
-              outMax.accumulateAndGet(out.incrementAndGet(), Math::max);
+              inFlightMax.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
               firstTwoCalls.countDown();
               await(firstTwoCalls);
-              LockSupport.parkNanos(1); // Lets others in, if others may be in.
-              out.decrementAndGet();
+              LockSupport.parkNanos(1); // Yields, so that a violation of the limit would show.
+              inFlight.decrementAndGet();
               if (ref.branch().equals("leg-1")) {
                 lastLegs.countDown();
               }
@@ -141,7 +143,7 @@ class RecoveryLoopTest {
     RuntimeConfig config = Rig.QUICK.withRecoveriesMax(recoveriesMax);
     try (TransactionRuntime runtime = rig.open(config, counting)) {
       await(lastLegs);
-      assertThat(outMax.get()).as("calls out at once").isBetween(2, recoveriesMax);
+      assertThat(inFlightMax.get()).as("calls out at once").isBetween(2, recoveriesMax);
       assertThat(get(start(runtime, "open-9999", "2"))).isInstanceOf(Outcome.Done.class);
       for (int i = 0; i < 3; i++) {
         TxId poisoned = tx("poisoned-" + i);
@@ -157,7 +159,7 @@ class RecoveryLoopTest {
   }
 
   @Test
-  void a_definition_that_was_not_registered_is_taken_up_once_it_is() throws Exception {
+  void a_transaction_resumes_once_its_definition_is_registered() throws Exception {
     Relay late = new Relay("late", 5, Duration.ofHours(1), ref -> Relay.ok());
     Epoch before = rig.log.acquire("rig", Duration.ofSeconds(10));
     rig.log.append(before, List.of(late.enlist(tx("a"), input("1"), rig.log.now())));
@@ -178,7 +180,7 @@ class RecoveryLoopTest {
   }
 
   @Test
-  void one_that_rests_for_long_leaves_memory_and_is_taken_up_when_due() throws Exception {
+  void a_transaction_in_a_long_backoff_is_evicted_and_reloaded_when_due() throws Exception {
     CountDownLatch first = new CountDownLatch(1);
     CountDownLatch second = new CountDownLatch(1);
     Relay relay =
@@ -192,19 +194,19 @@ class RecoveryLoopTest {
               return Relay.ok();
             });
     try (TransactionRuntime runtime = rig.open(relay)) {
-      var answer = start(runtime, "a", "1");
+      var result = start(runtime, "a", "1");
       await(first);
       await().until(() -> runtime.engine().live().size() == 0);
       assertThat(rig.log.head(tx("a")).orElseThrow().due()).isNotNull();
-      assertThat(answer).isNotDone();
-      rig.advance(Relay.PAUSE);
+      assertThat(result).isNotDone();
+      rig.advance(Relay.BACKOFF);
       await(second);
-      assertThat(get(answer)).isInstanceOf(Outcome.Done.class);
+      assertThat(get(result)).isInstanceOf(Outcome.Done.class);
     }
   }
 
   @Test
-  void one_that_rests_in_memory_is_woken_by_its_timer() throws Exception {
+  void a_transaction_that_backs_off_in_memory_is_woken_by_its_timer() throws Exception {
     CountDownLatch first = new CountDownLatch(1);
     Relay relay =
         Relay.of(
@@ -212,20 +214,20 @@ class RecoveryLoopTest {
               first.countDown();
               return ref.attempt() == 1 ? new Verdict.Unknown("busy") : Relay.ok();
             });
-    RuntimeConfig patient =
+    RuntimeConfig noEviction =
         Rig.QUICK.withPutAsideAfter(Duration.ofHours(1)).withPollInterval(Duration.ofMinutes(1));
-    try (TransactionRuntime runtime = rig.open(patient, relay)) {
+    try (TransactionRuntime runtime = rig.open(noEviction, relay)) {
       int before = rig.timers.waiting();
-      var answer = start(runtime, "a", "1");
+      var result = start(runtime, "a", "1");
       await(first);
       await().until(() -> rig.log.read(tx("a")).size() >= 2 && rig.timers.waiting() != before);
-      rig.advance(Relay.PAUSE);
-      assertThat(get(answer)).isInstanceOf(Outcome.Done.class);
+      rig.advance(Relay.BACKOFF);
+      assertThat(get(result)).isInstanceOf(Outcome.Done.class);
     }
   }
 
   @Test
-  void a_start_joined_by_another_process_is_noticed() throws Exception {
+  void a_nudge_finds_a_start_that_was_written_outside_the_runtime() throws Exception {
     CountDownLatch done = new CountDownLatch(1);
     Set<TxId> ended = ConcurrentHashMap.newKeySet();
     Relay relay = signalling(ended, done);
@@ -239,10 +241,10 @@ class RecoveryLoopTest {
   }
 
   @Test
-  void those_at_work_do_not_hide_what_waits_behind_them() throws Exception {
+  void running_transactions_do_not_hide_other_due_ones_from_the_poll() throws Exception {
     int busy = 40;
-    CountDownLatch rested = new CountDownLatch(busy);
-    CountDownLatch atWork = new CountDownLatch(busy);
+    CountDownLatch firstAttempts = new CountDownLatch(busy);
+    CountDownLatch retries = new CountDownLatch(busy);
     CountDownLatch found = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     Relay relay =
@@ -253,31 +255,31 @@ class RecoveryLoopTest {
                 return Relay.ok();
               }
               if (ref.attempt() == 1) {
-                rested.countDown();
+                firstAttempts.countDown();
                 return new Verdict.Unknown("busy");
               }
-              atWork.countDown();
+              retries.countDown();
               await(go);
               return Relay.ok();
             });
     RuntimeConfig config = Rig.QUICK.withRecoveriesMax(1).withPutAsideAfter(Duration.ofHours(1));
     try (TransactionRuntime runtime = rig.open(config, relay)) {
-      List<CompletableFuture<?>> answers = new ArrayList<>();
+      List<CompletableFuture<?>> results = new ArrayList<>();
       for (int i = 0; i < busy; i++) {
-        answers.add(start(runtime, "busy-" + i, "1"));
+        results.add(start(runtime, "busy-" + i, "1"));
       }
-      await(rested);
+      await(firstAttempts);
       for (int i = 0; i < busy; i++) {
         TxId id = tx("busy-" + i);
         await().until(() -> rig.log.read(id).size() >= 2);
       }
-      // Their time comes, they are at work again, and the log still calls them due.
-      rig.advanceUntil(Relay.PAUSE, () -> atWork.getCount() == 0);
+      // The retries start and block. The log still lists these transactions as due.
+      rig.advanceUntil(Relay.BACKOFF, () -> retries.getCount() == 0);
       assertThat(rig.log.due(runtime.epoch(), 100)).hasSize(busy);
       rig.log.append(
           runtime.epoch(), List.of(relay.enlist(tx("joined"), input("1"), rig.log.now())));
       await(found);
-      assertThat(answers).noneMatch(CompletableFuture::isDone);
+      assertThat(results).noneMatch(CompletableFuture::isDone);
       go.countDown();
     }
   }

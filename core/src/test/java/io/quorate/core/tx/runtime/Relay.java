@@ -32,15 +32,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The smallest protocol that asks everything of a runtime: legs that run one after the other, each
- * retried when unknown, parked after {@code attemptsMax}. Its input is how many legs there are, and
- * optionally the name of a lock, as in {@code "3"} or {@code "3 sku"}.
+ * A minimal protocol for testing the runtime. Like a relay race, it runs a number of steps, called legs, in sequence. A leg with an unknown outcome is retried, and is parked after {@code attemptsMax} attempts. The input is the number of legs and an optional lock name, such as {@code "3"} or {@code "3 sku"}.
  */
 public final class Relay implements TransactionProtocol<Relay.State> {
-  static final Duration PAUSE = Duration.ofSeconds(10);
+  static final Duration BACKOFF = Duration.ofSeconds(10);
 
-  /** Where a relay is. */
-  public enum Mood {
+  /**
+   * The status of a transaction. {@code RESTING} means that it is waiting for a retry.
+   */
+  public enum Status {
     RUNNING,
     RESTING,
     PARKED,
@@ -48,7 +48,9 @@ public final class Relay implements TransactionProtocol<Relay.State> {
     UNDONE
   }
 
-  /** One relay. */
+  /**
+   * The state of one transaction.
+   */
   public record State(
       TxId tx,
       Epoch epoch,
@@ -57,8 +59,8 @@ public final class Relay implements TransactionProtocol<Relay.State> {
       int done,
       int attempts,
       int seq,
-      Mood mood) {
-    State with(Mood next, int moreDone, int attemptsNow) {
+      Status status) {
+    State with(Status next, int moreDone, int attemptsNow) {
       return new State(tx, epoch, startedAt, legs, done + moreDone, attemptsNow, seq + 1, next);
     }
   }
@@ -77,8 +79,7 @@ public final class Relay implements TransactionProtocol<Relay.State> {
   }
 
   /**
-   * Parked after five attempts. Its calls outlast every test that lets time pass until something
-   * has happened.
+   * Creates a protocol with five attempts, and a call timeout that no test's simulated time reaches.
    */
   static Relay of(Function<BranchRef, Verdict> participant) {
     return new Relay("relay", 5, Duration.ofDays(10_000), participant);
@@ -100,7 +101,7 @@ public final class Relay implements TransactionProtocol<Relay.State> {
     Set<String> locks =
         words.length > 1 && !busyLocks.containsKey(words[1]) ? Set.of(words[1]) : Set.of();
     LogRecord begin = record(tx, 0, Kind.BEGIN, null, locks, beginBody(input));
-    State state = new State(tx, epoch, now, Integer.parseInt(words[0]), 0, 1, 1, Mood.RUNNING);
+    State state = new State(tx, epoch, now, Integer.parseInt(words[0]), 0, 1, 1, Status.RUNNING);
     return new Transition<>(
         state, List.of(begin), List.of(new Effect.Emit(new TxEvent.Began(tx, id)), call(state)));
   }
@@ -153,14 +154,14 @@ public final class Relay implements TransactionProtocol<Relay.State> {
       throw new UnreadableHistoryException("input: " + input + " (expected: a number of legs)");
     }
     State state =
-        new State(begin.tx(), recovery.epoch(), recovery.now(), legs, 0, 1, 1, Mood.RUNNING);
+        new State(begin.tx(), recovery.epoch(), recovery.now(), legs, 0, 1, 1, Status.RUNNING);
     for (LogRecord next : recovery.history().subList(1, recovery.history().size())) {
       state = fold(state, new String(next.body(), US_ASCII));
     }
     List<Effect> recovered =
         List.of(new Effect.Emit(new TxEvent.Recovered(begin.tx(), id, recovery.history().size())));
     Instant due = recovery.history().getLast().due();
-    return switch (state.mood()) {
+    return switch (state.status()) {
       case RUNNING ->
           new Transition<>(state, List.of(), List.of(recovered.getFirst(), call(state)));
       case RESTING ->
@@ -173,12 +174,12 @@ public final class Relay implements TransactionProtocol<Relay.State> {
 
   private static State fold(State state, String fact) {
     return switch (fact) {
-      case "leg" -> state.with(Mood.RUNNING, 1, 1);
-      case "rest" -> state.with(Mood.RESTING, 0, state.attempts() + 1);
-      case "park" -> state.with(Mood.PARKED, 0, state.attempts());
-      case "again" -> state.with(Mood.RUNNING, 0, 1);
-      case "done" -> state.with(Mood.DONE, 1, 1);
-      default -> state.with(Mood.UNDONE, 0, 1);
+      case "leg" -> state.with(Status.RUNNING, 1, 1);
+      case "rest" -> state.with(Status.RESTING, 0, state.attempts() + 1);
+      case "park" -> state.with(Status.PARKED, 0, state.attempts());
+      case "again" -> state.with(Status.RUNNING, 0, 1);
+      case "done" -> state.with(Status.DONE, 1, 1);
+      default -> state.with(Status.UNDONE, 0, 1);
     };
   }
 
@@ -187,16 +188,16 @@ public final class Relay implements TransactionProtocol<Relay.State> {
     return switch (input) {
       case Input.Reply reply -> reply(state, reply);
       case Input.Tick ignored ->
-          state.mood() == Mood.RESTING
+          state.status() == Status.RESTING
               ? new Transition<>(state, List.of(), List.of(call(state)))
               : Transition.stay(state);
       case Input.Cancel cancel ->
-          state.mood() == Mood.DONE || state.mood() == Mood.UNDONE
+          state.status() == Status.DONE || state.status() == Status.UNDONE
               ? Transition.stay(state)
               : write(state, Kind.END, null, "cancelled: " + cancel.reason(), List.of());
       case Input.Request request -> throw new UnsupportedOperationException("nobody asks");
       case Input.Resolve ignored -> {
-        if (state.mood() != Mood.PARKED) {
+        if (state.status() != Status.PARKED) {
           throw new ResolutionRefusedException(state.tx() + " is not parked");
         }
         State next = fold(state, "again");
@@ -208,7 +209,7 @@ public final class Relay implements TransactionProtocol<Relay.State> {
   private Transition<State> reply(State state, Input.Reply reply) {
     BranchRef ref = reply.call().ref();
     boolean awaited =
-        (state.mood() == Mood.RUNNING || state.mood() == Mood.RESTING)
+        (state.status() == Status.RUNNING || state.status() == Status.RESTING)
             && ref.branch().equals("leg-" + state.done())
             && ref.attempt() == state.attempts();
     if (!awaited) {
@@ -227,8 +228,8 @@ public final class Relay implements TransactionProtocol<Relay.State> {
         if (state.attempts() >= attemptsMax) {
           yield write(state, Kind.PARK, null, "park", List.of());
         }
-        Instant due = reply.now().plus(PAUSE);
-        // The wake comes first on purpose: the order of effects must not matter.
+        Instant due = reply.now().plus(BACKOFF);
+        // WakeAt deliberately comes first, because the order of effects must not matter.
         yield write(state, Kind.STEP, due, "rest", List.of(new Effect.WakeAt(due)));
       }
     };
@@ -248,7 +249,7 @@ public final class Relay implements TransactionProtocol<Relay.State> {
   }
 
   private static Outcome<byte[]> outcome(State state, String fact) {
-    return switch (state.mood()) {
+    return switch (state.status()) {
       case RUNNING, RESTING ->
           new Outcome.Pending<>(
               state.tx(), Outcome.Direction.UNDECIDED, List.of("leg-" + state.done()));

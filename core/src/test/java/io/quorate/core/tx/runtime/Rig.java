@@ -25,21 +25,27 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
-/** A runtime on a real log in a directory; the log's time and the timers are the test's. */
+/**
+ * A test fixture that opens runtimes on a file log, with fault injection and simulated time.
+ */
 public final class Rig implements AutoCloseable {
-  /** Far longer than anything here takes. */
-  public static final long PATIENCE_SECONDS = 60;
+  /**
+   * The timeout of blocking waits, which only a failing test reaches.
+   */
+  public static final long TIMEOUT_SECONDS = 60;
 
   private static final FileLogConfig CONFIG =
       FileLogConfig.defaults().withWal(WalConfig.defaults().segmentBytes(1 << 20).freeBytesMin(0));
 
-  /** Polls as fast as it may; nothing but the test's own time makes anything due. */
+  /**
+   * A configuration with the shortest poll interval. Due times follow the simulated clock.
+   */
   static final RuntimeConfig QUICK =
       RuntimeConfig.defaults()
           .withOwner("rig")
           .withPollInterval(Duration.ofMillis(1))
-          .withCloseWait(Duration.ofSeconds(PATIENCE_SECONDS))
-          .withCallGrace(Duration.ofSeconds(PATIENCE_SECONDS));
+          .withCloseWait(Duration.ofSeconds(TIMEOUT_SECONDS))
+          .withCallGrace(Duration.ofSeconds(TIMEOUT_SECONDS));
 
   private final Path directory;
   private final AtomicLong nanos = new AtomicLong();
@@ -85,7 +91,9 @@ public final class Rig implements AutoCloseable {
     return open(QUICK, relays);
   }
 
-  /** Lets the log's time and the timers go on. */
+  /**
+   * Advances the log's clock and the timers.
+   */
   void advance(Duration by) throws InterruptedException {
     nanos.addAndGet(by.toNanos());
     timers.advance(by);
@@ -120,12 +128,12 @@ public final class Rig implements AutoCloseable {
   }
 
   public static <T> T get(CompletableFuture<T> future) throws Exception {
-    return future.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   public static void await(CountDownLatch latch) {
     try {
-      assertThat(latch.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).as("in time").isTrue();
+      assertThat(latch.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).as("in time").isTrue();
     } catch (InterruptedException e) {
       throw new IllegalStateException("interrupted", e);
     }

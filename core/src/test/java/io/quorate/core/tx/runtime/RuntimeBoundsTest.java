@@ -38,13 +38,13 @@ class RuntimeBoundsTest {
           });
 
   @Test
-  void recovery_loads_a_backlog_only_into_free_places() throws Exception {
+  void recovery_keeps_at_most_live_max_transactions_in_memory() throws Exception {
     try (Rig rig = new Rig(directory)) {
       Epoch epoch = rig.log.acquire("rig", Duration.ofSeconds(10));
       for (int i = 0; i < 40; i++) {
         rig.log.append(epoch, List.of(slow.enlist(tx("t" + i), input("1"), rig.log.now())));
       }
-      // Only a freed place wakes the loop in time.
+      // With this poll interval, only an eviction can wake the loop in time.
       RuntimeConfig config = QUICK.withLiveMax(5).withPollInterval(Duration.ofMinutes(1));
 
       try (TransactionRuntime runtime = rig.open(config, slow)) {

@@ -17,7 +17,7 @@ class RuntimeConfigTest {
   private static final RuntimeConfig CONFIG = RuntimeConfig.defaults();
   private static final Duration NANO = Duration.ofNanos(1);
 
-  private static void within(
+  private static void assertRange(
       String field,
       BiFunction<RuntimeConfig, Duration, RuntimeConfig> with,
       Duration least,
@@ -37,22 +37,22 @@ class RuntimeConfigTest {
   }
 
   @Test
-  void each_duration_is_held_to_its_bounds_and_none_can_overflow() {
+  void durations_outside_their_range_are_rejected() {
     Duration most = RuntimeConfig.DURATION_MAX;
-    within("lease", RuntimeConfig::withLease, Duration.ofSeconds(1), most);
-    within("acquireWait", RuntimeConfig::withAcquireWait, Duration.ZERO, most);
-    within(
+    assertRange("lease", RuntimeConfig::withLease, Duration.ofSeconds(1), most);
+    assertRange("acquireWait", RuntimeConfig::withAcquireWait, Duration.ZERO, most);
+    assertRange(
         "pollInterval",
         RuntimeConfig::withPollInterval,
         Duration.ofMillis(1),
         Duration.ofMinutes(1));
-    within("putAsideAfter", RuntimeConfig::withPutAsideAfter, Duration.ZERO, most);
-    within("callGrace", RuntimeConfig::withCallGrace, Duration.ZERO, most);
-    within("closeWait", RuntimeConfig::withCloseWait, Duration.ZERO, most);
+    assertRange("putAsideAfter", RuntimeConfig::withPutAsideAfter, Duration.ZERO, most);
+    assertRange("callGrace", RuntimeConfig::withCallGrace, Duration.ZERO, most);
+    assertRange("closeWait", RuntimeConfig::withCloseWait, Duration.ZERO, most);
     assertThat(most.multipliedBy(2).toNanos()).isPositive();
   }
 
-  private static void within(
+  private static void assertRange(
       String field, BiFunction<RuntimeConfig, Integer, RuntimeConfig> with, int most) {
     assertThat(with.apply(with.apply(CONFIG, 1), most)).isNotNull();
     List<Integer> wrong = new ArrayList<>(List.of(0, -1, Integer.MIN_VALUE));
@@ -68,13 +68,13 @@ class RuntimeConfigTest {
   }
 
   @Test
-  void each_number_is_held_to_its_bounds() {
-    within("recoveriesMax", RuntimeConfig::withRecoveriesMax, RuntimeConfig.RECOVERIES_MAX);
-    within("liveMax", RuntimeConfig::withLiveMax, Integer.MAX_VALUE);
+  void counts_outside_their_range_are_rejected() {
+    assertRange("recoveriesMax", RuntimeConfig::withRecoveriesMax, RuntimeConfig.RECOVERIES_MAX);
+    assertRange("liveMax", RuntimeConfig::withLiveMax, Integer.MAX_VALUE);
   }
 
   @Test
-  void an_owner_is_one_that_an_epoch_can_name() {
+  void invalid_owner_names_are_rejected() {
     assertThat(CONFIG.withOwner("orders").owner()).isEqualTo("orders");
     for (String wrong : List.of("", "two words", "Zürich", "x".repeat(129))) {
       assertThatIllegalArgumentException()
@@ -84,7 +84,7 @@ class RuntimeConfigTest {
   }
 
   @Test
-  void what_is_missing_is_named() {
+  void a_null_argument_is_rejected_with_its_name() {
     assertThatNullPointerException()
         .isThrownBy(() -> CONFIG.withLease(absent()))
         .withMessage("lease");
@@ -99,7 +99,7 @@ class RuntimeConfigTest {
   @SuppressWarnings({
     "NullAway",
     "TypeParameterUnusedInFormals"
-  }) // What a careless caller hands in.
+  }) // Passes null despite the nullness annotations.
   private static <T> T absent() {
     return null;
   }
@@ -141,14 +141,14 @@ class RuntimeConfigTest {
   }
 
   @Test
-  void the_default_owner_tells_process_and_host_and_is_drawn_once() {
+  void the_default_owner_contains_the_pid_and_host_and_is_stable_within_a_jvm() {
     assertThat(CONFIG.owner())
         .matches(ProcessHandle.current().pid() + "@[!-~]+#[0-9a-f]{8}")
         .isEqualTo(RuntimeConfig.defaults().owner());
   }
 
   @Test
-  void any_host_name_makes_an_owner() {
+  void any_host_name_yields_a_valid_owner_name() {
     assertThat(DefaultOwner.of(1, "orders-7f9c", 0xBEEF)).isEqualTo("1@orders-7f9c#0000beef");
     assertThat(DefaultOwner.of(1, "Zürich box\n", -1)).isEqualTo("1@Z-rich-box-#ffffffff");
     assertThat(DefaultOwner.of(1, "", 0)).isEqualTo("1@localhost#00000000");

@@ -65,9 +65,9 @@ class TransactionLoaderTest {
         await(hasRead);
         assertThat(get(start(runtime, "a", "1"))).isInstanceOf(Outcome.Done.class);
         await().until(() -> runtime.engine().live().size() == 0);
-        int polls = rig.log.looks.get();
+        int polls = rig.log.polls.get();
         hasEnded.countDown();
-        await().until(() -> rig.log.looks.get() > polls && runtime.engine().live().size() == 0);
+        await().until(() -> rig.log.polls.get() > polls && runtime.engine().live().size() == 0);
       }
       assertThat(calls).hasValue(1);
     }

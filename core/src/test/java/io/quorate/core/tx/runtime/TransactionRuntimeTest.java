@@ -38,7 +38,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a caller sees. */
+/**
+ * Tests starting, cancelling and resolving transactions through the runtime's public API.
+ */
 @Tag("repeat")
 class TransactionRuntimeTest {
   @TempDir Path directory;
@@ -55,7 +57,7 @@ class TransactionRuntimeTest {
     rig.close();
   }
 
-  private Relay willing() {
+  private Relay succeeding() {
     return Relay.of(
         ref -> {
           called.add(ref.tx() + "/" + ref.branch());
@@ -64,10 +66,10 @@ class TransactionRuntimeTest {
   }
 
   @Test
-  void a_transaction_runs_to_its_end_and_the_answer_is_what_the_log_holds() throws Exception {
-    try (TransactionRuntime runtime = rig.open(willing())) {
-      Outcome<byte[]> told = get(start(runtime, "a", "3"));
-      assertThat(told).isInstanceOf(Outcome.Done.class);
+  void a_transaction_completes_and_its_outcome_matches_the_log() throws Exception {
+    try (TransactionRuntime runtime = rig.open(succeeding())) {
+      Outcome<byte[]> reported = get(start(runtime, "a", "3"));
+      assertThat(reported).isInstanceOf(Outcome.Done.class);
       assertThat(called).containsExactly("a/leg-0", "a/leg-1", "a/leg-2");
       assertThat(rig.log.read(tx("a")))
           .extracting(LogRecord::kind)
@@ -79,7 +81,7 @@ class TransactionRuntimeTest {
   }
 
   @Test
-  void the_same_start_again_joins_and_any_other_is_refused() throws Exception {
+  void a_repeated_start_attaches_unless_its_definition_or_input_differs() throws Exception {
     CountDownLatch go = new CountDownLatch(1);
     Relay slow =
         Relay.of(
@@ -116,30 +118,30 @@ class TransactionRuntimeTest {
   }
 
   @Test
-  void of_many_starts_of_one_id_at_once_one_runs_and_all_hear_the_same() throws Exception {
+  void concurrent_starts_of_one_id_run_once_and_get_the_same_outcome() throws Exception {
     int callers = 8;
-    try (TransactionRuntime runtime = rig.open(willing())) {
+    try (TransactionRuntime runtime = rig.open(succeeding())) {
       for (int round = 0; round < 100; round++) {
         String id = "round-" + round;
         CyclicBarrier together = new CyclicBarrier(callers);
-        List<CompletableFuture<Outcome<byte[]>>> answers = new ArrayList<>();
+        List<CompletableFuture<Outcome<byte[]>>> results = new ArrayList<>();
         List<Thread> threads = new ArrayList<>();
         for (int caller = 0; caller < callers; caller++) {
-          CompletableFuture<Outcome<byte[]>> answer = new CompletableFuture<>();
-          answers.add(answer);
+          CompletableFuture<Outcome<byte[]>> result = new CompletableFuture<>();
+          results.add(result);
           threads.add(
               Thread.startVirtualThread(
                   () -> {
                     try {
                       together.await();
-                      answer.complete(get(start(runtime, id, "2")));
+                      result.complete(get(start(runtime, id, "2")));
                     } catch (Exception failed) {
-                      answer.completeExceptionally(failed);
+                      result.completeExceptionally(failed);
                     }
                   }));
         }
-        for (CompletableFuture<Outcome<byte[]>> answer : answers) {
-          assertThat(get(answer)).isInstanceOf(Outcome.Done.class);
+        for (CompletableFuture<Outcome<byte[]>> result : results) {
+          assertThat(get(result)).isInstanceOf(Outcome.Done.class);
         }
         for (Thread thread : threads) {
           thread.join();
@@ -150,26 +152,26 @@ class TransactionRuntimeTest {
   }
 
   @Test
-  void a_cancel_that_meets_a_start_or_a_recovery_never_sets_the_transaction_aside()
+  void a_cancellation_that_races_with_the_start_never_quarantines_the_transaction()
       throws Exception {
-    try (TransactionRuntime runtime = rig.open(willing())) {
+    try (TransactionRuntime runtime = rig.open(succeeding())) {
       for (int round = 0; round < 200; round++) {
         String id = "round-" + round;
-        CompletableFuture<Outcome<byte[]>> answer = start(runtime, id, "2");
+        CompletableFuture<Outcome<byte[]>> result = start(runtime, id, "2");
         CompletableFuture<Standing> cancelled = runtime.cancel(tx(id), "changed my mind");
         try {
           get(cancelled);
         } catch (ExecutionException tooEarly) {
           assertThat(tooEarly).cause().hasMessageContaining("not known to this log");
         }
-        assertThat(get(answer)).isInstanceOfAny(Outcome.Done.class, Outcome.Undone.class);
+        assertThat(get(result)).isInstanceOfAny(Outcome.Done.class, Outcome.Undone.class);
       }
     }
   }
 
   @Test
   void a_caller_may_wait_for_the_same_transaction_in_its_own_continuation() throws Exception {
-    try (TransactionRuntime runtime = rig.open(willing())) {
+    try (TransactionRuntime runtime = rig.open(succeeding())) {
       CompletableFuture<Outcome<byte[]>> twice =
           start(runtime, "a", "1").thenApply(done -> start(runtime, "a", "1").join());
       assertThat(get(twice)).isInstanceOf(Outcome.Done.class);
@@ -177,7 +179,7 @@ class TransactionRuntimeTest {
   }
 
   @Test
-  void more_than_live_max_are_refused_and_nothing_of_them_is_begun() throws Exception {
+  void a_start_above_live_max_is_rejected_and_writes_nothing() throws Exception {
     CountDownLatch go = new CountDownLatch(1);
     Relay slow =
         Relay.of(
@@ -201,8 +203,8 @@ class TransactionRuntimeTest {
   }
 
   @Test
-  void a_refusal_undoes_and_a_cancel_does_while_it_can() throws Exception {
-    CountDownLatch out = new CountDownLatch(1);
+  void a_refusal_or_a_cancellation_rolls_the_transaction_back() throws Exception {
+    CountDownLatch callStarted = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     Relay relay =
         Relay.of(
@@ -210,7 +212,7 @@ class TransactionRuntimeTest {
               if (ref.tx().equals(tx("no"))) {
                 return new Verdict.No("sold out");
               }
-              out.countDown();
+              callStarted.countDown();
               await(go);
               return Relay.ok();
             });
@@ -218,11 +220,11 @@ class TransactionRuntimeTest {
       assertThat(get(start(runtime, "no", "2")))
           .isInstanceOfSatisfying(
               Outcome.Undone.class, undone -> assertThat(undone.why()).contains("sold out"));
-      var answer = start(runtime, "slow", "2");
-      await(out);
+      var result = start(runtime, "slow", "2");
+      await(callStarted);
       Standing standing = get(runtime.cancel(tx("slow"), "customer left"));
       assertThat(standing.outcome()).isInstanceOf(Outcome.Undone.class);
-      assertThat(get(answer)).isInstanceOf(Outcome.Undone.class);
+      assertThat(get(result)).isInstanceOf(Outcome.Undone.class);
       go.countDown();
       assertThat(get(runtime.cancel(tx("slow"), "again")).outcome())
           .isInstanceOf(Outcome.Undone.class);
@@ -234,7 +236,7 @@ class TransactionRuntimeTest {
   }
 
   @Test
-  void a_parked_transaction_waits_for_a_person_and_then_goes_on() throws Exception {
+  void a_parked_transaction_continues_after_an_operator_retries_it() throws Exception {
     AtomicInteger attempts = new AtomicInteger();
     Relay relay =
         new Relay(
@@ -263,24 +265,24 @@ class TransactionRuntimeTest {
   }
 
   @Test
-  void an_observer_that_throws_hurts_nobody() throws Exception {
-    AtomicInteger told = new AtomicInteger();
+  void a_failing_observer_affects_neither_the_transaction_nor_other_observers() throws Exception {
+    AtomicInteger reported = new AtomicInteger();
     RuntimeConfig observed =
         Rig.QUICK
             .observedBy(
                 event -> {
                   throw new AssertionError("observer");
                 })
-            .observedBy(event -> told.incrementAndGet());
-    try (TransactionRuntime runtime = rig.open(observed, willing())) {
+            .observedBy(event -> reported.incrementAndGet());
+    try (TransactionRuntime runtime = rig.open(observed, succeeding())) {
       assertThat(get(start(runtime, "a", "2"))).isInstanceOf(Outcome.Done.class);
-      assertThat(told).hasPositiveValue();
+      assertThat(reported).hasPositiveValue();
     }
   }
 
   @Test
   void a_start_that_was_not_written_fails_and_the_id_is_free() throws Exception {
-    try (TransactionRuntime runtime = rig.open(willing())) {
+    try (TransactionRuntime runtime = rig.open(succeeding())) {
       rig.log.plan(records -> FaultyLog.Fault.FULL);
       assertThatThrownBy(() -> get(start(runtime, "a", "1")))
           .cause()
@@ -296,8 +298,8 @@ class TransactionRuntimeTest {
   }
 
   @Test
-  void an_input_the_protocol_cannot_begin_with_fails_its_caller_and_nobody_else() throws Exception {
-    try (TransactionRuntime runtime = rig.open(willing())) {
+  void an_invalid_input_fails_only_its_own_start() throws Exception {
+    try (TransactionRuntime runtime = rig.open(succeeding())) {
       assertThatThrownBy(() -> get(start(runtime, "a", "many legs")))
           .cause()
           .isInstanceOf(NumberFormatException.class);
@@ -311,7 +313,7 @@ class TransactionRuntimeTest {
   }
 
   @Test
-  void a_cancel_reaches_a_transaction_that_sleeps_in_the_log() throws Exception {
+  void a_cancellation_reaches_an_evicted_transaction() throws Exception {
     CountDownLatch called = new CountDownLatch(1);
     Relay relay =
         Relay.of(
@@ -320,30 +322,30 @@ class TransactionRuntimeTest {
               return new Verdict.Unknown("timeout");
             });
     try (TransactionRuntime runtime = rig.open(relay)) {
-      var answer = start(runtime, "a", "1");
+      var result = start(runtime, "a", "1");
       await(called);
       await("eviction during the backoff").until(() -> runtime.engine().live().size() == 0);
       Standing standing = get(runtime.cancel(tx("a"), "customer left"));
       assertThat(standing.outcome()).isInstanceOf(Outcome.Undone.class);
-      assertThat(get(answer)).isInstanceOf(Outcome.Undone.class);
+      assertThat(get(result)).isInstanceOf(Outcome.Undone.class);
     }
   }
 
   @Test
-  void a_definition_that_is_not_registered_or_twice_is_refused() throws Exception {
-    try (TransactionRuntime runtime = rig.open(willing())) {
+  void an_unregistered_or_duplicate_definition_is_rejected() throws Exception {
+    try (TransactionRuntime runtime = rig.open(succeeding())) {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> runtime.start(new ProtocolId("relay", "nope", 1), tx("a"), input("1")))
           .withMessageContaining("nope")
           .withMessageContaining("not registered");
     }
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> rig.open(willing(), willing()))
+        .isThrownBy(() -> rig.open(succeeding(), succeeding()))
         .withMessageContaining(RELAY.toString());
   }
 
   @Test
-  void a_lock_that_is_held_is_told_to_the_protocol_which_goes_on_without() throws Exception {
+  void a_lock_conflict_is_passed_to_the_protocol_which_recomputes_its_transition() throws Exception {
     CountDownLatch go = new CountDownLatch(1);
     Relay slow =
         Relay.of(

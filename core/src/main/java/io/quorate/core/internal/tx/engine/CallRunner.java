@@ -22,10 +22,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Performs calls, each on a thread of its own, and sees to it that each is answered once: by the
- * participant, or as unknown when its time is up. A call whose time is up is interrupted first and
- * given a moment to end, so that its effect and that of the next attempt do not overlap where that
- * can be avoided.
+ * Runs participant calls, each on its own thread, and delivers exactly one verdict per call: the participant's, or {@code Unknown} after a timeout.
+ * 
+ * <p>A call that times out is interrupted and then given a grace period to return. A call that responds to the interrupt therefore does not overlap with the next attempt.
  */
 final class CallRunner {
   private static final Timers.Timer NONE = () -> {};
@@ -33,8 +32,8 @@ final class CallRunner {
   private final Timers timers;
   private final Duration grace;
   private final Observers observers;
-  private final Set<Running<?>> running = ConcurrentHashMap.newKeySet();
-  private final InFlightCounter out = new InFlightCounter();
+  private final Set<RunningCall<?>> running = ConcurrentHashMap.newKeySet();
+  private final InFlightCounter inFlight = new InFlightCounter();
   private final FailureLog failures = new FailureLog(Loggers.runtime());
   private volatile boolean stopped;
   private volatile boolean isDraining;
@@ -58,10 +57,11 @@ final class CallRunner {
       Call call,
       Executor threads,
       RuntimePort.ReplyHandler handler) {
-    Running<S> run = new Running<>(protocol, state, call, handler);
-    out.begin();
+    RunningCall<S> run = new RunningCall<>(protocol, state, call, handler);
+    inFlight.begin();
     running.add(run);
-    // Asked after it was added: stopping interrupts all it finds, and starting asks last.
+    // Checked after the call is registered. stop() sets the flag before it interrupts the
+    // registered calls, so a concurrent start is either discarded here or interrupted there.
     if (isDraining) {
       run.discard();
     } else {
@@ -71,12 +71,11 @@ final class CallRunner {
   }
 
   /**
-   * Makes the call on this thread. It is not interrupted when its time is up.
-   *
-   * @return the participant's verdict; {@code null} once draining, when no call is made
+   * Makes the call on this thread, without enforcing its timeout.
+   * @return the participant's verdict, or {@code null} if the runner is draining and made no call
    */
   <S> @Nullable Verdict performInline(TransactionProtocol<S> protocol, S state, Call call) {
-    out.begin();
+    inFlight.begin();
     try {
       AtomicReference<@Nullable Throwable> thrown = new AtomicReference<>();
       Verdict verdict = verdictOf(protocol, state, call, () -> {}, thrown::set);
@@ -85,19 +84,18 @@ final class CallRunner {
       }
       return verdict;
     } finally {
-      out.end();
+      inFlight.end();
     }
   }
 
   /**
-   * Waits for a slot, runs {@code begins}, and keeps the slot until the participant's code returns.
-   * Returns {@code null} without a call if the runner is draining by then.
+   * Waits for a slot of the concurrency limit, runs {@code onStart}, and holds the slot until the participant's code returns. Returns {@code null} without calling if the runner is draining.
    */
   private <S> @Nullable Verdict verdictOf(
       TransactionProtocol<S> protocol,
       S state,
       Call call,
-      Runnable begins,
+      Runnable onStart,
       Consumer<Throwable> failed) {
     CallScope.Scope scope = observers.around(call.ref());
     try {
@@ -109,7 +107,7 @@ final class CallRunner {
         if (isDraining) {
           return null;
         }
-        begins.run();
+        onStart.run();
         return requireNonNull(protocol.perform(state, call, failed), "no verdict");
       } finally {
         slots.ifPresent(CallLimit::release);
@@ -136,19 +134,21 @@ final class CallRunner {
     try {
       return timers.after(delay, task);
     } catch (IllegalStateException closed) {
-      // Stopped in between: the answer is no longer needed.
+      // The engine has stopped concurrently, so the verdict is no longer needed.
       return NONE;
     }
   }
 
   /** Returns the number of calls in flight. */
   int inFlight() {
-    return out.count();
+    return inFlight.count();
   }
 
-  /** Waits until no calls are out, or that long. */
-  void awaitNone(Duration atMost) {
-    out.awaitNone(atMost);
+  /**
+   * Waits until no call is in flight or the timeout expires.
+   */
+  void awaitNone(Duration timeout) {
+    inFlight.awaitNone(timeout);
   }
 
   /** Begins no more calls; those that are running continue. */
@@ -156,34 +156,35 @@ final class CallRunner {
     isDraining = true;
   }
 
-  /** Starts no more calls and interrupts all that are out. */
+  /**
+   * Rejects new calls and interrupts those in flight.
+   */
   void stop() {
     drain();
     stopped = true;
-    running.forEach(Running::interrupt);
+    running.forEach(RunningCall::interrupt);
   }
 
-  private final class Running<S> implements Runnable {
+  private final class RunningCall<S> implements Runnable {
     private final S state;
     private final TransactionProtocol<S> protocol;
     private final Call call;
     private final RuntimePort.ReplyHandler handler;
 
     /**
-     * Held while deciding whether the participant or the timeout answers, so that an interrupt
-     * never hits code that runs after the call.
+     * Serializes completion with timeouts and cancellation, so that an interrupt never reaches the code that runs on the same thread after the call.
      */
-    private final ReentrantLock decision = new ReentrantLock();
+    private final ReentrantLock completionLock = new ReentrantLock();
 
     private volatile @Nullable Thread thread;
-    private boolean answered;
+    private boolean completed;
     private boolean interrupted;
     private volatile Timers.Timer timeout = NONE;
 
     private volatile boolean cancelled;
     private volatile @Nullable Throwable thrown;
 
-    Running(TransactionProtocol<S> protocol, S state, Call call, RuntimePort.ReplyHandler handler) {
+    RunningCall(TransactionProtocol<S> protocol, S state, Call call, RuntimePort.ReplyHandler handler) {
       this.protocol = protocol;
       this.call = call;
       this.handler = handler;
@@ -192,16 +193,16 @@ final class CallRunner {
 
     @Override
     public void run() {
-      decision.lock();
+      completionLock.lock();
       try {
         thread = Thread.currentThread();
         if (cancelled || interrupted) {
           interruptThread();
         }
       } finally {
-        decision.unlock();
+        completionLock.unlock();
       }
-      finish(verdictOf(protocol, state, call, this::limit, failure -> thrown = failure));
+      finish(verdictOf(protocol, state, call, this::startTimeout, failure -> thrown = failure));
     }
 
     private void interruptThread() {
@@ -214,83 +215,86 @@ final class CallRunner {
       }
     }
 
-    /** The time limit counts neither the wait for a slot nor that for a processor. */
-    private void limit() {
+    /**
+     * Starts the timeout, which excludes the time spent waiting for a slot or a processor.
+     */
+    private void startTimeout() {
       timeout = after(call.timeout(), this::interrupt);
     }
 
     void cancel() {
-      decision.lock();
+      completionLock.lock();
       try {
-        if (!answered) {
+        if (!completed) {
           cancelled = true;
           interruptThread();
         }
       } finally {
-        decision.unlock();
+        completionLock.unlock();
       }
     }
 
-    /** Time is up, or the coordinator closes: the call has a moment to end by itself. */
+    /**
+     * Interrupts the call on a timeout or at shutdown, and abandons it after the grace period.
+     */
     void interrupt() {
-      decision.lock();
+      completionLock.lock();
       try {
-        if (!answered) {
+        if (!completed) {
           interrupted = true;
           interruptThread();
           timeout = after(grace, () -> Thread.startVirtualThread(this::giveUp));
         }
       } finally {
-        decision.unlock();
+        completionLock.unlock();
       }
     }
 
     private void giveUp() {
-      finish(noAnswer());
+      finish(timeoutVerdict());
     }
 
-    private Verdict.Unknown noAnswer() {
+    private Verdict.Unknown timeoutVerdict() {
       return new Verdict.Unknown(
           stopped ? "the coordinator stopped" : "no answer within " + call.timeout());
     }
 
     void finish(@Nullable Verdict verdict) {
-      boolean cutShort;
-      decision.lock();
+      boolean wasInterrupted;
+      completionLock.lock();
       try {
-        if (answered) {
+        if (completed) {
           return;
         }
-        answered = true;
+        completed = true;
         timeout.cancel();
-        cutShort = interrupted;
+        wasInterrupted = interrupted;
         // Clears an interrupt, wherever it came from: it must not reach code that runs after the
         // call.
         Thread.interrupted();
       } finally {
-        decision.unlock();
+        completionLock.unlock();
       }
       try {
         if (verdict == null) {
           return;
         }
-        Verdict taken = cutShort && verdict instanceof Verdict.Unknown ? noAnswer() : verdict;
+        Verdict reported = wasInterrupted && verdict instanceof Verdict.Unknown ? timeoutVerdict() : verdict;
         if (!cancelled) {
-          report(protocol, call, taken, thrown);
+          report(protocol, call, reported, thrown);
         }
-        handler.accept(taken, Thread.currentThread().equals(thread));
+        handler.accept(reported, Thread.currentThread().equals(thread));
       } finally {
         discard();
       }
     }
 
     /**
-     * No longer out: only now, so that a thread that waits for that sees what follows from the
-     * answer.
+     * Stops counting the call as in flight. This runs after the handler, so that a thread in {@link CallRunner#awaitNone} also waits for any calls that the handler has started.
      */
     void discard() {
       running.remove(this);
-      out.end();
+      inFlight.end();
     }
   }
 }

@@ -12,7 +12,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Logs the first failure of each cause, and what needs an operator. Thread-safe. */
+/**
+ * Logs failed calls, once per distinct cause, as well as parked transactions and hazards. Thread-safe.
+ */
 final class FailureLog {
   private static final Pattern NUMBERS = Pattern.compile("(?<!HTTP )\\b[0-9a-f]*\\d\\w*");
   private static final int CAUSES_MAX = 1_000;
@@ -30,7 +32,9 @@ final class FailureLog {
     this.logger = logger;
   }
 
-  /** A call has no known outcome. */
+  /**
+   * Logs a call whose outcome is unknown, unless the same cause was logged recently.
+   */
   void failed(ProtocolId protocol, BranchRef ref, String cause, @Nullable Throwable thrown) {
     String key = protocol + " " + ref.branch() + " " + ref.phase() + " " + kind(cause, thrown);
     long now = ticker.nanos();
@@ -52,7 +56,9 @@ final class FailureLog {
     }
   }
 
-  /** Messages hold ids and amounts: exceptions are told apart by their classes and origins. */
+  /**
+   * Returns the deduplication key of a failure. Messages often contain IDs and amounts, so exceptions are identified by their class and top stack frame, and numbers are removed from plain text.
+   */
   private static String kind(String cause, @Nullable Throwable thrown) {
     if (thrown == null) {
       String text =

@@ -34,7 +34,9 @@ final class LiveCalls<S> {
   private final List<InFlight> inFlight = new ArrayList<>(0);
   private @Nullable Inline inline;
 
-  /** Calls inherit thread-locals only while they derive from the caller that began it. */
+  /**
+   * Calls inherit the thread-locals of the caller that began the transaction, until it is resumed.
+   */
   private Context context = Context.INHERITED;
 
   LiveCalls(RuntimePort port, TransactionEvents events, LiveTransaction<S> live) {
@@ -61,7 +63,9 @@ final class LiveCalls<S> {
         leaveInlineMode();
       }
       if (verdict == null) {
-        start(call); // Never begun: the transaction waits for it until the engine has stopped.
+        // The engine is draining. This only marks the call as in flight, so that the transaction
+        // stays in memory until the engine stops.
+        start(call);
       } else {
         applyReply(call, verdict);
       }

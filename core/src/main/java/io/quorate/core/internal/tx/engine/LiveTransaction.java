@@ -59,7 +59,9 @@ public final class LiveTransaction<S> {
       LiveTable table,
       Ownership ownership) {}
 
-  /** A wait of this length ends the transaction's span, which could not be exported before. */
+  /**
+   * A wait of this length ends the transaction's span, because an open span cannot be exported.
+   */
   private static final Duration LONG_WAIT = Duration.ofMinutes(1);
 
   private final LogWriter writer;

@@ -21,18 +21,25 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Appends with a definite result: where it is not known whether a record is durable, the log is
- * read back until it is.
+ * Appends records and resolves indeterminate results.
+ * 
+ * <p>A transition's effects may run only after its records are in the log; otherwise recovery could contradict a call that was already made. If an append may or may not have succeeded, for example because the connection broke during the commit, this class reads the transaction back and repeats the append only if the records are missing.
  */
 public final class LogWriter {
-  /** How often, and how far apart, the log is read back: for about a minute. */
+  /**
+   * The retry policy for reading back an indeterminate append, which lasts about a minute.
+   */
   public static final Retry READ_BACK =
       Retry.exponential(Duration.ofMillis(20), Duration.ofSeconds(1)).attempts(60);
 
-  /** A bound on how often one input is tried anew because locks were refused to it. */
+  /**
+   * The maximum number of times that one transition is recomputed after lock conflicts.
+   */
   private static final int LOCK_REFUSALS_MAX = 1_000;
 
-  /** Makes a transition, given the locks that were just refused. */
+  /**
+   * Computes a transition, given the locks that other transactions were found to hold.
+   */
   interface TransitionFactory<S> {
     Transition<S> make(Map<String, TxId> busyLocks) throws UnreadableHistoryException;
   }
@@ -81,11 +88,9 @@ public final class LogWriter {
   }
 
   /**
-   * Appends as {@link TransactionLog#append}; an indeterminate result is read back.
-   *
-   * @throws LogUnavailableException when the log does not work; nothing was written
-   * @throws IndeterminateException when the log does not answer for so long that the result stays
-   *     unknown
+   * Appends like {@link TransactionLog#append}, and reads back an indeterminate result.
+   * @throws LogUnavailableException if the log is unavailable; nothing was written
+   * @throws IndeterminateException if the result is still unknown after all retries
    */
   public void append(Epoch epoch, List<LogRecord> records)
       throws FencedException, SequenceConflictException, LockHeldException, LogFullException {
@@ -123,7 +128,9 @@ public final class LogWriter {
     throw new SequenceConflictException(first.tx(), first.seq(), history.size());
   }
 
-  /** A successor may have written equal records, so their effects are its to perform. */
+  /**
+   * Returns whether the transaction now has a higher epoch. The new owner may have written identical records, in which case it performs their effects and this coordinator must not.
+   */
   private boolean isTakenOver(TxId tx, Epoch epoch, IndeterminateException unknown) {
     return readBack(tx, log::head, unknown)
         .filter(head -> head.epoch() > epoch.number())
@@ -134,9 +141,9 @@ public final class LogWriter {
     for (int attempt = 1; ; attempt++) {
       try {
         return read.apply(tx);
-      } catch (LogUnavailableException still) {
+      } catch (LogUnavailableException unavailable) {
         if (!readBack.allowsAfter(attempt)) {
-          unknown.addSuppressed(still);
+          unknown.addSuppressed(unavailable);
           throw unknown;
         }
         sleep.accept(readBack.pauseAfter(attempt, tx.hashCode()));

@@ -14,13 +14,17 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** All observers of a runtime. What they throw is logged and does not affect transactions. */
+/**
+ * Notifies all observers of an engine. Their exceptions are logged and do not affect transactions.
+ */
 final class Observers {
-  /** No context is set. */
-  static final CallScope.Scope NOTHING = () -> {};
+  /**
+   * A scope that sets no context.
+   */
+  static final CallScope.Scope NO_SCOPE = () -> {};
 
   /** An empty captured context. */
-  static final CallScope.Surroundings NOWHERE = () -> NOTHING;
+  static final CallScope.Surroundings NO_CONTEXT = () -> NO_SCOPE;
 
   private final List<TxObserver> all;
   private final List<CallScope> scopes;
@@ -60,29 +64,33 @@ final class Observers {
     return !scopes.isEmpty();
   }
 
-  /** As {@link CallScope#here()}, for all of them. */
+  /**
+   * Captures this thread's context with {@link CallScope#here()} of every observer.
+   */
   CallScope.Surroundings here() {
     if (scopes.isEmpty()) {
-      return NOWHERE;
+      return NO_CONTEXT;
     }
     List<CallScope.Surroundings> each =
-        scopes.stream().map(scope -> asked(scope::here)).filter(Objects::nonNull).toList();
-    return () -> opened(each.stream().<Supplier<CallScope.Scope>>map(s -> s::enter).toList());
+        scopes.stream().map(scope -> callGuarded(scope::here)).filter(Objects::nonNull).toList();
+    return () -> openAll(each.stream().<Supplier<CallScope.Scope>>map(s -> s::enter).toList());
   }
 
-  /** As {@link CallScope#around}, for all of them. */
+  /**
+   * Opens the {@link CallScope#around} scope of every observer.
+   */
   CallScope.Scope around(BranchRef ref) {
     if (scopes.isEmpty()) {
-      return NOTHING;
+      return NO_SCOPE;
     }
-    return opened(
+    return openAll(
         scopes.stream().<Supplier<CallScope.Scope>>map(scope -> () -> scope.around(ref)).toList());
   }
 
-  private static CallScope.Scope opened(List<Supplier<CallScope.Scope>> openers) {
+  private static CallScope.Scope openAll(List<Supplier<CallScope.Scope>> openers) {
     List<CallScope.Scope> open = new ArrayList<>(openers.size());
     for (Supplier<CallScope.Scope> opener : openers) {
-      CallScope.Scope scope = asked(opener);
+      CallScope.Scope scope = callGuarded(opener);
       if (scope != null) {
         open.addFirst(scope);
       }
@@ -90,16 +98,16 @@ final class Observers {
     return () ->
         open.forEach(
             scope ->
-                asked(
+                callGuarded(
                     () -> {
                       scope.close();
                       return scope;
                     }));
   }
 
-  private static <T> @Nullable T asked(Supplier<T> question) {
+  private static <T> @Nullable T callGuarded(Supplier<T> callback) {
     try {
-      return question.get();
+      return callback.get();
     } catch (Throwable failed) {
       Loggers.runtime().warn("scope failed", CallbackFailures.printable(failed));
       return null;

@@ -13,32 +13,38 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transactions that are skipped because they could not be loaded, each with the reason, and
- * each retried at growing intervals. An entry is kept until its transaction has ended, also after
- * it was loaded: if it fails again at once, the intervals continue to grow.
+ * Tracks transactions that are skipped because they could not be loaded, and retries each with exponential backoff. An entry outlives a successful load, so that the backoff keeps growing for a transaction that loads and then fails again. Thread-safe.
  */
 public final class Quarantine {
 
-  /** How far apart the attempts at one transaction are. */
+  /**
+   * The backoff between attempts to load one transaction.
+   */
   public static final Retry RETRY = Retry.exponential(Duration.ofSeconds(1), Duration.ofMinutes(5));
 
   /** Schedules a task; see {@link RuntimePort#after}. */
   interface Scheduler {
-    void after(Duration pause, Runnable task);
+    void after(Duration delay, Runnable task);
   }
 
   private static final class Entry {
     private String why = "";
     private int failures;
 
-    /** Whether it is skipped now; otherwise it was, and has not ended since. */
+    /**
+     * False after a successful load, when the entry only preserves the failure count.
+     */
     private boolean isSkipped;
 
-    /** Whether the cause was a log that did not answer, and not the transaction itself. */
+    /**
+     * Whether the load failed because the log was unavailable.
+     */
     private boolean isLogOutage;
 
-    /** Whether a retry is scheduled: at most one, however many requests come meanwhile. */
-    private boolean armed;
+    /**
+     * Ensures that at most one retry is scheduled, however many loads fail in the meantime.
+     */
+    private boolean isRetryScheduled;
   }
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -46,7 +52,9 @@ public final class Quarantine {
   private final Scheduler scheduler;
   private final Consumer<TxId> retry;
 
-  /** How many {@link #entries} there are: nearly always none, and then no caller needs the lock. */
+  /**
+   * The size of {@link #entries}. It is usually zero, which lets callers skip the lock.
+   */
   private volatile int size;
 
   Quarantine(Scheduler scheduler, Consumer<TxId> retry) {
@@ -55,7 +63,7 @@ public final class Quarantine {
   }
 
   /**
-   * Skips a transaction; returns whether that is to be logged: the first time, or another reason.
+   * Quarantines a transaction, and returns whether the reason is new and should be logged.
    */
   public boolean put(TxId tx, String why, boolean isLogOutage) {
     lock.lock();
@@ -67,8 +75,8 @@ public final class Quarantine {
       entry.failures++;
       entry.isSkipped = true;
       entry.isLogOutage = isLogOutage;
-      if (!entry.armed) {
-        entry.armed = true;
+      if (!entry.isRetryScheduled) {
+        entry.isRetryScheduled = true;
         scheduleRetry(RETRY.pauseAfter(entry.failures, tx.hashCode()), tx);
       }
       return isNewReason;
@@ -77,13 +85,13 @@ public final class Quarantine {
     }
   }
 
-  private void scheduleRetry(Duration pause, TxId tx) {
-    boolean set = false;
+  private void scheduleRetry(Duration delay, TxId tx) {
+    boolean isScheduled = false;
     try {
-      scheduler.after(pause, () -> onRetryDue(tx));
-      set = true;
+      scheduler.after(delay, () -> onRetryDue(tx));
+      isScheduled = true;
     } finally {
-      if (!set) {
+      if (!isScheduled) {
         onRetryDue(tx);
       }
     }
@@ -96,7 +104,7 @@ public final class Quarantine {
       if (entry == null) {
         return;
       }
-      entry.armed = false;
+      entry.isRetryScheduled = false;
       if (!entry.isSkipped) {
         return;
       }
@@ -106,7 +114,9 @@ public final class Quarantine {
     retry.accept(tx);
   }
 
-  /** The log answers again: retries those that only waited for that. */
+  /**
+   * Immediately retries the transactions that were skipped because of a log outage.
+   */
   public void onLogAvailable() {
     List<TxId> waited = new ArrayList<>();
     lock.lock();
@@ -123,7 +133,9 @@ public final class Quarantine {
     waited.forEach(retry);
   }
 
-  /** It was loaded; returns whether it had been skipped. */
+  /**
+   * Records a successful load, and returns whether the transaction has an entry.
+   */
   boolean markResumed(TxId tx) {
     if (size == 0) {
       return false;
@@ -141,7 +153,9 @@ public final class Quarantine {
     }
   }
 
-  /** It has ended, or the log does not know it any more. */
+  /**
+   * Removes the entry of a transaction that has ended, was purged or has moved to another replica.
+   */
   public void forget(TxId tx) {
     if (size == 0) {
       return;
@@ -169,7 +183,9 @@ public final class Quarantine {
     }
   }
 
-  /** Why a transaction cannot be loaded; {@code null} where no reason is known. */
+  /**
+   * Returns why a transaction is skipped, or {@code null} if it is not or the cause is a log outage.
+   */
   public @Nullable String why(TxId tx) {
     if (size == 0) {
       return null;
@@ -188,13 +204,15 @@ public final class Quarantine {
     return size;
   }
 
-  /** In the order of their ids, at most {@code limit}, behind {@code after}. */
+  /**
+   * Returns up to {@code limit} skipped transactions in ID order, starting after {@code after}.
+   */
   public List<SetAsideTransaction> list(@Nullable TxId after, int limit) {
     List<SetAsideTransaction> found = new ArrayList<>();
     lock.lock();
     try {
-      var behind = after == null ? entries : entries.tailMap(after, false);
-      for (var next : behind.entrySet()) {
+      var remaining = after == null ? entries : entries.tailMap(after, false);
+      for (var next : remaining.entrySet()) {
         if (found.size() == limit) {
           break;
         }

@@ -14,8 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Passes requests to transactions and returns the state after each. A request is answered by the
- * job that processes it, or by the code that finds that the transaction has left memory.
+ * Delivers requests, such as cancellations and operator decisions, to transactions. If a transaction is evicted before it has processed a request, the request is delivered again.
  */
 public final class RequestDispatcher {
   private final LiveTable live;
@@ -31,11 +30,9 @@ public final class RequestDispatcher {
   }
 
   /**
-   * Gives a transaction an input; loads it from the log where it is not in memory.
-   *
-   * @return its state after the input; fails with {@link IllegalArgumentException} when the log
-   *     does not know the id
-   * @throws CoordinatorStoppedException when this coordinator does not work any more
+   * Delivers an input to a transaction, loading it or forwarding to its owner if necessary.
+   * @return its standing after the input; fails with {@link IllegalArgumentException} if the ID is unknown
+   * @throws CoordinatorStoppedException if this coordinator is closing or has stopped
    */
   CompletableFuture<Standing> dispatch(TxId tx, Function<Instant, Input> input) {
     lifecycle.requireRunning();

@@ -8,15 +8,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A caller's request to begin a transaction.
- *
- * @param input encoded, as the protocol takes it
- * @param caller gets the outcome
- * @param from the context captured where it was requested
- * @param begun runs if this very start has begun the transaction, before any caller is answered;
- *     not where the id existed already
- * @param isInline whether calls are made on the thread that begins it
- * @param writtenAt when its first record was written, if outside of this runtime; {@code null}
- *     where that is still to be done
+ * @param input the encoded input
+ * @param caller receives the outcome
+ * @param from the context that was captured on the caller's thread
+ * @param begun runs if this request has created the transaction, but not if the ID already existed
+ * @param isInline whether calls are made on the caller's thread
+ * @param writtenAt when the caller wrote the first record itself, or {@code null} if the engine must write it
  */
 record Start(
     TransactionProtocol<?> protocol,
@@ -40,11 +37,13 @@ record Start(
   static Start inline(
       TransactionProtocol<?> protocol, TxId tx, byte[] input, @Nullable Instant writtenAt) {
     return new Start(
-        protocol, tx, input, new OutcomeFuture(), Observers.NOWHERE, () -> {}, true, writtenAt);
+        protocol, tx, input, new OutcomeFuture(), Observers.NO_CONTEXT, () -> {}, true, writtenAt);
   }
 
-  /** The same without a captured context, on threads of its own, as if nothing were written. */
+  /**
+   * Returns a copy that runs in the background, has no captured context and writes its first record.
+   */
   Start forRetry() {
-    return new Start(protocol, tx, input, caller, Observers.NOWHERE, begun, false, null);
+    return new Start(protocol, tx, input, caller, Observers.NO_CONTEXT, begun, false, null);
   }
 }

@@ -97,7 +97,7 @@ public final class TransactionEvents {
     Optional<String> trace =
         observers.hasScopes() ? protocol.trace(point.history().getFirst()) : Optional.empty();
     return trace.isEmpty()
-        ? Observers.NOTHING
+        ? Observers.NO_SCOPE
         : StoredTrace.restore(trace.get()).makeCurrent()::close;
   }
 

@@ -54,16 +54,14 @@ public final class Views {
 
   /**
    * Returns the outcome to report to a caller.
-   *
-   * @param isLive whether it was in memory before this call: its first record may be LAZY, and not
-   *     be in the log for others yet
-   * @param isOthers whether a transaction is that of another coordinator on this log
+   * @param isLive whether the transaction was in memory before this call, in which case its {@code LAZY} first record may not be readable yet
+   * @param isOfAnotherKind whether a protocol belongs to another kind of coordinator on this log
    */
   public Optional<Outcome<byte[]>> outcome(
-      TxId tx, boolean isLive, Predicate<ProtocolId> isOthers) {
+      TxId tx, boolean isLive, Predicate<ProtocolId> isOfAnotherKind) {
     Optional<Outcome<byte[]>> known =
         of(tx)
-            .filter(view -> !isOthers.test(view.protocol()))
+            .filter(view -> !isOfAnotherKind.test(view.protocol()))
             .map(view -> view.standing().outcome());
     return known.isEmpty() && isLive ? Optional.of(unknown(tx)) : known;
   }
@@ -127,8 +125,8 @@ public final class Views {
     ProtocolId id;
     try {
       id = CurrentVersion.of(history);
-    } catch (RuntimeException odd) {
-      throw new UnreadableHistoryException("the first record names no protocol: " + odd);
+    } catch (RuntimeException malformed) {
+      throw new UnreadableHistoryException("the first record names no protocol: " + malformed);
     }
     Collection<TransactionProtocol<?>> all = protocols.get();
     for (TransactionProtocol<?> each : all) {
@@ -146,7 +144,9 @@ public final class Views {
                     id + " is not registered with this coordinator"));
   }
 
-  /** How a start differs from the transaction that has its id; {@code null} where it does not. */
+  /**
+   * Describes how a start differs from the stored transaction, or returns {@code null} if they match.
+   */
   static @Nullable String difference(
       TransactionProtocol<?> protocol, List<LogRecord> history, byte[] input) {
     LogRecord begin = history.getFirst();

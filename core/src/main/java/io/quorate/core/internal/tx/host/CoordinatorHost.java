@@ -145,7 +145,8 @@ public final class CoordinatorHost implements AutoCloseable {
   private Duration keepTenure() {
     Tenure current = tenure;
     if (current != null && current.isRunning()) {
-      health.onSuccess(HealthReporter.Part.ACQUISITION); // Its predecessor may have reported late.
+      // Clears a failure that the previous tenure may have reported after this one began.
+      health.onSuccess(HealthReporter.Part.ACQUISITION);
       return ACQUIRE_INTERVAL;
     }
     if (current != null) {

@@ -25,7 +25,9 @@ final class ListedDueScan implements DueScan {
   /** Bounds the memory of the list. Later transactions move up as earlier ones finish. */
   private static final int LISTED_MAX = 100_000;
 
-  /** Listing takes at most one part in this many of the time. */
+  /**
+   * Limits listing to a tenth of the time: a list is reused for this multiple of its query time.
+   */
   private static final int IDLE_FACTOR = 10;
 
   private final TransactionLog log;

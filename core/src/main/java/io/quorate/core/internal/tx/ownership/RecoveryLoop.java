@@ -32,14 +32,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Loads transactions that are due and continues them: after a restart all that the previous process
- * was working on, and at any time those that wait for their next attempt or were added by other
- * processes. It loads only while fewer than {@link RuntimeConfig#liveMax} are in memory.
- *
- * <p>A transaction that cannot be loaded, because its definition is not registered, its records do
- * not fit or reading them fails, is skipped and logged ({@link Quarantine}), and retried at growing
- * intervals or when a request for it comes; other transactions continue. Nothing but a newer epoch
- * or {@link #stop} ends the loop.
+ * The {@link Ownership} of a coordinator that holds the whole log. It polls for due transactions and resumes them: those that a previous process left unfinished, those whose backoff or timer has expired, and those that other processes have added. It pauses while {@link RuntimeConfig#liveMax} transactions are in memory.
+ * 
+ * <p>A transaction that cannot be loaded, for example because its definition is not registered or its records are corrupt, is put in {@link Quarantine} so that it does not block the others. The loop survives all failures, and ends only when it is fenced or stopped.
  */
 public final class RecoveryLoop implements Ownership {
   private static final int PAGE_SIZE = 10_000;
@@ -288,21 +283,21 @@ public final class RecoveryLoop implements Ownership {
   /** Loads a transaction, or skips it, so that its failure does not affect the next one. */
   public void resume(TxId tx, @Nullable TxHead head) throws FencedException {
     Runnable release = slots.acquire();
-    boolean handed = false;
+    boolean isSlotHandedOver = false;
     try {
       loader.loadDue(tx, head, release);
-      handed = true;
+      isSlotHandedOver = true;
     } catch (LogUnavailableException unavailable) {
       if (quarantine.put(tx, unavailable.toString(), true)) {
         logger.warn("transaction not read tx={} cause={}", tx, unavailable.toString());
       }
-      // Either this transaction or the log has failed: if the next query for due transactions fails
-      // too, it is the log, and the poll ends.
+      // Probes whether the failure affects only this transaction. If the whole log is unavailable,
+      // the query throws and ends this poll.
       var unused = log.due(epoch, 1);
     } catch (Throwable broken) {
       engine.events().onFailure(tx, broken);
     } finally {
-      if (!handed) {
+      if (!isSlotHandedOver) {
         release.run();
       }
     }

@@ -9,7 +9,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Enforces {@link RuntimeConfig#recoveriesMax}. Thread-safe. */
 final class RecoverySlots {
-  /** A transaction whose calls take longer leaves its slot to the next one. */
+  /**
+   * The longest time that a transaction holds a slot, so that slow calls cannot stall recovery.
+   */
   static final Duration SLOT_MAX = Duration.ofMillis(500);
 
   private final RuntimePort port;
@@ -26,7 +28,9 @@ final class RecoverySlots {
     return slots.availablePermits();
   }
 
-  /** Waits for a slot; the result gives it back, unless {@link #SLOT_MAX} has done so. */
+  /**
+   * Waits for a slot, and returns the action that releases it. It expires after {@link #SLOT_MAX}.
+   */
   Runnable acquire() {
     slots.acquireUninterruptibly();
     AtomicBoolean held = new AtomicBoolean(true);

@@ -135,8 +135,7 @@ final class RequestSender {
     }
 
     /**
-     * Puts those that were not delivered into the inbox. Removal from the queue decides between the
-     * two.
+     * Queues the undelivered requests for the inbox. This can race with {@link #deliverTo}; whichever removes a request from the queue handles it, so no request takes both routes.
      */
     void forwardRest() {
       byTransaction.values().stream()

@@ -48,7 +48,7 @@ public final class SharedEpoch {
 
   private volatile Epoch epoch = Epoch.NONE;
   private volatile Duration lease = Duration.ZERO;
-  private volatile boolean isOver;
+  private volatile boolean isSuperseded;
 
   /** Members, and callers that are about to become one. */
   private int users;
@@ -68,9 +68,8 @@ public final class SharedEpoch {
   }
 
   /**
-   * Adds an engine to the coordinators that are open on a log, or tries once to acquire the log.
-   *
-   * @throws IllegalStateException when a coordinator of this JVM would be stopped by accident
+   * Adds an engine to the epoch that this JVM holds on the log, or tries once to acquire the log.
+   * @throws InUseException if that would fence a running coordinator of the same family, and the configuration has no explicit owner name
    */
   static Tenure join(Tenure.Setup setup, Function<SharedEpoch, Tenure> make)
       throws EpochHeldException {
@@ -85,7 +84,7 @@ public final class SharedEpoch {
           tenure = make.apply(shared);
           return tenure;
         }
-        shared.isOver = true;
+        shared.isSuperseded = true;
       } finally {
         shared.joining.unlock();
         if (tenure == null) {
@@ -127,7 +126,7 @@ public final class SharedEpoch {
     try {
       SharedEpoch shared =
           OPEN.stream()
-              .filter(each -> each.storage == storage && !each.isOver)
+              .filter(each -> each.storage == storage && !each.isSuperseded)
               .findAny()
               .orElseGet(() -> new SharedEpoch(storage, ownerFor(config)));
       OPEN.add(shared);
@@ -154,8 +153,7 @@ public final class SharedEpoch {
   }
 
   /**
-   * Returns whether the holder is an open coordinator of this JVM that was not meant to be waited
-   * for.
+   * Returns whether the holder is a coordinator of this JVM with a default owner name, in which case waiting for its lease to expire is pointless.
    */
   public static boolean isHeldHere(EpochHeldException held, RuntimeConfig config) {
     return isDefault(config)
@@ -171,10 +169,12 @@ public final class SharedEpoch {
         .anyMatch(each -> families.stream().allMatch(family -> each.of(family).isEmpty()));
   }
 
-  /** False where a new epoch is needed. */
+  /**
+   * Acquires or renews the epoch for a joining engine. Returns false if a new epoch is needed.
+   */
   private boolean admits(TransactionLog log, Set<String> wanted, RuntimeConfig config)
       throws EpochHeldException {
-    if (isOver) {
+    if (isSuperseded) {
       return false;
     }
     if (epoch.equals(Epoch.NONE)) {
@@ -207,7 +207,9 @@ public final class SharedEpoch {
     return lease;
   }
 
-  /** Whether an earlier engine has written for one of these families; for one that is joining. */
+  /**
+   * Returns whether an earlier engine has run one of these families under this epoch.
+   */
   boolean hasServed(Set<String> wanted) {
     return !Collections.disjoint(families, wanted);
   }

@@ -17,8 +17,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends on their way to the writer: first in, first out, bounded in bytes. The queue also decides
- * which thread may use the writer's session.
+ * The FIFO queue of appends that wait to be committed. It is bounded in bytes. Thread-safe.
  */
 final class AppendQueue {
   private final long bytesMax;
@@ -28,8 +27,8 @@ final class AppendQueue {
   private final long flushNanos;
 
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition work = lock.newCondition();
-  private final Condition room = lock.newCondition();
+  private final Condition hasWork = lock.newCondition();
+  private final Condition notFull = lock.newCondition();
   private final Deque<PendingAppend> queue = new ArrayDeque<>();
   private final KnownHeads known = new KnownHeads();
 
@@ -52,11 +51,13 @@ final class AppendQueue {
 
   private long lastUseNanos;
 
-  /** When the waiting writer wakes up by itself. */
+  /**
+   * When the writer's current wait times out.
+   */
   private long wakeNanos;
 
   private boolean closing;
-  private @Nullable Throwable broken;
+  private @Nullable Throwable writerFailure;
 
   AppendQueue(JdbcLogConfig config) {
     bytesMax = config.queueBytesMax();
@@ -79,14 +80,14 @@ final class AppendQueue {
     lock.lock();
     try {
       // An append larger than the bound waits for an empty queue.
-      while (!closing && broken == null && bytes > 0 && bytes + size > bytesMax) {
-        room.awaitUninterruptibly();
+      while (!closing && writerFailure == null && bytes > 0 && bytes + size > bytesMax) {
+        notFull.awaitUninterruptibly();
       }
       if (closing) {
         throw new IllegalStateException("the log is closed");
       }
-      if (broken != null) {
-        throw new LogUnavailableException("the writer of the log has died", broken);
+      if (writerFailure != null) {
+        throw new LogUnavailableException("the writer of the log has died", writerFailure);
       }
       long nanos = Database.nanos();
       PendingAppend append = new PendingAppend(epoch, member, records, size, false, nanos);
@@ -109,7 +110,9 @@ final class AppendQueue {
     }
   }
 
-  /** Ignored after a failure, so that no work begins whose decision could not be written. */
+  /**
+   * Records that an ID is new, so that its {@code LAZY} first record need not wait. This is ignored after a failed write, so that no transaction starts while its decision could not be recorded.
+   */
   void assumeUnused(TxId tx) {
     lock.lock();
     try {
@@ -121,7 +124,9 @@ final class AppendQueue {
     }
   }
 
-  /** As {@link #flush}, if a reader would otherwise miss that the transaction exists. */
+  /**
+   * Flushes the queue if it holds the transaction's first record, which a read would otherwise miss.
+   */
   void flushBeginOf(TxId tx) {
     if (unwritten.contains(tx)) {
       flush();
@@ -130,7 +135,7 @@ final class AppendQueue {
 
   private void wakeWriterBy(long nanos) {
     if (nanos - wakeNanos < 0) {
-      work.signal();
+      hasWork.signal();
     }
   }
 
@@ -149,7 +154,7 @@ final class AppendQueue {
         return drain();
       }
       if (!isSessionLent) {
-        work.signal();
+        hasWork.signal();
       }
       return null;
     } finally {
@@ -170,7 +175,7 @@ final class AppendQueue {
       unfinished = failed;
       lastUseNanos = Database.nanos();
       if (failed != null || closing || !queue.isEmpty() || wakeNanos - lastUseNanos <= 0) {
-        work.signal();
+        hasWork.signal();
       }
     } finally {
       lock.unlock();
@@ -188,7 +193,7 @@ final class AppendQueue {
     try {
       flushed = lastLazy;
       decided = flushed.handle((written, rejected) -> true);
-      work.signal();
+      hasWork.signal();
     } finally {
       lock.unlock();
     }
@@ -198,12 +203,10 @@ final class AppendQueue {
   }
 
   /**
-   * The next batch: at once if a caller waits for it, otherwise when the oldest LAZY append has
-   * waited long enough.
-   *
-   * @param idleNanos how long to wait for work
+   * Waits for the next batch. A batch is ready immediately if a caller is waiting for one of its appends, and otherwise when the oldest {@code LAZY} append has reached the flush delay.
+   * @param idleNanos how long to wait if the queue is empty
    * @param lendsSession whether callers may use the session in the meantime
-   * @return empty when there was no work; {@code null} when there will never be any again
+   * @return an empty batch after the idle timeout, or {@code null} if the queue is closed and drained
    */
   @Nullable Batch take(long idleNanos, boolean lendsSession) {
     lock.lock();
@@ -213,7 +216,7 @@ final class AppendQueue {
       while (true) {
         while (isSessionLent) {
           wakeNanos = Database.nanos(); // In the past, so that returning the session signals.
-          work.awaitUninterruptibly();
+          hasWork.awaitUninterruptibly();
         }
         Batch failed = unfinished;
         if (failed != null) {
@@ -233,9 +236,9 @@ final class AppendQueue {
           return drain();
         }
         try {
-          long unused = work.awaitNanos(wait);
+          long unused = hasWork.awaitNanos(wait);
         } catch (InterruptedException spurious) {
-          // No other code interrupts the writer; the loop looks again.
+          // Interrupts are not used to stop the writer, so this is treated as a spurious wake-up.
         }
       }
     } finally {
@@ -258,7 +261,7 @@ final class AppendQueue {
       bytes -= next.bytes;
       awaited -= next.awaited ? 1 : 0;
     }
-    room.signalAll();
+    notFull.signalAll();
     return new Batch(batch);
   }
 
@@ -301,7 +304,7 @@ final class AppendQueue {
   }
 
   /**
-   * To be called when an epoch has been acquired: what is remembered of the heads may be outdated.
+   * Clears the cached heads after an epoch was acquired, since another writer may have changed them.
    */
   void forgetHeads() {
     lock.lock();
@@ -312,13 +315,15 @@ final class AppendQueue {
     }
   }
 
-  /** Lets nothing more in. What is queued is still handed out. */
+  /**
+   * Rejects further appends. The writer still receives those that are queued.
+   */
   void close() {
     lock.lock();
     try {
       closing = true;
-      work.signal();
-      room.signalAll();
+      hasWork.signal();
+      notFull.signalAll();
     } finally {
       lock.unlock();
     }
@@ -333,14 +338,16 @@ final class AppendQueue {
     }
   }
 
-  /** Ends the queue after a fatal error: fails what is queued and all later appends. */
-  List<PendingAppend> breakDown(Throwable cause) {
+  /**
+   * Rejects all further appends after the writer has died, and returns the queued ones.
+   */
+  List<PendingAppend> abort(Throwable cause) {
     lock.lock();
     try {
-      broken = cause;
+      writerFailure = cause;
       List<PendingAppend> rest = List.copyOf(queue);
       queue.clear();
-      room.signalAll();
+      notFull.signalAll();
       return rest;
     } finally {
       lock.unlock();

@@ -21,21 +21,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which appends of a batch are written. Pure: the input is what the tables hold, the output
- * is what to write and which appends to refuse; the appends are judged in their order, each seeing
- * those before it. A refused append changes nothing, so that one transaction's conflict does not
- * affect others.
+ * Decides which appends of a batch are written and which are rejected. It performs no I/O: its input is a snapshot of the tables, and its output is the rows to write.
+ * 
+ * <p>Appends are validated in order, each against the snapshot and the appends accepted before it, so a batch has the same result as committing its appends one by one. A rejected append changes nothing, and therefore does not affect the other transactions in the batch.
  */
 final class BatchPlan {
   private static final int OPEN = Columns.code(TxHead.Status.OPEN);
 
   /**
    * The contents of the tables, as read or as assumed.
-   *
    * @param epoch the newest epoch's number
    * @param members the replicas of the batch that are still members
    * @param heads the transactions of the batch that exist
-   * @param locks who holds which of the locks the batch asks for
+   * @param locks the ID of the current holder of each requested lock
    */
   record Snapshot(
       String shard,
@@ -45,17 +43,14 @@ final class BatchPlan {
       Map<String, String> locks) {}
 
   /**
-   * What the plan needs to know of a stored head. Values that no log writes affect only the appends
-   * of their own transaction, and so are kept as they are until one of those is judged.
-   *
-   * @param status as in {@link Columns#status}
+   * A stored head row. Its values are validated only when an append needs them, so that a corrupt row fails only the appends of its own transaction.
+   * @param status a code of {@link Columns#status}
    */
   record Stored(int seq, int status, long held, long epoch) {}
 
   /**
    * A head to write.
-   *
-   * @param was the sequence it must have now; -1: it must not exist
+   * @param was the sequence number that the stored head must have, or -1 if it must not exist
    */
   record Head(int was, LogRecord last, long epoch, @Nullable Member member) {
     int statusCode() {
@@ -118,19 +113,19 @@ final class BatchPlan {
   static BatchPlan of(Snapshot snapshot, List<PendingAppend> batch, Instant now) {
     BatchPlan plan = new BatchPlan(snapshot, now);
     for (PendingAppend append : batch) {
-      @Nullable Exception refusal = plan.judge(append);
+      @Nullable Exception refusal = plan.validate(append);
       if (refusal == null) {
         plan.accept(append);
       } else if (!plan.isWritten(append)) {
         plan.refused.put(append, refusal);
       }
     }
-    // A transaction that ended in this batch holds nothing at the end of it.
+    // A transaction that ends in this batch releases the locks that it took in this batch.
     plan.taken.values().removeAll(plan.ended);
     return plan;
   }
 
-  private @Nullable Exception judge(PendingAppend append) {
+  private @Nullable Exception validate(PendingAppend append) {
     try {
       return refusalOf(append);
     } catch (LogDamagedException damaged) {
@@ -205,7 +200,9 @@ final class BatchPlan {
     }
   }
 
-  /** Whether this LAZY append is in the tables already: its COMMIT got no answer but succeeded. */
+  /**
+   * Returns whether an earlier COMMIT, whose response was lost, has already written this append.
+   */
   private boolean isWritten(PendingAppend append) {
     return append.maybeWritten && seqOf(append.tx()) >= append.last().seq();
   }
@@ -292,21 +289,27 @@ final class BatchPlan {
     return refused;
   }
 
-  /** The transactions a batch is about. */
+  /**
+   * Returns the IDs of the transactions in a batch.
+   */
   static Set<TxId> transactions(List<PendingAppend> batch) {
     Set<TxId> all = new HashSet<>();
     batch.forEach(append -> all.add(append.tx()));
     return all;
   }
 
-  /** The locks a batch asks for. */
+  /**
+   * Returns the names of the locks that a batch requests.
+   */
   static Set<String> locks(List<PendingAppend> batch) {
     Set<String> all = new HashSet<>();
     batch.forEach(append -> append.records.forEach(record -> all.addAll(record.locks())));
     return all;
   }
 
-  /** Head columns that follow from the last record. */
+  /**
+   * Returns the {@code held} column: the number of the owning replica, or the epoch of the single coordinator that is working on the transaction, or 0 if it only waits for its due time.
+   */
   static long held(Head head) {
     if (head.member() != null) {
       return head.member().number();
@@ -315,8 +318,7 @@ final class BatchPlan {
   }
 
   /**
-   * When the transaction is due; for one that the coordinator of its epoch is working on, the time
-   * of its last record.
+   * Returns the {@code due} column, which is the current time if the last record has no due time.
    */
   Instant due(Head head) {
     @Nullable Instant due = head.last().due();

@@ -17,25 +17,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Commits, as one transaction, the appends that were queued while the previous COMMIT ran, and
- * reports each result to its caller. A platform thread that finds the writer idle makes the first
- * attempt itself; everything else runs on the writer's thread.
- *
- * <p>What cannot be written because of the database is tried again for a bounded time, then its
- * callers get an exception. LAZY appends that have returned are never dropped: they go back to the
- * front.
+ * Performs group commit: writes the appends that were queued during the previous COMMIT in one database transaction, and reports each result to its caller. A platform thread that finds the writer idle makes the first attempt itself; everything else runs on the writer's thread.
+ * 
+ * <p>Database failures are retried for a bounded time, after which the waiting callers get an exception. {@code LAZY} appends that have already returned go back to the front of the queue instead. Dropping them would break the guarantee that a {@code FORCED} append makes all earlier appends durable.
  */
 final class BatchWriter implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
 
-  /** How often a batch that another transaction got in the way of is tried again at once. */
-  private static final int AT_ONCE_MAX = 3;
+  /**
+   * The number of retries without backoff after a conflict with another database transaction.
+   */
+  private static final int IMMEDIATE_RETRIES_MAX = 3;
 
-  /** How often a batch may meet a key that exists: the next attempt reads the row with that key. */
+  /**
+   * The maximum attempts that fail with a duplicate key. A retry normally reads the conflicting row.
+   */
   private static final int DUPLICATES_MAX = 4;
 
   /**
-   * Lock timeouts without a slow commit in sight. After the first, that commit may just have ended.
+   * The maximum consecutive lock timeouts that no slow commit explains. One is tolerated, because the blocking commit may have ended just before the check.
    */
   private static final int BLOCKED_MAX = 2;
 
@@ -45,14 +45,20 @@ final class BatchWriter implements Runnable {
   private final WriterSession session;
   private final Thread thread;
 
-  /** Batches in a row that failed: an unavailable database is not asked without a pause. */
+  /**
+   * The number of consecutive failed batches, which determines the backoff before the next one.
+   */
   private int failures;
 
-  /** LAZY appends that were not written before the thread ended; read after that. */
+  /**
+   * The number of {@code LAZY} appends that were never written. Read after the thread has ended.
+   */
   private int lost;
 
-  /** Why the thread died, if it did; read after that. */
-  private @Nullable Throwable death;
+  /**
+   * The exception that killed the thread, if any. Read after the thread has ended.
+   */
+  private @Nullable Throwable fatalError;
 
   BatchWriter(JdbcLogConfig config, Database database, AppendQueue queue, WriterSession session) {
     this.config = config;
@@ -97,9 +103,8 @@ final class BatchWriter implements Runnable {
   }
 
   /**
-   * Writes what is queued and ends.
-   *
-   * @return how many LAZY appends could not be written
+   * Writes the queued appends and waits for the thread to end.
+   * @return the number of {@code LAZY} appends that could not be written
    */
   int close() {
     queue.close();
@@ -118,8 +123,8 @@ final class BatchWriter implements Runnable {
   }
 
   /** After {@link #close}: why the thread died, {@code null} if it did not. */
-  @Nullable Throwable death() {
-    return death;
+  @Nullable Throwable fatalError() {
+    return fatalError;
   }
 
   @Override
@@ -136,7 +141,7 @@ final class BatchWriter implements Runnable {
         if (batch.isEmpty()) {
           session.close();
         } else {
-          pauseAfterFailures();
+          backOffAfterFailures();
           commit(next);
         }
       }
@@ -153,19 +158,19 @@ final class BatchWriter implements Runnable {
 
   /** Fails the appends that callers wait for, and counts the lost LAZY ones. */
   private void die(List<PendingAppend> batch, Throwable bug) {
-    death = bug;
-    // The batch may have been committed or not when the writer died in the middle of it.
+    fatalError = bug;
+    // The batch in progress may or may not have been committed.
     IndeterminateException unknown =
         new IndeterminateException("the writer of the log has died", bug);
     LogUnavailableException notWritten =
         new LogUnavailableException("the writer of the log has died", bug);
-    // What was put back is in the queue too, but it is lost only once.
+    // A requeued append is in both the batch and the queue, and must be counted only once.
     Set<PendingAppend> open = new LinkedHashSet<>(batch);
     open.removeIf(append -> append.done.isDone());
     for (PendingAppend append : open) {
       queue.decided(append, unknown);
     }
-    for (PendingAppend append : queue.breakDown(bug)) {
+    for (PendingAppend append : queue.abort(bug)) {
       if (open.add(append)) {
         queue.decided(append, notWritten);
       }
@@ -177,9 +182,9 @@ final class BatchWriter implements Runnable {
     return session.isOpen() ? config.idleConnectionAfter().toNanos() : Long.MAX_VALUE / 2;
   }
 
-  private void pauseAfterFailures() {
+  private void backOffAfterFailures() {
     if (failures > 0 && !queue.isClosing()) {
-      LockSupport.parkNanos(Math.max(0, database.pauseNanos(failures, Database.nanos())));
+      LockSupport.parkNanos(Math.max(0, database.backoffNanos(failures, Database.nanos())));
     }
   }
 
@@ -188,7 +193,7 @@ final class BatchWriter implements Runnable {
     @Nullable SQLException failure = tryCommit(whole);
     if (failure == null) {
       failures = 0;
-    } else if (batch.size() > 1 && isOneAppendsFault(failure)) {
+    } else if (batch.size() > 1 && mayBeCausedByOneAppend(failure)) {
       commitOneByOne(batch);
     } else if (batch.size() > 1 || !isRefusedAsDamaged(batch.getFirst(), failure)) {
       giveUp(batch, failure);
@@ -205,7 +210,8 @@ final class BatchWriter implements Runnable {
       if (failure != null && batch.get(i).awaited) {
         giveUp(batch.subList(i, i + 1), failure);
       } else if (failure != null) {
-        // What was appended behind a LAZY append must not become durable before it.
+        // Later appends must not become durable before this LAZY append, so they fail or are
+        // requeued too.
         giveUp(
             batch.subList(i, batch.size()),
             new SQLException("an earlier append could not be written yet", failure));
@@ -214,7 +220,7 @@ final class BatchWriter implements Runnable {
     }
   }
 
-  private static boolean isOneAppendsFault(SQLException failure) {
+  private static boolean mayBeCausedByOneAppend(SQLException failure) {
     return !(failure instanceof CommitUnanswered)
         && switch (SqlFailures.of(failure)) {
           case BLOCKED, DUPLICATE, OTHER -> true;
@@ -223,8 +229,7 @@ final class BatchWriter implements Runnable {
   }
 
   /**
-   * For a key that exists although the head says that it does not, repeatedly: if the rows of the
-   * transaction are inconsistent, its append is refused, so that it does not block others.
+   * Checks whether a persistent duplicate key is caused by a head that does not match its records. If so, rejects the append, so that it does not block the queue, and returns true.
    */
   private boolean isRefusedAsDamaged(PendingAppend append, SQLException failure) {
     if (SqlFailures.of(failure) != SqlFailures.DUPLICATE) {
@@ -236,10 +241,8 @@ final class BatchWriter implements Runnable {
   }
 
   /**
-   * Commits a batch; retries with pauses while the database is unavailable. If another session's
-   * commit got in between, it retries at once, and with pauses when that happens repeatedly.
-   *
-   * @return why it failed; {@code null} when it is written, or refused one by one
+   * Commits a batch, with retries. Connection failures are retried with backoff. Conflicts with other sessions are retried immediately at first, and then with backoff.
+   * @return the final failure, or {@code null} if every append was either written or rejected
    */
   private @Nullable SQLException tryCommit(Batch batch) {
     long startNanos = Database.nanos();
@@ -250,10 +253,10 @@ final class BatchWriter implements Runnable {
         finish(batch.appends, session.commit(batch));
         return null;
       } catch (SQLException failure) {
-        long pause = database.pauseNanos(attempt, startNanos, failure);
+        long pause = database.backoffNanos(attempt, startNanos, failure);
         SqlFailures kind =
             failure instanceof CommitUnanswered ? SqlFailures.CONNECTION : SqlFailures.of(failure);
-        boolean again =
+        boolean shouldRetry =
             switch (kind) {
               case CONNECTION, CONTENTION -> pause >= 0 && !(failure instanceof PoolWait.Exhausted);
               case DUPLICATE -> pause >= 0 && ++duplicates < DUPLICATES_MAX;
@@ -263,15 +266,15 @@ final class BatchWriter implements Runnable {
               }
               case OTHER -> false;
             };
-        if (!again && batch.unanswered != null) {
+        if (!shouldRetry && batch.unanswered != null) {
           batch.appends.forEach(append -> append.maybeWritten = true);
           return batch.unanswered;
         }
-        if (!again) {
+        if (!shouldRetry) {
           return failure;
         }
         if (kind == SqlFailures.CONNECTION
-            || (attempt > AT_ONCE_MAX && kind != SqlFailures.BLOCKED)) {
+            || (attempt > IMMEDIATE_RETRIES_MAX && kind != SqlFailures.BLOCKED)) {
           LockSupport.parkNanos(pause);
         }
       }
@@ -298,8 +301,7 @@ final class BatchWriter implements Runnable {
   }
 
   /**
-   * Fails the appends that callers wait for; keeps the LAZY ones for the next batch, unless there
-   * will be none.
+   * Fails the appends that callers wait for, and requeues the others unless the log is closing.
    */
   private void giveUp(List<PendingAppend> batch, SQLException cause) {
     failures++;

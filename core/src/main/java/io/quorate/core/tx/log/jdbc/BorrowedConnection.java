@@ -4,12 +4,16 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 
-/** A connection from the data source, given back as it was found. */
+/**
+ * A connection from the data source, whose original settings are restored when it is closed.
+ */
 final class BorrowedConnection implements AutoCloseable {
 
   /** How a connection is used. */
   enum Use {
-    /** Each statement for itself. */
+    /**
+     * Autocommit mode.
+     */
     STATEMENTS,
     /** Transactions at READ COMMITTED, whatever the data source's default. */
     TRANSACTIONS
@@ -38,7 +42,7 @@ final class BorrowedConnection implements AutoCloseable {
       throws SQLException {
     try {
       boolean autoCommit = connection.getAutoCommit();
-      int networkTimeoutMillis = limitWaiting(connection, Math.toIntExact(timeoutMillis));
+      int networkTimeoutMillis = swapNetworkTimeout(connection, Math.toIntExact(timeoutMillis));
       int isolation = Connection.TRANSACTION_READ_COMMITTED;
       if (use == Use.TRANSACTIONS && !tables.setsIsolation()) {
         isolation = connection.getTransactionIsolation();
@@ -62,7 +66,9 @@ final class BorrowedConnection implements AutoCloseable {
     return connection;
   }
 
-  /** Gives the connection back. Never throws: the data source detects a broken one. */
+  /**
+   * Rolls back, restores the settings and returns the connection. SQL failures are ignored.
+   */
   @Override
   public void close() {
     try (connection) {
@@ -76,21 +82,23 @@ final class BorrowedConnection implements AutoCloseable {
       if (connection.getAutoCommit() != autoCommit) {
         connection.setAutoCommit(autoCommit);
       }
-      limitWaiting(connection, networkTimeoutMillis);
+      swapNetworkTimeout(connection, networkTimeoutMillis);
     } catch (SQLException broken) {
-      // Whatever was to be written has been committed or has failed before.
+      // The result of the work is already determined, and the pool discards a broken connection.
     }
   }
 
-  /** Bounds the wait for one answer where the driver can, so that a dead peer is noticed. */
-  private static int limitWaiting(Connection connection, int millis) throws SQLException {
+  /**
+   * Sets the network timeout if the driver supports one, and returns the previous value.
+   */
+  private static int swapNetworkTimeout(Connection connection, int millis) throws SQLException {
     try {
       int before = connection.getNetworkTimeout();
       if (before != millis) {
         connection.setNetworkTimeout(Runnable::run, millis);
       }
       return before;
-    } catch (SQLFeatureNotSupportedException none) {
+    } catch (SQLFeatureNotSupportedException unsupported) {
       return 0;
     }
   }

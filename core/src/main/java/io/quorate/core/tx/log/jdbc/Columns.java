@@ -12,14 +12,18 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** How values stand in columns. These codes are durable: they never change their meaning. */
+/**
+ * Converts values to and from their column representation. The codes are stored, and must not change.
+ */
 final class Columns {
   private static final int NANO_DIGITS = 9;
   private static final BigInteger NANOS = BigInteger.TEN.pow(NANO_DIGITS);
 
   private Columns() {}
 
-  /** Exact over the whole range of {@link Instant}, which no timestamp type is. */
+  /**
+   * Returns decimal seconds since 1970. Unlike SQL timestamps, they hold every {@link Instant} exactly.
+   */
   static BigDecimal seconds(Instant time) {
     return BigDecimal.valueOf(time.getEpochSecond())
         .add(BigDecimal.valueOf(time.getNano(), NANO_DIGITS));
@@ -80,7 +84,9 @@ final class Columns {
     };
   }
 
-  /** Names one a line, in order; {@code null} for none. */
+  /**
+   * Encodes lock names as sorted lines, or as {@code null} if there are none.
+   */
   static @Nullable String locks(Collection<String> names) {
     return names.isEmpty()
         ? null
@@ -97,16 +103,14 @@ final class Columns {
   }
 
   /**
-   * A lock's name as text that every database stores and tells apart: what a database may refuse or
-   * change (NUL, line ends and other controls, halves of surrogate pairs) and the backslash itself
-   * become <code>&#92;uXXXX</code>.
+   * Escapes a lock name so that every database stores it unchanged. Control characters, unpaired surrogates and the backslash become <code>&#92;uXXXX</code>.
    */
   static String escaped(String name) {
     StringBuilder text = new StringBuilder(name.length() + 16);
     for (int i = 0; i < name.length(); ) {
       int c = name.codePointAt(i);
-      boolean halfPair = c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE;
-      if (c < ' ' || c == '\\' || halfPair) {
+      boolean isUnpairedSurrogate = c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE;
+      if (c < ' ' || c == '\\' || isUnpairedSurrogate) {
         text.append(String.format("\\u%04X", c));
       } else {
         text.appendCodePoint(c);

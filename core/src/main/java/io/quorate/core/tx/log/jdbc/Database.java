@@ -22,11 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Borrows connections, retries while the database is unavailable, and keeps callers' interrupts
- * from connections: work runs on threads of its own, because an interrupt closes the socket a
- * virtual thread reads from, and H2's files. They are platform threads, so that steps which occupy
- * all carriers of virtual ones do not delay the lease. They inherit no thread-locals, by which a
- * routing data source would choose the caller's database.
+ * Runs work on borrowed connections, and retries it while the database is unavailable. Thread-safe.
+ * 
+ * <p>Work runs on dedicated threads, because interrupting a caller would close the socket that a virtual thread reads from, or H2's files. They are platform threads, so that steps which occupy all carrier threads cannot delay a lease renewal. They inherit no thread-locals, which a routing data source would use to select the caller's database instead of the log's.
  */
 final class Database implements AutoCloseable {
 
@@ -41,7 +39,9 @@ final class Database implements AutoCloseable {
   private static final Retry RETRY =
       Retry.exponential(Duration.ofMillis(10), Duration.ofSeconds(1));
 
-  /** Waiting for a database is measured in real time, whatever the log's ticker. */
+  /**
+   * Database retries use real time, even if the log is configured with a simulated ticker.
+   */
   private static final Ticker REAL = Ticker.system();
 
   private static final int CALLERS_MAX = 32;
@@ -58,13 +58,19 @@ final class Database implements AutoCloseable {
       Executors.newThreadPerTaskExecutor(
           DetachedThreads.of(Thread.ofPlatform().daemon().name("quorate-jdbc-clock")));
 
-  /** Bounds the threads that work for callers. The lease and the clock do not wait behind those. */
+  /**
+   * Limits concurrent work for callers. Lease renewals and clock updates bypass this limit.
+   */
   private final Semaphore callers = new Semaphore(CALLERS_MAX, true);
 
-  /** At most one is pending, because the writer runs it before it commits again. */
+  /**
+   * The work that settles an unanswered COMMIT; see {@link #commitUnanswered}. At most one is pending, because the writer runs it before it commits again.
+   */
   private final AtomicReference<@Nullable Work<?>> settlement = new AtomicReference<>();
 
-  /** Why and when work was last given up for want of a connection. */
+  /**
+   * The last connection failure that exhausted its retries, at {@link #failedNanos}.
+   */
   private volatile @Nullable SQLException lastFailure;
 
   private volatile long failedNanos;
@@ -81,8 +87,10 @@ final class Database implements AutoCloseable {
     this.pool = new PoolWait(config);
   }
 
-  /** Runs statements that each stand for themselves; what they read is durable on return. */
-  <T> T query(String what, Work<T> work) {
+  /**
+   * Runs statements in autocommit mode. The data that they have read is durable on return.
+   */
+  <T> T query(String operation, Work<T> work) {
     Work<T> durable =
         connection -> {
           if (requiresPrimary) {
@@ -92,57 +100,61 @@ final class Database implements AutoCloseable {
           tables.force(connection);
           return result;
         };
-    return forCaller(what, () -> once(BorrowedConnection.Use.STATEMENTS, durable));
+    return forCaller(operation, () -> once(BorrowedConnection.Use.STATEMENTS, durable));
   }
 
-  /** As {@link #transact}, for any number of callers at a time. */
-  <T> T submit(String what, Work<T> work) {
-    return forCaller(what, () -> once(BorrowedConnection.Use.TRANSACTIONS, committed(work)));
+  /**
+   * Works like {@link #transact}, but is subject to the concurrency limit for callers.
+   */
+  <T> T submit(String operation, Work<T> work) {
+    return forCaller(operation, () -> once(BorrowedConnection.Use.TRANSACTIONS, committed(work)));
   }
 
-  private <T> T forCaller(String what, SqlCall<T> call) {
+  private <T> T forCaller(String operation, SqlCall<T> call) {
     long startNanos = nanos();
     callers.acquireUninterruptibly();
     try {
       SQLException failure = lastFailure;
       if (failure != null && failedNanos - startNanos > 0) {
-        throw unavailable(what, failure); // Another caller has given up while this one waited.
+        throw unavailable(operation, failure); // Another caller has given up while this one waited.
       }
-      return onOwnThread(() -> patiently(what, call));
+      return onOwnThread(() -> withRetries(operation, call));
     } finally {
       callers.release();
     }
   }
 
   /** Runs statements that each commit by themselves, and repeats them after a failure. */
-  <T> T autocommit(String what, Work<T> work) {
-    return onOwnThread(() -> patiently(what, () -> once(BorrowedConnection.Use.STATEMENTS, work)));
+  <T> T autocommit(String operation, Work<T> work) {
+    return onOwnThread(() -> withRetries(operation, () -> once(BorrowedConnection.Use.STATEMENTS, work)));
   }
 
   /**
    * As {@link #autocommit}, on the calling platform thread, for a caller that must notice every
    * outage. Only serialization failures are retried, which occur above READ COMMITTED.
    */
-  <T> T attempt(String what, Work<T> work) {
+  <T> T attempt(String operation, Work<T> work) {
     long startNanos = nanos();
     while (true) {
       try {
         return once(BorrowedConnection.Use.STATEMENTS, work);
       } catch (SQLException failure) {
-        if (SqlFailures.of(failure) != SqlFailures.CONTENTION || pauseNanos(1, startNanos) < 0) {
-          throw unavailable(what, failure);
+        if (SqlFailures.of(failure) != SqlFailures.CONTENTION || backoffNanos(1, startNanos) < 0) {
+          throw unavailable(operation, failure);
         }
       }
     }
   }
 
   /** Runs one transaction; what it wrote is durable on return. */
-  <T> T transact(String what, Work<T> work) {
+  <T> T transact(String operation, Work<T> work) {
     return onOwnThread(
-        () -> patiently(what, () -> once(BorrowedConnection.Use.TRANSACTIONS, committed(work))));
+        () -> withRetries(operation, () -> once(BorrowedConnection.Use.TRANSACTIONS, committed(work))));
   }
 
-  /** {@code work}, a COMMIT, and what else makes it durable. */
+  /**
+   * Wraps work so that it is followed by a durable COMMIT.
+   */
   private <T> Work<T> committed(Work<T> work) {
     return connection -> {
       tables.durably(connection);
@@ -154,8 +166,7 @@ final class Database implements AutoCloseable {
   }
 
   /**
-   * Runs a {@link LogTables#update} on a thread of its own, without trying again and without
-   * waiting for it. The future fails with what the data source or the work threw.
+   * Runs a {@link LogTables#update} asynchronously and without retries.
    */
   CompletableFuture<Void> update(Work<?> work) {
     CompletableFuture<Void> result = new CompletableFuture<>();
@@ -176,7 +187,9 @@ final class Database implements AutoCloseable {
     return result;
   }
 
-  /** Runs statements once, without trying again, on the calling thread. */
+  /**
+   * Runs work on the calling thread, without retries.
+   */
   private <T> T once(BorrowedConnection.Use use, Work<T> work) throws SQLException {
     try (BorrowedConnection borrowed = borrow(use)) {
       try {
@@ -206,16 +219,20 @@ final class Database implements AutoCloseable {
     return BorrowedConnection.of(pool.connection(), use, tables, timeouts.networkMillis());
   }
 
-  /** As {@link #transact}, for work that must not wait for the locks of a lost instance. */
-  <T> T takeOver(String what, Work<T> work) {
+  /**
+   * Works like {@link #transact}, but first terminates the sessions of unresponsive lock holders.
+   */
+  <T> T takeOver(String operation, Work<T> work) {
     return onOwnThread(
         () -> {
           terminateSilentSessions();
-          return patiently(what, () -> once(BorrowedConnection.Use.TRANSACTIONS, committed(work)));
+          return withRetries(operation, () -> once(BorrowedConnection.Use.TRANSACTIONS, committed(work)));
         });
   }
 
-  /** Only for platform threads that are never interrupted. */
+  /**
+   * Terminates lock holders whose client is unresponsive. Call it only on a platform thread that is never interrupted.
+   */
   void terminateSilentSessions() {
     try (BorrowedConnection borrowed = connect(BorrowedConnection.Use.STATEMENTS)) {
       int sessions = tables.terminateSilentSessions(borrowed.connection());
@@ -223,7 +240,8 @@ final class Database implements AutoCloseable {
         LOG.warn("silent sessions terminated: shard={} sessions={}", config.shard(), sessions);
       }
     } catch (SQLException failure) {
-      // The work that follows reports a database that is unavailable, or a lock that stays.
+      // The work that follows reports the problem if the database is unavailable or the lock
+      // remains.
       LOG.debug("could not look for silent sessions: shard={}", config.shard(), failure);
     }
   }
@@ -244,26 +262,30 @@ final class Database implements AutoCloseable {
     }
   }
 
-  /** How long to pause before the next attempt, or negative when enough have been made. */
-  long pauseNanos(int attempt, long startNanos) {
+  /**
+   * Returns the backoff before the next attempt, or a negative value if the retry period is over.
+   */
+  long backoffNanos(int attempt, long startNanos) {
     long pause = RETRY.pauseAfter(attempt, startNanos).toNanos();
     long left = config.unavailableAfter().toNanos() - (REAL.nanos() - startNanos);
     return left <= 0 ? -1 : Math.min(pause, left);
   }
 
-  /** The same after a failure. A pool may have many read-only connections: each is tried soon. */
-  long pauseNanos(int attempt, long startNanos, SQLException failure) {
-    return pauseNanos(SqlFailures.isReadOnly(failure) ? 1 + attempt / 16 : attempt, startNanos);
+  /**
+   * Returns the backoff after a failure. It grows slowly for read-only errors, because after a failover each stale connection in the pool fails once before it is evicted.
+   */
+  long backoffNanos(int attempt, long startNanos, SQLException failure) {
+    return backoffNanos(SqlFailures.isReadOnly(failure) ? 1 + attempt / 16 : attempt, startNanos);
   }
 
   static long nanos() {
     return REAL.nanos();
   }
 
-  LogUnavailableException unavailable(String what, SQLException cause) {
+  LogUnavailableException unavailable(String operation, SQLException cause) {
     return new LogUnavailableException(
         "%s of shard %s: the database refused or did not answer: %s"
-            .formatted(what, config.shard(), cause.getMessage()),
+            .formatted(operation, config.shard(), cause.getMessage()),
         cause);
   }
 
@@ -279,7 +301,7 @@ final class Database implements AutoCloseable {
     T call() throws SQLException;
   }
 
-  private <T> T patiently(String what, SqlCall<T> call) {
+  private <T> T withRetries(String operation, SqlCall<T> call) {
     long startNanos = nanos();
     for (int attempt = 1; ; attempt++) {
       try {
@@ -289,13 +311,13 @@ final class Database implements AutoCloseable {
         if (kind == SqlFailures.BLOCKED) {
           terminateSilentSessions();
         }
-        long pause = pauseNanos(attempt, startNanos, failure);
+        long pause = backoffNanos(attempt, startNanos, failure);
         if (pause < 0 || kind == SqlFailures.OTHER || failure instanceof PoolWait.Exhausted) {
           if (kind == SqlFailures.CONNECTION) {
             failedNanos = nanos();
             lastFailure = failure;
           }
-          throw unavailable(what, failure);
+          throw unavailable(operation, failure);
         }
         LockSupport.parkNanos(pause);
       }
@@ -310,14 +332,14 @@ final class Database implements AutoCloseable {
       throw new IllegalStateException("the log is closed", closed);
     }
     try {
-      // join keeps an interrupt for later.
+      // Unlike get, join is uninterruptible and preserves the interrupt status.
       return result.join();
     } catch (CompletionException failed) {
       throw switch (failed.getCause()) {
-        case LogUnavailableException away ->
-            new LogUnavailableException(String.valueOf(away.getMessage()), away);
-        case LogDamagedException damaged -> damaged.here();
-        case TableVersionException newer -> newer.here();
+        case LogUnavailableException outage ->
+            new LogUnavailableException(String.valueOf(outage.getMessage()), outage);
+        case LogDamagedException damaged -> damaged.withCallerStack();
+        case TableVersionException newer -> newer.withCallerStack();
         case null, default -> failed;
       };
     }

@@ -123,7 +123,7 @@ interface Dialect {
   }
 
   /**
-   * Returns the shard's identity, which it draws if there is none; empty if it cannot be stored.
+   * Returns the shard's identity, generating one if necessary; empty if it cannot be stored.
    */
   String identity(Connection connection, String shard, TableNames names) throws SQLException;
 

@@ -14,7 +14,9 @@ import org.slf4j.LoggerFactory;
 final class ExclusiveEpochs {
   private static final Logger LOG = LoggerFactory.getLogger(JdbcTransactionLog.class);
 
-  /** Ten years: longer leases are cut to it, so that their end can be written as a time. */
+  /**
+   * Longer leases are capped, so that their expiry time cannot overflow.
+   */
   private static final Duration LEASE_MAX = Duration.ofDays(3650);
 
   private final String shard;
@@ -47,7 +49,7 @@ final class ExclusiveEpochs {
   }
 
   Epoch acquire(String owner, Duration lease) throws EpochHeldException {
-    Epoch asking = new Epoch(owner, 0); // checks the name
+    Epoch requested = new Epoch(owner, 0); // Validates the owner name.
     if (lease.isNegative() || lease.isZero()) {
       throw new IllegalArgumentException("lease: " + lease + " (expected: > 0)");
     }
@@ -56,10 +58,10 @@ final class ExclusiveEpochs {
     guard.check("acquire");
     Leases.Status status =
         database.transact(
-            "acquire", versioned(connection -> leases.inspect(connection, asking.owner())));
+            "acquire", versioned(connection -> leases.inspect(connection, requested.owner())));
     if (status instanceof Leases.Free free) {
       Database.Work<Leases.Status> take =
-          versioned(connection -> leases.acquire(connection, asking.owner(), length));
+          versioned(connection -> leases.acquire(connection, requested.owner(), length));
       status =
           free.wasReleased()
               ? database.transact("acquire", take)
@@ -97,8 +99,8 @@ final class ExclusiveEpochs {
             leases.release(connection, epoch, lastTime);
             return true;
           });
-    } catch (LogUnavailableException away) {
-      LOG.warn("epoch not released: shard={} epoch={} cause={}", shard, epoch, away.getMessage());
+    } catch (LogUnavailableException outage) {
+      LOG.warn("epoch not released: shard={} epoch={} cause={}", shard, epoch, outage.getMessage());
     }
   }
 

@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Statement by statement: H2 mostly runs in this process, where a round trip costs nothing. */
+/**
+ * Commits a batch on H2 with separate statements. H2 is usually embedded, so round trips are cheap.
+ */
 final class H2Tables implements LogTables {
   private final String shard;
   private final TableNames names;
@@ -34,7 +36,7 @@ final class H2Tables implements LogTables {
   H2Tables(String shard, TableNames names) {
     this.shard = shard;
     this.names = names;
-    // H2 has no shared row lock; the one writer of a shard is alone with this row anyway.
+    // H2 has no shared row locks. An exclusive lock costs little, because a shard has one writer.
     lockEpoch = "select number from " + names.epoch() + " where shard = ? for update";
     readHeads = "select tx, seq, status from " + names.head() + " where shard = ? and tx = any(?)";
     readLocks = "select name, tx from " + names.lock() + " where shard = ? and name = any(?)";

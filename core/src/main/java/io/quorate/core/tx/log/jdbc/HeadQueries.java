@@ -21,7 +21,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What is read from the tables, and what {@code purge} removes. */
+/**
+ * Reads and purges transactions. A transaction's <i>head</i> is the row that holds its last sequence number, status, due time and owner.
+ */
 final class HeadQueries {
   private final String shard;
   private final TableNames names;
@@ -42,14 +44,14 @@ final class HeadQueries {
             + names.log()
             + " where shard = ? and tx = ? order by seq";
     head = heads + "tx = ?";
-    // held is 0 where a time counts, so one predicate covers both; a shard has one reader of what
-    // is due, the holder of its epoch, so nothing is locked or skipped here.
+    // "held < epoch" matches both transactions that wait for a due time (held = 0) and those left
+    // by an older epoch. Only the holder of the epoch runs this query, so it needs no row locks.
     due =
         heads
             + "status = 0 and due <= ? and held < ? order by due, tx "
             + names.dialect().limit("?");
-    // Locked: of two that purge at once, the later one must not delete what has been forgotten by
-    // the other and begun again under the same id.
+    // The rows are locked. Otherwise, of two concurrent purges, the slower one could delete a new
+    // transaction that has reused an ID which the faster one had freed.
     ended =
         "select tx from "
             + names.dialect().indexed(names.head(), "head_ended")
@@ -65,9 +67,8 @@ final class HeadQueries {
   }
 
   /**
-   * The records of a transaction.
-   *
-   * @throws LogDamagedException when one is missing or is invalid
+   * Returns the records of a transaction in order.
+   * @throws LogDamagedException if a record is missing or invalid
    */
   List<LogRecord> read(Connection connection, TxId tx) throws SQLException {
     List<LogRecord> all = new ArrayList<>();
@@ -123,20 +124,19 @@ final class HeadQueries {
   }
 
   private LogRecord record(TxId tx, int seq, ResultSet row) throws SQLException {
-    RowLocation place = RowLocation.record(shard, tx.value(), seq);
-    LogRecord.Kind kind = place.read("kind", row.getInt(2), Columns::kind);
+    RowLocation location = RowLocation.record(shard, tx.value(), seq);
+    LogRecord.Kind kind = location.read("kind", row.getInt(2), Columns::kind);
     LogRecord.Force force = row.getBoolean(3) ? LogRecord.Force.FORCED : LogRecord.Force.LAZY;
     @Nullable BigDecimal seconds = row.getBigDecimal(4);
-    @Nullable Instant at = seconds == null ? null : place.read("due", seconds, Columns::instant);
-    Set<String> locks = place.read("locks", row.getString(5), Columns::locks);
+    @Nullable Instant at = seconds == null ? null : location.read("due", seconds, Columns::instant);
+    Set<String> locks = location.read("locks", row.getString(5), Columns::locks);
     byte[] body = row.getBytes(6);
-    return place.read("kind", kind, k -> new LogRecord(tx, seq, k, force, at, locks, body));
+    return location.read("kind", kind, k -> new LogRecord(tx, seq, k, force, at, locks, body));
   }
 
   /**
-   * Where a transaction stands.
-   *
-   * @throws LogDamagedException when a value of the row is invalid
+   * Returns the head of a transaction, or empty if the ID is unknown.
+   * @throws LogDamagedException if the row contains an invalid value
    */
   Optional<TxHead> head(Connection connection, TxId tx) throws SQLException {
     try (PreparedStatement select = connection.prepareStatement(head)) {
@@ -148,7 +148,9 @@ final class HeadQueries {
     }
   }
 
-  /** What is due; invalid rows are left out and reported. */
+  /**
+   * Returns the due transactions. Corrupt rows are logged and skipped.
+   */
   List<TxHead> due(Connection connection, long epoch, Instant now, int limit) throws SQLException {
     try (PreparedStatement select = connection.prepareStatement(due)) {
       select.setString(1, shard);
@@ -158,7 +160,9 @@ final class HeadQueries {
     }
   }
 
-  /** The transactions in a status; invalid rows are left out and reported. */
+  /**
+   * Returns a page of the transactions with these statuses. Corrupt rows are logged and skipped.
+   */
   List<TxHead> list(
       Connection connection, Set<TxHead.Status> statuses, @Nullable TxId after, int limit)
       throws SQLException {
@@ -190,8 +194,10 @@ final class HeadQueries {
     }
   }
 
-  /** How head and records of a transaction are inconsistent; empty where they are consistent. */
-  Optional<LogDamagedException> disagreement(Connection connection, TxId tx) throws SQLException {
+  /**
+   * Returns an exception if the head's sequence number differs from that of the last record.
+   */
+  Optional<LogDamagedException> findInconsistency(Connection connection, TxId tx) throws SQLException {
     try (PreparedStatement select = connection.prepareStatement(lastSequences)) {
       select.setString(1, shard);
       select.setString(2, tx.value());
@@ -199,11 +205,11 @@ final class HeadQueries {
       select.setString(4, tx.value());
       try (ResultSet row = select.executeQuery()) {
         row.next();
-        long stands = orNone(row, 1);
+        long headSeq = orNone(row, 1);
         long last = orNone(row, 2);
-        return stands == last
+        return headSeq == last
             ? Optional.empty()
-            : Optional.of(LogDamagedException.disagree(shard, tx, stands, last));
+            : Optional.of(LogDamagedException.disagree(shard, tx, headSeq, last));
       }
     }
   }
@@ -213,26 +219,28 @@ final class HeadQueries {
     return row.wasNull() ? -1 : seq;
   }
 
-  /** Forgets at most {@code limit} transactions that ended before {@code before}. */
+  /**
+   * Deletes at most {@code limit} transactions that ended before {@code before}.
+   */
   int purge(Connection connection, Instant before, int limit) throws SQLException {
-    List<String> gone = new ArrayList<>();
+    List<String> expired = new ArrayList<>();
     try (PreparedStatement select = connection.prepareStatement(ended)) {
       select.setString(1, shard);
       select.setBigDecimal(2, Columns.seconds(before));
       select.setInt(3, limit);
       try (ResultSet row = select.executeQuery()) {
         while (row.next()) {
-          gone.add(row.getString(1));
+          expired.add(row.getString(1));
         }
       }
     }
-    if (!gone.isEmpty()) {
+    if (!expired.isEmpty()) {
       for (String table : names.dialect().purgedWithHead(names)) {
-        delete(connection, table, gone);
+        delete(connection, table, expired);
       }
-      delete(connection, names.head(), gone);
+      delete(connection, names.head(), expired);
     }
-    return gone.size();
+    return expired.size();
   }
 
   private void delete(Connection connection, String table, List<String> transactions)

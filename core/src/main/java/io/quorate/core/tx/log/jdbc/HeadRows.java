@@ -15,16 +15,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes heads of rows. Where many are asked for, invalid ones are left out, so that one damaged row
- * does not hide all others; each is reported once.
+ * Maps rows to {@link TxHead}s. Listings skip corrupt rows and log each once, so that one corrupt row does not hide all other transactions.
  */
 final class HeadRows {
   private static final Logger LOG = LoggerFactory.getLogger(HeadRows.class);
 
-  /** What {@link #head} reads, in this order. */
+  /**
+   * The columns that {@link #head} expects, in order.
+   */
   static final String COLUMNS = "tx, seq, status, due, held, epoch, started, changed";
 
-  /** How many damaged rows are remembered as reported; beyond, they are reported again. */
+  /**
+   * The maximum number of corrupt rows whose log messages are deduplicated.
+   */
   private static final int REPORTED_MAX = 1000;
 
   private final String shard;
@@ -41,30 +44,29 @@ final class HeadRows {
    */
   TxHead head(ResultSet row) throws SQLException {
     String id = row.getString(1);
-    RowLocation place = RowLocation.transaction(shard, id);
-    TxId tx = place.read("tx", id, TxId::new);
+    RowLocation location = RowLocation.transaction(shard, id);
+    TxId tx = location.read("tx", id, TxId::new);
     BigDecimal seconds = row.getBigDecimal(4);
-    Instant due = place.read("due", seconds, Columns::instant);
+    Instant due = location.read("due", seconds, Columns::instant);
     return new TxHead(
         tx,
         row.getInt(2),
-        place.read("status", row.getInt(3), Columns::status),
+        location.read("status", row.getInt(3), Columns::status),
         row.getLong(5) <= 0 ? due : null,
         row.getLong(6),
-        place.read("started", row.getBigDecimal(7), Columns::instant),
-        place.read("changed", row.getBigDecimal(8), Columns::instant));
+        location.read("started", row.getBigDecimal(7), Columns::instant),
+        location.read("changed", row.getBigDecimal(8), Columns::instant));
   }
 
   /**
-   * The first {@code limit} heads that can be read; fewer only where there are no more.
-   *
-   * @param limitIndex the statement's parameter that bounds its rows
+   * Returns the first {@code limit} valid heads; fewer only if there are no more.
+   * @param limitIndex the index of the statement's row limit parameter
    */
   List<TxHead> readable(PreparedStatement select, int limitIndex, int limit) throws SQLException {
-    for (long ask = limit; ; ) {
+    for (long rowLimit = limit; ; ) {
       int rows = 0;
       List<TxHead> heads = new ArrayList<>();
-      select.setInt(limitIndex, (int) Math.min(Integer.MAX_VALUE, ask));
+      select.setInt(limitIndex, (int) Math.min(Integer.MAX_VALUE, rowLimit));
       try (ResultSet row = select.executeQuery()) {
         for (; heads.size() < limit && row.next(); rows++) {
           try {
@@ -74,11 +76,11 @@ final class HeadRows {
           }
         }
       }
-      if (heads.size() == limit || rows < ask) {
+      if (heads.size() == limit || rows < rowLimit) {
         return List.copyOf(heads);
       }
-      // All that was asked for was read: ask for as many more as were left out.
-      ask += limit - heads.size();
+      // Corrupt rows have used up part of the limit, so the query is repeated with a larger one.
+      rowLimit += limit - heads.size();
     }
   }
 

@@ -88,7 +88,9 @@ public record JdbcLogConfig(
     return new Builder(dataSource);
   }
 
-  /** What an append costs of the byte limits: its bodies and locks, and room for its columns. */
+  /**
+   * Estimates the size of an append for the byte limits: bodies, lock names and a fixed overhead.
+   */
   static long bytesOf(Iterable<LogRecord> records) {
     long bytes = 0;
     for (LogRecord record : records) {

@@ -86,7 +86,9 @@ import org.slf4j.LoggerFactory;
 public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   private static final Logger LOG = LoggerFactory.getLogger(JdbcTransactionLog.class);
 
-  /** After this time closing goes on in the background: the database hangs. */
+  /**
+   * How long {@link #close} waits for an unresponsive database. Closing then continues in the background.
+   */
   private static final Duration CLOSE_MAX = Duration.ofSeconds(12);
 
   private final JdbcLogConfig config;
@@ -176,9 +178,9 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
     JdbcTransactionLog log = new JdbcTransactionLog(config, names, requiresPrimary);
     try {
       log.clock.open(log.database.query("opening", log::prepare));
-    } catch (LogUnavailableException away) {
+    } catch (LogUnavailableException outage) {
       log.database.close();
-      throw Schema.notOpened(config, away);
+      throw Schema.notOpened(config, outage);
     } catch (RuntimeException | Error e) {
       log.database.close();
       throw e;
@@ -260,7 +262,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
    */
   @Override
   public Map<TxId, Integer> lastSequences(Collection<TxId> transactions) {
-    return show("head", connection -> queries.lastSequences(connection, transactions));
+    return query("head", connection -> queries.lastSequences(connection, transactions));
   }
 
   /**
@@ -388,7 +390,8 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
       throws SQLException, FencedException, SequenceConflictException {
     requireJoinable(coordinatorsTransaction, begin);
 
-    // Read before the row of the epoch is shared: the clock's ceiling is in that row.
+    // Read before the epoch row is locked, because the clock may need to update its ceiling in
+    // that row.
     Instant now = now();
     Member member = group.memberOf(epoch);
     boolean holds =
@@ -411,8 +414,8 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
         throw SequenceConflictException.begun(begin.tx());
       }
       guard.detector().onDurable(begin.tx(), 0);
-    } catch (LogUnavailableException away) {
-      throw new IndeterminateException(String.valueOf(away.getMessage()), away);
+    } catch (LogUnavailableException outage) {
+      throw new IndeterminateException(String.valueOf(outage.getMessage()), outage);
     }
   }
 
@@ -439,14 +442,14 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   public List<LogRecord> read(TxId tx) {
     ensureOpen();
     queue.flushBeginOf(tx);
-    return show("read", connection -> queries.read(connection, tx));
+    return query("read", connection -> queries.read(connection, tx));
   }
 
   @Override
   public Optional<TxHead> head(TxId tx) {
     ensureOpen();
     queue.flushBeginOf(tx);
-    return show("head", connection -> queries.head(connection, tx));
+    return query("head", connection -> queries.head(connection, tx));
   }
 
   /**
@@ -474,7 +477,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
                   ? Optional.of(queries.due(connection, epoch.number(), now, limit))
                   : Optional.empty());
         };
-    Optional<List<TxHead>> due = guard.checked(() -> show("due", query));
+    Optional<List<TxHead>> due = guard.checked(() -> query("due", query));
     if (due.isEmpty()) {
       throw new FencedException(epoch, newest());
     }
@@ -488,7 +491,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
       ensureOpen();
       return List.of();
     }
-    return show("list", connection -> queries.list(connection, statuses, after, limit));
+    return query("list", connection -> queries.list(connection, statuses, after, limit));
   }
 
   @Override
@@ -514,15 +517,15 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   }
 
   private int purgeAsHolder(int limit) {
-    long mine = exclusive.latestAcquired();
-    if (mine == Epoch.NONE.number() && !group.hasMembers()) {
+    long ownEpoch = exclusive.latestAcquired();
+    if (ownEpoch == Epoch.NONE.number() && !group.hasMembers()) {
       return 0;
     }
     Instant before = clock.now(database::update).minus(config.retention());
     return database.transact(
         "purge",
         connection ->
-            group.hasMembers() || leases.newest(connection) == mine
+            group.hasMembers() || leases.newest(connection) == ownEpoch
                 ? queries.purge(connection, before, limit)
                 : 0);
   }
@@ -547,20 +550,20 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
       database.close();
     }
     if (lost > 0) {
-      @Nullable Throwable death = writer.death();
+      @Nullable Throwable fatalError = writer.fatalError();
       String message =
           "shard %s was closed while %s: %d lazy appends are lost, as in a crash"
               .formatted(
                   config.shard(),
-                  death == null ? "the database was unavailable" : "its writer had died",
+                  fatalError == null ? "the database was unavailable" : "its writer had died",
                   lost);
-      throw death == null
+      throw fatalError == null
           ? new LogUnavailableException(message)
-          : new LogUnavailableException(message, death);
+          : new LogUnavailableException(message, fatalError);
     }
   }
 
-  private <T> T show(String what, Database.Work<T> read) {
+  private <T> T query(String what, Database.Work<T> read) {
     ensureOpen();
     return database.query(what, read);
   }

@@ -10,7 +10,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 
-/** Writes a BEGIN into a transaction of the application. */
+/**
+ * Inserts a {@code BEGIN} record within the application's local transaction (transactional outbox).
+ */
 final class JoinedBegin {
   private final String shard;
   private final TableNames names;
@@ -35,7 +37,9 @@ final class JoinedBegin {
             + " (shard, tx, seq, kind, forced, due, epoch, body) values (?, ?, 0, ?, ?, ?, ?, ?)";
   }
 
-  /** Checks everything that can be known without the database. */
+  /**
+   * Checks that the record is a {@code BEGIN} with a due time and without locks.
+   */
   static void requireJoinable(LogRecord begin) {
     if (begin.kind() != LogRecord.Kind.BEGIN) {
       throw new IllegalArgumentException(
@@ -78,8 +82,8 @@ final class JoinedBegin {
             begin.body());
     Dialect dialect = names.dialect();
     if (dialect.defaultsToSnapshots()) {
-      // A duplicate stays locked until the application commits. Unlike its head, the first record
-      // never changes.
+      // A failed insert keeps the existing row locked until the application commits. The record is
+      // inserted first, because a lock on it blocks no update, whereas a lock on the head would.
       insertNew(connection, begin, dialect.insertIfAbsent(insertRecord, "shard, tx, seq"), record);
       insertNew(connection, begin, insertHead, head);
       TagRows.of(begin).insert(connection, shard, names);
@@ -104,7 +108,9 @@ final class JoinedBegin {
     throw SequenceConflictException.begun(begin.tx());
   }
 
-  /** As {@link #insert}; false where the id is in use. */
+  /**
+   * Works like {@link #insert}, but returns false if the ID is in use.
+   */
   boolean tryInsert(Connection connection, LogRecord begin, Instant now) throws SQLException {
     try {
       insert(connection, begin, 0, now);

@@ -9,10 +9,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where this log left the transactions it wrote last, so that a LAZY append can be judged without
- * asking the database. Only the newest epoch writes, and all its appends pass here: what is known
- * here is right, unless a newer epoch exists, and then the record is fenced when it is written.
- *
+ * An LRU cache of the last sequence number of recently written transactions. It lets a {@code LAZY} append be validated, and return, without a database round trip.
+ * 
+ * <p>Only a transaction's current owner can append to it, and all of its appends pass through this cache. An entry is therefore stale only if that owner has been replaced. The database then rejects the record when it is written, which is equivalent to losing it in a crash.
+ * 
  * <p>Guarded by the queue's lock. At most {@value #ENTRIES_MAX} entries, about 3 MiB.
  */
 final class KnownHeads {
@@ -35,7 +35,9 @@ final class KnownHeads {
         }
       };
 
-  /** Takes a LAZY append in if it certainly follows; else the database has to judge. */
+  /**
+   * Accepts a {@code LAZY} append if the cache proves it valid. Otherwise the database must check it.
+   */
   boolean accepts(PendingAppend append) {
     TxId tx = append.tx();
     @Nullable Known head = known.get(tx);
@@ -54,12 +56,16 @@ final class KnownHeads {
     return true;
   }
 
-  /** Notes an append whose fate the database decides. */
+  /**
+   * Records that an append is in flight, which disables the cache for its transaction.
+   */
   void awaited(PendingAppend append) {
     inFlight.merge(append.tx(), 1, Integer::sum);
   }
 
-  /** Notes the end of what {@link #awaited} began. */
+  /**
+   * Records the result of an append that was passed to {@link #awaited}.
+   */
   void decided(PendingAppend append, boolean written) {
     inFlight.computeIfPresent(append.tx(), (tx, count) -> count == 1 ? null : count - 1);
     if (written) {

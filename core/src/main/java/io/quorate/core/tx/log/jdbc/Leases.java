@@ -12,18 +12,18 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns epochs. Acquiring an epoch locks its row exclusively, and every batch that is being
- * committed holds it shared: a new epoch is given out only when no older append can still become
- * durable.
- *
- * <p>A lease has run out when the database's clock says so, or when this process has watched it for
- * its whole length by the monotonic clock without seeing a renewal: a database clock that was set
- * back delays a take-over by one lease and no more.
+ * Issues epochs and manages their leases.
+ * 
+ * <p>Acquiring an epoch locks the shard's epoch row exclusively, and every batch holds a conflicting lock until it commits (on MySQL, on its row in the fence table). A new epoch is therefore issued only when no append of an older one can still become durable, so the new coordinator never recovers from a history that its predecessor extends afterwards.
+ * 
+ * <p>A lease expires by the database's clock, or when this process has seen no renewal for the lease's whole duration on its own monotonic clock. Setting the database's clock back therefore delays a takeover by at most one lease. Safety depends on neither clock.
  */
 final class Leases {
 
-  /** What was seen of a lease, and when first. */
-  private record Sighting(long number, long renewals, long sinceNanos) {}
+  /**
+   * The last observed state of a lease, and when this process first saw that state.
+   */
+  private record Observation(long number, long renewals, long sinceNanos) {}
 
   private final String shard;
   private final Ticker ticker;
@@ -34,9 +34,9 @@ final class Leases {
   private final String lock;
   private final String take;
   private final String extend;
-  private final String giveUp;
+  private final String release;
   private final String newest;
-  private volatile @Nullable Sighting sighting;
+  private volatile @Nullable Observation observation;
 
   Leases(JdbcLogConfig config, LogClock clock, TableNames names, LogTables tables) {
     this.tables = tables;
@@ -55,7 +55,7 @@ final class Leases {
         "update "
             + table
             + " set expires = ? + lease, renewals = renewals + 1 where shard = ? and number = ?";
-    giveUp =
+    release =
         "update "
             + table
             + " set owner = '', expires = 0, clock = least(clock, ?) where shard = ? and number ="
@@ -90,18 +90,21 @@ final class Leases {
   /** The state of the lease for an instance that asks for it. */
   sealed interface Status {}
 
-  /** Another owner has it. */
+  /**
+   * Another owner holds the lease.
+   */
   record Held(String holder, Duration remaining) implements Status {}
 
   /**
-   * It may be taken.
-   *
+   * The lease can be acquired.
    * @param newest the number of the last epoch
-   * @param wasReleased whether its holder has given it up, and so has left no session behind
+   * @param wasReleased whether its holder released it cleanly, and so left no open session
    */
   record Free(long newest, boolean wasReleased, Instant databaseTime) implements Status {}
 
-  /** It was taken. */
+  /**
+   * The caller has acquired the lease.
+   */
   record Acquired(Epoch epoch, LogClock.Reading time) implements Status {}
 
   /** Reads the lease without a lock, so that a standby cannot block the holder. */
@@ -137,9 +140,9 @@ final class Leases {
         String holder = row.getString(2);
         Instant now = clock.databaseTime(connection);
         if (!holder.isEmpty() && !holder.equals(owner)) {
-          RowLocation place = new RowLocation(shard, "the row of the epoch");
-          Duration length = place.read("lease", row.getBigDecimal(3), Columns::duration);
-          Instant expires = place.read("expires", row.getBigDecimal(4), Columns::instant);
+          RowLocation location = new RowLocation(shard, "the row of the epoch");
+          Duration length = location.read("lease", row.getBigDecimal(3), Columns::duration);
+          Instant expires = location.read("expires", row.getBigDecimal(4), Columns::instant);
           Duration remaining = remaining(number, row.getLong(5), length, now, expires);
           if (remaining.isPositive()) {
             return new Held(holder, remaining);
@@ -166,17 +169,19 @@ final class Leases {
   private Duration remaining(
       long number, long renewals, Duration length, Instant now, Instant expires) {
     long nanos = ticker.nanos();
-    @Nullable Sighting seen = sighting;
+    @Nullable Observation seen = observation;
     if (seen == null || seen.number() != number || seen.renewals() != renewals) {
-      seen = new Sighting(number, renewals, nanos);
-      sighting = seen;
+      seen = new Observation(number, renewals, nanos);
+      observation = seen;
     }
     Duration byDatabase = Duration.between(now, expires);
-    Duration byWatching = length.minusNanos(nanos - seen.sinceNanos());
-    return byDatabase.compareTo(byWatching) < 0 ? byDatabase : byWatching;
+    Duration byLocalClock = length.minusNanos(nanos - seen.sinceNanos());
+    return byDatabase.compareTo(byLocalClock) < 0 ? byDatabase : byLocalClock;
   }
 
-  /** False when the epoch is not the newest. */
+  /**
+   * Extends the lease, or returns false if the epoch has been superseded.
+   */
   boolean renew(Connection connection, Epoch epoch) throws SQLException {
     if (epoch.number() == Epoch.NONE.number()) {
       return false;
@@ -190,9 +195,11 @@ final class Leases {
     }
   }
 
-  /** Also lowers the clock's ceiling, so that the next holder need not wait for it to pass. */
+  /**
+   * Releases the lease, and lowers the clock's ceiling so that the next holder need not wait for it.
+   */
   void release(Connection connection, Epoch epoch, Instant lastTime) throws SQLException {
-    try (PreparedStatement update = connection.prepareStatement(giveUp)) {
+    try (PreparedStatement update = connection.prepareStatement(release)) {
       update.setBigDecimal(1, Columns.seconds(lastTime));
       update.setString(2, shard);
       update.setLong(3, epoch.number());

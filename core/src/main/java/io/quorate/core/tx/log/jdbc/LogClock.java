@@ -18,29 +18,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log's time. It starts from the database's clock and runs by the ticker, so that a jump of a
- * wall clock does not move it. Whenever the database's time is read, it is slewed towards that by
- * at most a tenth of the time since the last reading. An equal replica that is more than {@link
- * #SLACK} behind steps forward instead, because the other replicas would end the waits that it
- * creates early.
- *
- * <p>To keep it from going back over a restart, the holder of the epoch makes a ceiling durable
- * before it returns a time beyond the old ceiling. The next holder's time stands at that ceiling
- * until its clock has caught up, at most {@link #AHEAD}; so restarts add up to no drift. Other
- * instances write nothing, unless the database's clock is behind the log's: then they continue from
- * the ceiling, and raise it too.
- *
- * <p>One thread at a time raises the ceiling, outside the lock. All callers wait for it no longer
- * than {@link #PATIENCE}; then time stands still at the old ceiling, so that an unavailable
- * database, or a pool without a connection, does not block those who ask for the time.
+ * The log's clock. It starts from the database's clock and advances with the monotonic ticker, so wall-clock jumps do not affect it. Each reading of the database's time slews it towards that time by at most a tenth of the interval since the last reading. An equal replica that is more than {@link #SLACK} behind steps forward instead, because the other replicas would otherwise fire its timers early.
+ * 
+ * <p>The clock must not go backwards across a restart. The holder of the epoch therefore stores an upper bound, the <i>ceiling</i>, and never returns a later time before it has durably raised that bound. The next holder's time stays at the ceiling until its own clock has caught up, which takes at most {@link #AHEAD}, so repeated restarts accumulate no drift. Other instances use the ceiling in this way only if the database's clock is behind the log's.
+ * 
+ * <p>The ceiling is raised outside the lock, and callers wait for that for at most {@link #RAISE_TIMEOUT}. After that, the clock stops at the old ceiling, so that an unavailable database or an exhausted pool does not block callers that only need the time.
  */
 final class LogClock {
   private static final Logger LOG = LoggerFactory.getLogger(LogClock.class);
   private static final Duration AHEAD = Duration.ofSeconds(2);
 
   /**
-   * How far the log's time may be ahead of the database's before that counts as set back. Also how
-   * far below the ceiling a clock then starts, and how far ahead a standby raises it.
+   * The tolerated skew between the log's clock and the database's. It is also how far below the ceiling a clock starts after the database's was set back, and how far ahead a standby raises it.
    */
   private static final Duration SLACK = Duration.ofSeconds(1);
 
@@ -49,13 +38,19 @@ final class LogClock {
   /** Bounds one correction, which would be a step after a long time without a reading. */
   private static final long SLEW_NANOS_MAX = Duration.ofMillis(400).toNanos();
 
-  /** A raise begins so long before it is needed: a busy pool then holds up no caller. */
-  private static final Duration EARLY = Duration.ofMillis(500);
+  /**
+   * How long before the ceiling is reached a raise begins, so that a busy pool delays no caller.
+   */
+  private static final Duration RAISE_LEAD_TIME = Duration.ofMillis(500);
 
-  /** How long a raise is waited for, counted from its start; not at all after one that failed. */
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  /**
+   * How long callers wait for a raise, from its start. They do not wait if the last one failed.
+   */
+  private static final Duration RAISE_TIMEOUT = Duration.ofSeconds(2);
 
-  /** How long after a failure the next raise is tried. */
+  /**
+   * The delay before a failed raise is retried.
+   */
   private static final long RETRY_NANOS = Duration.ofMillis(200).toNanos();
 
   private final Ticker ticker;
@@ -69,22 +64,21 @@ final class LogClock {
   private Instant start = Instant.MIN;
   private long startNanos;
   private Instant ceiling = Instant.MIN;
-  private Instant given = Instant.MIN;
-  private boolean holds;
+  private Instant lastReturned = Instant.MIN;
+  private boolean holdsEpoch;
   private boolean isAhead;
   private boolean isReplica;
   private long observedNanos;
   private long failedNanos;
   private boolean failing;
-  private @Nullable Raising raising;
+  private @Nullable PendingRaise pendingRaise;
 
   /**
-   * A raise under way.
-   *
-   * @param next the ceiling when it is done
-   * @param over completed, normally, once it is done or has failed
+   * An update of the ceiling that is in flight.
+   * @param next the new ceiling
+   * @param finished completes normally when the update has succeeded or failed
    */
-  private record Raising(Instant next, long sinceNanos, CompletableFuture<Void> over) {}
+  private record PendingRaise(Instant next, long sinceNanos, CompletableFuture<Void> finished) {}
 
   /** The database's time and the durable ceiling. */
   record Reading(Instant database, Instant ceiling) {}
@@ -97,7 +91,7 @@ final class LogClock {
 
   /** Runs an update in a transaction on the caller's connection. */
   @FunctionalInterface
-  interface RaiseHere {
+  interface InlineRaise {
     void run(Database.Work<?> update) throws SQLException;
   }
 
@@ -143,8 +137,8 @@ final class LogClock {
     lock.lock();
     try {
       catchUp(reading);
-      given = later(given, reading.ceiling());
-      holds = true;
+      lastReturned = later(lastReturned, reading.ceiling());
+      holdsEpoch = true;
     } finally {
       lock.unlock();
     }
@@ -153,10 +147,10 @@ final class LogClock {
   private void catchUp(Reading reading) {
     ceiling = reading.ceiling();
     boolean wasSetBack = ceiling.isAfter(reading.database().plus(AHEAD).plus(SLACK));
-    start = later(running(), wasSetBack ? ceiling.minus(SLACK) : reading.database());
+    start = later(uncapped(), wasSetBack ? ceiling.minus(SLACK) : reading.database());
     startNanos = ticker.nanos();
     observedNanos = startNanos;
-    given = later(given, wasSetBack ? ceiling : reading.database());
+    lastReturned = later(lastReturned, wasSetBack ? ceiling : reading.database());
     isAhead = start.isAfter(reading.database().plus(SLACK));
   }
 
@@ -164,15 +158,17 @@ final class LogClock {
   Instant release() {
     lock.lock();
     try {
-      ceiling = give();
-      holds = false;
+      ceiling = advance();
+      holdsEpoch = false;
       return ceiling;
     } finally {
       lock.unlock();
     }
   }
 
-  /** The database's own time. Safe for nothing but leases, where it only decides who waits. */
+  /**
+   * Reads the database's clock and slews towards it. The result may go backwards, which is acceptable for leases because they affect only liveness.
+   */
   Instant databaseTime(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(readNow)) {
@@ -201,7 +197,7 @@ final class LogClock {
   void followCeiling(Instant durable) {
     lock.lock();
     try {
-      if (durable.isAfter(running().plus(AHEAD).plus(SLACK))) {
+      if (durable.isAfter(uncapped().plus(AHEAD).plus(SLACK))) {
         stepTo(durable.minus(SLACK));
         ceiling = later(ceiling, durable);
       }
@@ -212,7 +208,7 @@ final class LogClock {
 
   private void stepTo(Instant time) {
     LOG.warn(
-        "log time stepped forward: shard={} behind={}", shard, Duration.between(running(), time));
+        "log time stepped forward: shard={} behind={}", shard, Duration.between(uncapped(), time));
     start = time;
     startNanos = ticker.nanos();
   }
@@ -223,11 +219,11 @@ final class LogClock {
       if (start.equals(Instant.MIN)) {
         return;
       }
-      Instant running = running();
+      Instant uncapped = uncapped();
       startNanos = ticker.nanos();
-      long most = Math.min(SLEW_NANOS_MAX, (startNanos - observedNanos) / SLEW_DIVISOR);
+      long slewNanosMax = Math.min(SLEW_NANOS_MAX, (startNanos - observedNanos) / SLEW_DIVISOR);
       observedNanos = startNanos;
-      start = later(running.minusNanos(most), earlier(database, running.plusNanos(most)));
+      start = later(uncapped.minusNanos(slewNanosMax), earlier(database, uncapped.plusNanos(slewNanosMax)));
       // A reading is always in the past, so a step cannot overtake the database.
       if (isReplica && database.isAfter(start.plus(SLACK))) {
         stepTo(database);
@@ -239,39 +235,37 @@ final class LogClock {
   }
 
   /**
-   * The log's time.
-   *
-   * @param raise makes a new ceiling durable; while it fails or takes long, time stands still at
-   *     the old one
+   * Returns the log's time.
+   * @param raise stores a new ceiling; while it fails or is slow, the clock stops at the old one
    */
   Instant now(Raise raise) {
-    Raising current;
-    boolean mine = false;
+    PendingRaise current;
+    boolean startsRaise = false;
     Optional<Instant> now;
     lock.lock();
     try {
-      now = known();
-      if (now.isPresent() && (failing || !isBounded() || running().plus(EARLY).isBefore(ceiling))) {
+      now = nowWithoutRaise();
+      if (now.isPresent() && (failing || !isBounded() || uncapped().plus(RAISE_LEAD_TIME).isBefore(ceiling))) {
         return now.get();
       }
-      @Nullable Raising underWay = raising;
-      if (underWay == null) {
-        mine = true;
-        underWay = new Raising(next(), Database.nanos(), new CompletableFuture<>());
-        raising = underWay;
+      @Nullable PendingRaise inFlight = pendingRaise;
+      if (inFlight == null) {
+        startsRaise = true;
+        inFlight = new PendingRaise(next(), Database.nanos(), new CompletableFuture<>());
+        pendingRaise = inFlight;
       }
-      current = underWay;
+      current = inFlight;
     } finally {
       lock.unlock();
     }
-    if (mine) {
+    if (startsRaise) {
       begin(current, raise);
     }
     if (now.isPresent()) {
       return now.get();
     }
     await(current);
-    return stood();
+    return cappedNow();
   }
 
   /**
@@ -279,11 +273,11 @@ final class LogClock {
    *
    * @param raise as in {@link #now(Raise)}, on that connection
    */
-  Instant nowBy(RaiseHere raise) {
+  Instant nowBy(InlineRaise raise) {
     Instant next;
     lock.lock();
     try {
-      Optional<Instant> now = known();
+      Optional<Instant> now = nowWithoutRaise();
       if (now.isPresent()) {
         return now.get();
       }
@@ -297,33 +291,33 @@ final class LogClock {
     } catch (SQLException failure) {
       settle(next, failure);
     }
-    return stood();
+    return cappedNow();
   }
 
-  private void begin(Raising current, Raise raise) {
+  private void begin(PendingRaise current, Raise raise) {
     CompletableFuture<?> update;
     try {
       update = raise.begin(connection -> update(connection, Columns.seconds(current.next())));
     } catch (RuntimeException closed) {
-      over(current, closed);
+      finished(current, closed);
       throw closed;
     }
-    CompletableFuture<?> unused = update.whenComplete((done, failure) -> over(current, failure));
+    CompletableFuture<?> unused = update.whenComplete((done, failure) -> finished(current, failure));
   }
 
-  private void over(Raising current, @Nullable Throwable failure) {
+  private void finished(PendingRaise current, @Nullable Throwable failure) {
     lock.lock();
     try {
-      // In one step: a caller that sees the result must be able to begin the next raise.
+      // Both change atomically, so that a caller that sees the result can begin the next raise.
       settle(current.next(), failure);
-      raising = null;
+      pendingRaise = null;
     } finally {
       lock.unlock();
     }
-    current.over().complete(null);
+    current.finished().complete(null);
   }
 
-  private void await(Raising current) {
+  private void await(PendingRaise current) {
     boolean probing;
     lock.lock();
     try {
@@ -331,11 +325,11 @@ final class LogClock {
     } finally {
       lock.unlock();
     }
-    // join, unlike get, keeps an interrupt for later.
-    long leftNanos = current.sinceNanos() + PATIENCE.toNanos() - Database.nanos();
+    // Unlike get, join is uninterruptible and preserves the interrupt status.
+    long leftNanos = current.sinceNanos() + RAISE_TIMEOUT.toNanos() - Database.nanos();
     if (!probing && leftNanos > 0) {
       Void unused =
-          current.over().copy().completeOnTimeout(null, leftNanos, TimeUnit.NANOSECONDS).join();
+          current.finished().copy().completeOnTimeout(null, leftNanos, TimeUnit.NANOSECONDS).join();
     }
   }
 
@@ -357,35 +351,39 @@ final class LogClock {
     }
   }
 
-  /** The time where it is known without a raise; empty where one is to be tried. */
-  private Optional<Instant> known() {
-    boolean pausing = failing && ticker.nanos() - failedNanos < RETRY_NANOS;
-    return pausing || !isBounded() || !running().isAfter(ceiling)
-        ? Optional.of(give())
+  /**
+   * Returns the time, or empty if the ceiling should be raised first.
+   */
+  private Optional<Instant> nowWithoutRaise() {
+    boolean isBackingOff = failing && ticker.nanos() - failedNanos < RETRY_NANOS;
+    return isBackingOff || !isBounded() || !uncapped().isAfter(ceiling)
+        ? Optional.of(advance())
         : Optional.empty();
   }
 
-  /** The time after a raise: as it runs, or the ceiling if that was not raised. */
-  private Instant stood() {
+  /**
+   * Returns the time after an attempt to raise the ceiling, capped at the ceiling.
+   */
+  private Instant cappedNow() {
     lock.lock();
     try {
-      return give();
+      return advance();
     } finally {
       lock.unlock();
     }
   }
 
-  private Instant give() {
-    given = later(given, isBounded() ? earlier(running(), ceiling) : running());
-    return given;
+  private Instant advance() {
+    lastReturned = later(lastReturned, isBounded() ? earlier(uncapped(), ceiling) : uncapped());
+    return lastReturned;
   }
 
   private boolean isBounded() {
-    return holds || isAhead;
+    return holdsEpoch || isAhead;
   }
 
   private Instant next() {
-    return later(running().plus(holds ? AHEAD : SLACK), given);
+    return later(uncapped().plus(holdsEpoch ? AHEAD : SLACK), lastReturned);
   }
 
   private boolean update(Connection connection, BigDecimal next) throws SQLException {
@@ -393,7 +391,7 @@ final class LogClock {
     return true;
   }
 
-  private Instant running() {
+  private Instant uncapped() {
     return start.equals(Instant.MIN) ? start : start.plusNanos(ticker.nanos() - startNanos);
   }
 

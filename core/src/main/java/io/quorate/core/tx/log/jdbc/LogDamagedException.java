@@ -37,8 +37,10 @@ public final class LogDamagedException extends RuntimeException {
         null);
   }
 
-  /** The same for the caller's thread, with its stack. */
-  LogDamagedException here() {
+  /**
+   * Wraps this exception in one that has the calling thread's stack trace.
+   */
+  LogDamagedException withCallerStack() {
     return new LogDamagedException(String.valueOf(getMessage()), this);
   }
 }

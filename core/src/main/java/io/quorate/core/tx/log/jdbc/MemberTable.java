@@ -23,7 +23,7 @@ record MemberTable(String shard, TableNames names) {
   }
 
   /** Gives an epoch that this transaction has acquired to a new group without members. */
-  void found(Connection connection, Epoch acquired) throws SQLException {
+  void createGroup(Connection connection, Epoch acquired) throws SQLException {
     Statements.update(connection, "delete from " + names.member() + " where shard = ?", shard);
     Statements.update(
         connection,

@@ -9,11 +9,9 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 
 /**
- * The settings of a borrowed MySQL connection. They cannot be local to a transaction, so their
- * earlier values wait in user variables.
- *
- * <p>The server ends a session whose client is silent between statements, within one, or while it
- * should read a result. A frozen instance therefore loses its locks before it loses its lease.
+ * Sets and restores the session variables of a borrowed MySQL connection. MySQL has no transaction-scoped settings, so the previous values are saved in user variables.
+ * 
+ * <p>The timeouts make the server close a session whose client stalls between statements, while sending one, or while reading a result. A frozen instance therefore loses its locks before it loses its lease.
  */
 final class MySqlSession {
   private static final String SILENCE = "{silence}";

@@ -28,7 +28,9 @@ import java.util.concurrent.locks.LockSupport;
  * in the fence table instead of the epoch row.
  */
 final class MySqlTables implements LogTables {
-  /** The shortest lock timeout is 1 s, which an application's uncommitted start must not cost. */
+  /**
+   * Locks are polled with NOWAIT, because InnoDB's shortest lock timeout of 1 s would stall the writer for too long behind an application's uncommitted start.
+   */
   private static final int NOWAIT_ATTEMPTS = 10;
 
   private static final Duration NOWAIT_PAUSE = Duration.ofMillis(5);

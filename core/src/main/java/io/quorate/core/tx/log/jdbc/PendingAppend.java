@@ -14,7 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** An append on its way to the database. */
+/**
+ * An append that is queued or being committed.
+ */
 final class PendingAppend {
   final Epoch epoch;
 
@@ -28,15 +30,18 @@ final class PendingAppend {
   final long queuedNanos;
 
   /**
-   * False for a LAZY append that has returned already. It is never dropped while the log is open:
-   * later {@code FORCED} appends guarantee that it is durable.
+   * Whether the caller waits for the result. False for a {@code LAZY} append that has already returned, which must stay queued through outages because a later {@code FORCED} append implies that it is durable.
    */
   final boolean awaited;
 
-  /** Completed once the append is durable; exceptionally where it is refused or unknown. */
+  /**
+   * Completes when the append is durable, or exceptionally if it failed or is indeterminate.
+   */
   final CompletableFuture<Void> done = new CompletableFuture<>();
 
-  /** Set when a COMMIT that held it ended without an answer: it may be in the log already. */
+  /**
+   * Whether a COMMIT that included this append got no response, so that it may already be written.
+   */
   boolean maybeWritten;
 
   PendingAppend(
@@ -66,7 +71,7 @@ final class PendingAppend {
   void await()
       throws FencedException, SequenceConflictException, LockHeldException, LogFullException {
     try {
-      // join is not cut short by an interrupt and keeps it for the caller.
+      // Unlike get, join is uninterruptible and preserves the interrupt status.
       done.join();
     } catch (CompletionException failed) {
       switch (failed.getCause()) {
@@ -76,9 +81,9 @@ final class PendingAppend {
         case LogFullException full -> throw full;
         case IndeterminateException unknown ->
             throw new IndeterminateException(String.valueOf(unknown.getMessage()), unknown);
-        case LogUnavailableException away ->
-            throw new LogUnavailableException(String.valueOf(away.getMessage()), away);
-        case LogDamagedException damaged -> throw damaged.here();
+        case LogUnavailableException outage ->
+            throw new LogUnavailableException(String.valueOf(outage.getMessage()), outage);
+        case LogDamagedException damaged -> throw damaged.withCallerStack();
         case null, default -> throw failed;
       }
     }

@@ -9,44 +9,45 @@ import java.util.concurrent.locks.ReentrantLock;
 import javax.sql.DataSource;
 
 /**
- * Bounds the wait for a pool. Callers that hold all of its connections may be waiting for this log:
- * they need an answer in order to give one back.
+ * Borrows connections with a timeout. This breaks a deadlock in which the application's threads hold all connections of a shared pool while they wait for the log.
  */
 final class PoolWait implements AutoCloseable {
-  private static final Duration LEAST = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT_MIN = Duration.ofSeconds(2);
 
   /** The pool had no free connection in time. */
   static final class Exhausted extends SQLTransientConnectionException {
     private static final long serialVersionUID = 1;
 
-    Exhausted(Duration limit, Exception cause) {
+    Exhausted(Duration timeout, Exception cause) {
       super(
           "its pool had no free connection for %s, because the database is unreachable or all connections are in use (expected: a running database, and a pool of its own, or callers that hold no connection while they wait for the coordinator)"
-              .formatted(limit),
+              .formatted(timeout),
           cause);
     }
   }
 
   private final DataSource pool;
-  private final Duration limit;
+  private final Duration timeout;
   private final Timers timers;
 
   PoolWait(JdbcLogConfig config) {
     pool = config.dataSource();
     Duration half = config.unavailableAfter().dividedBy(2);
-    limit = half.compareTo(LEAST) < 0 ? LEAST : half;
+    timeout = half.compareTo(TIMEOUT_MIN) < 0 ? TIMEOUT_MIN : half;
     timers = Timers.system("quorate-jdbc-pool-" + config.shard());
   }
 
-  /** Only for the log's own platform threads. */
+  /**
+   * Borrows a connection. The timeout uses an interrupt, so only the log's own threads may call this.
+   */
   Connection connection() throws SQLException {
     Waiter waiter = new Waiter();
-    Timers.Timer timer = timers.after(limit, waiter::interrupt);
+    Timers.Timer timer = timers.after(timeout, waiter::interrupt);
     try {
       return pool.getConnection();
     } catch (SQLException | RuntimeException failed) {
       if (waiter.end()) {
-        throw new Exhausted(limit, failed);
+        throw new Exhausted(timeout, failed);
       }
       throw failed;
     } finally {
@@ -61,7 +62,9 @@ final class PoolWait implements AutoCloseable {
     private boolean isOver;
     private boolean isInterrupted;
 
-    /** Not a driver that is connecting: an interrupt would close H2's files. */
+    /**
+     * Interrupts the thread if it is waiting. A running driver is spared, since H2 would close its files.
+     */
     void interrupt() {
       lock.lock();
       try {
@@ -74,7 +77,9 @@ final class PoolWait implements AutoCloseable {
       }
     }
 
-    /** Returns whether it was interrupted, and clears that. */
+    /**
+     * Ends the wait, clears the interrupt status, and returns whether the wait had timed out.
+     */
     boolean end() {
       lock.lock();
       try {

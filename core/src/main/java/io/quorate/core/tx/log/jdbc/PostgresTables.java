@@ -18,8 +18,7 @@ import java.util.Set;
 final class PostgresTables implements LogTables {
 
   /**
-   * A role or database with asynchronous or only local commit must not weaken what the log calls
-   * durable.
+   * Enables synchronous commit, in case the role or database defaults to a weaker setting.
    */
   static final String SYNCHRONOUS =
       """
@@ -30,13 +29,13 @@ final class PostgresTables implements LogTables {
   /** Takes the milliseconds as its parameter. */
   static final String IDLE_TIMEOUT = "set_config('idle_in_transaction_session_timeout', ?, true)";
 
-  /** For one transaction: behind a pooler, what is set for a session reaches other clients. */
+  /**
+   * Applies to one transaction, because behind a pooler a session setting would leak to other clients.
+   */
   private static final String READ_COMMITTED = "set transaction isolation level read committed;";
 
   /**
-   * Statements are planned once for a connection: planning them costs more than running them. The
-   * first time, the tables may be all but empty: a plan that reads them whole would be kept while
-   * they grow.
+   * Caches one generic plan per connection, because planning these statements costs more than running them. Sequential scans are disabled: they would be chosen while the tables are nearly empty, and the cached plan would be kept as they grow.
    */
   static final String PLANS =
       "set_config('plan_cache_mode', 'force_generic_plan', true)"

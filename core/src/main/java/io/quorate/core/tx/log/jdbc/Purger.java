@@ -9,89 +9,95 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forgets ended transactions from time to time, on a thread of its own. A turn is one database
- * transaction that forgets at most {@value #TURN_MAX}; after a full one the next follows soon, but
- * not before three times as long as it took, so that a backlog is worked off beside the appends. A
- * turn that fails, by a statement timeout for example, is repeated with half the batch size.
+ * Periodically deletes expired transactions on a background thread. Each batch is one database transaction with at most {@value #BATCH_MAX} deletions. After a full batch, the purger waits three times as long as that batch took, so that it clears a backlog without starving appends. A failed batch, for example after a statement timeout, is retried at half the size.
  */
 final class Purger {
   private static final Logger LOG = LoggerFactory.getLogger(Purger.class);
 
-  /** How many transactions one turn forgets. */
-  static final int TURN_MAX = 500;
+  /**
+   * The maximum number of transactions that one batch deletes.
+   */
+  static final int BATCH_MAX = 500;
 
-  /** After so many full turns in a row, a reduced batch size is doubled. */
+  /**
+   * A reduced batch size is doubled after this many full batches without a failure.
+   */
   private static final int GROW_AFTER = 16;
 
   private static final Duration CLOSE_WAIT = Duration.ofMinutes(1);
-  private static final long PAUSE_LEAST_NANOS = Duration.ofMillis(10).toNanos();
+  private static final long DELAY_NANOS_MIN = Duration.ofMillis(10).toNanos();
 
   private final String shard;
-  private final long everyNanos;
-  private final IntUnaryOperator forget;
+  private final long intervalNanos;
+  private final IntUnaryOperator purge;
   private final Scheduler scheduler = Scheduler.system();
   private final BackgroundLoop loop;
   private boolean failing;
-  private int batchSize = TURN_MAX;
-  private int fullTurns;
+  private int batchSize = BATCH_MAX;
+  private int fullBatches;
 
   /**
-   * @param forget forgets at most so many and says how many it found
+   * Creates a purger.
+   * @param purge deletes at most the given number of transactions, and returns how many it deleted
    */
-  Purger(JdbcLogConfig config, IntUnaryOperator forget) {
+  Purger(JdbcLogConfig config, IntUnaryOperator purge) {
     this.shard = config.shard();
-    this.everyNanos = config.purgeEvery().toNanos();
-    this.forget = forget;
+    this.intervalNanos = config.purgeEvery().toNanos();
+    this.purge = purge;
     this.loop =
         new BackgroundLoop(
             "quorate-jdbc-purge-" + shard,
             config.purgeEvery(),
-            () -> Duration.ofNanos(turn()),
+            () -> Duration.ofNanos(purgeBatch()),
             (failure, isFirst) ->
                 LOG.error("purge of ended transactions failed: shard={}", config.shard(), failure));
   }
 
   /** Starts the thread, unless {@code purgeEvery} is 0. */
   void start() {
-    if (everyNanos > 0) {
-      scheduler.start(loop, Duration.ofNanos(everyNanos));
+    if (intervalNanos > 0) {
+      scheduler.start(loop, Duration.ofNanos(intervalNanos));
     }
   }
 
-  /** Ends the thread after the turn that is under way. */
+  /**
+   * Stops the thread, and waits for the batch in progress.
+   */
   void close() {
     loop.close();
     scheduler.awaitStopped(loop, CLOSE_WAIT);
   }
 
-  private void report(LogUnavailableException away) {
+  private void report(LogUnavailableException outage) {
     if (!failing) {
-      LOG.warn("purge of ended transactions failed: shard={} cause={}", shard, away.toString());
+      LOG.warn("purge of ended transactions failed: shard={} cause={}", shard, outage.toString());
     }
     failing = true;
   }
 
-  /** Returns the delay before the next turn. */
-  private long turn() {
+  /**
+   * Deletes one batch, and returns the delay before the next one in nanoseconds.
+   */
+  private long purgeBatch() {
     long startNanos = Database.nanos();
     try {
-      int gone = forget.applyAsInt(batchSize);
+      int deleted = purge.applyAsInt(batchSize);
       failing = false;
-      if (gone < batchSize) {
-        return everyNanos;
+      if (deleted < batchSize) {
+        return intervalNanos;
       }
-      if (++fullTurns % GROW_AFTER == 0) {
-        batchSize = Math.min(TURN_MAX, 2 * batchSize);
+      if (++fullBatches % GROW_AFTER == 0) {
+        batchSize = Math.min(BATCH_MAX, 2 * batchSize);
       }
-    } catch (LogUnavailableException away) {
-      fullTurns = 0;
+    } catch (LogUnavailableException outage) {
+      fullBatches = 0;
       if (batchSize == 1) {
-        report(away);
-        return everyNanos;
+        report(outage);
+        return intervalNanos;
       }
       batchSize /= 2;
     }
     long tookNanos = Database.nanos() - startNanos;
-    return Math.min(everyNanos, Math.max(PAUSE_LEAST_NANOS, 3 * tookNanos));
+    return Math.min(intervalNanos, Math.max(DELAY_NANOS_MIN, 3 * tookNanos));
   }
 }

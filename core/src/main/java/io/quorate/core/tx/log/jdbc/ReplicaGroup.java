@@ -75,7 +75,7 @@ final class ReplicaGroup {
     Optional<Member> added =
         database.autocommit("join", on -> tables.orElseThrow().add(on, owner, lease));
     while (added.isEmpty()) {
-      found(lease);
+      createGroup(lease);
       added = database.autocommit("join", on -> tables.orElseThrow().add(on, owner, lease));
     }
     Member member = added.get();
@@ -104,7 +104,7 @@ final class ReplicaGroup {
   }
 
   /** Acquires the log for a new group, unless another replica has just done so. */
-  private void found(Duration lease) throws EpochHeldException {
+  private void createGroup(Duration lease) throws EpochHeldException {
     // Not under the caller's name: a single coordinator with that name may still be draining.
     String founder = "founder-" + UUID.randomUUID();
     Leases.Status status = database.autocommit("join", on -> leases.inspect(on, founder));
@@ -122,7 +122,7 @@ final class ReplicaGroup {
     Leases.Status status = leases.acquire(connection, founder, lease);
     if (status instanceof Leases.Acquired acquired) {
       leases.fenceAll(connection);
-      table.found(connection, acquired.epoch());
+      table.createGroup(connection, acquired.epoch());
     }
     return status;
   }

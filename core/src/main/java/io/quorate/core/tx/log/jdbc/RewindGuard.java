@@ -13,7 +13,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Shows the shard's epoch row to a {@link RewindDetector}, and repairs the row. Thread-safe. */
+/**
+ * Connects a {@link RewindDetector}, which detects lost commits, to the shard's epoch row. It supplies the readings and performs the repair. Thread-safe.
+ */
 final class RewindGuard implements RewindDetector.Storage {
 
   /** The shard's epoch row, and the server that returned it. */
@@ -133,7 +135,8 @@ final class RewindGuard implements RewindDetector.Storage {
       Statements.update(connection, raise, raised, row.holder(), shard);
     } else if (row.number() > highest.counter()
         || (row.number() == highest.counter() && row.holder().equals(highest.holder()))) {
-      // The log would otherwise assume that the holder is still working on what it has finished.
+      // The holder keeps its epoch, but may have finished transactions whose last records are now
+      // lost. Clearing their owner makes them due, so that they are recovered.
       Statements.update(
           connection,
           "update " + names.head() + " set held = 0 where shard = ? and status = 0 and held = ?",

@@ -4,9 +4,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a value was read, so that an exception can name an invalid one.
- *
- * @param row the row, for people to read
+ * Identifies a row, so that an exception can report where an invalid value was found.
+ * @param row a human-readable description of the row
  */
 record RowLocation(String shard, String row) {
 
@@ -19,16 +18,15 @@ record RowLocation(String shard, String row) {
   }
 
   /**
-   * What a column's value means.
-   *
-   * @throws LogDamagedException when {@code as} can make nothing of it
+   * Decodes a column's value.
+   * @throws LogDamagedException if {@code decoder} rejects the value
    */
   <V extends @Nullable Object, T> T read(
-      String column, V value, Function<? super V, ? extends T> as) {
+      String column, V value, Function<? super V, ? extends T> decoder) {
     try {
-      return as.apply(value);
-    } catch (RuntimeException nothing) {
-      throw LogDamagedException.unreadable(shard, row, column, value, nothing);
+      return decoder.apply(value);
+    } catch (RuntimeException invalid) {
+      throw LogDamagedException.unreadable(shard, row, column, value, invalid);
     }
   }
 }

@@ -41,7 +41,7 @@ final class Schema {
   static void create(Connection connection, Dialect dialect, String tablePrefix)
       throws SQLException {
     SqlScript.requireIdentifier("tablePrefix", tablePrefix);
-    // Before anything is created: a newer release may have done without one of these tables.
+    // Checked first, so that no table is recreated which a newer release has dropped.
     boolean unused = TableVersion.check(connection, new TableNames(dialect, tablePrefix));
     script(dialect.schema(), tablePrefix).run(connection);
     boolean autoCommit = connection.getAutoCommit();

@@ -7,26 +7,26 @@ import java.sql.Statement;
 import java.util.Set;
 
 /**
- * The version of the tables, one for all shards in them. Looked at before anything is created, when
- * a log is opened, and whenever an epoch is acquired: a migration to a newer version acquires the
- * shards first, so that an older release that is still running is fenced, and refused when it tries
- * to take over again.
+ * Checks the schema version, which all shards in the tables share. The check runs before tables are created, when a log is opened, and whenever an epoch is acquired. A migration to a newer version must acquire the shards first: an older release that is still running is then fenced, and fails this check when it tries to take over again.
  */
 final class TableVersion {
 
-  /** What this release writes, as in the schema beside this class. Grows with each change. */
+  /**
+   * The schema version of this release. It must match the SQL scripts in this package.
+   */
   static final int SUPPORTED = 1;
 
-  /** No such table: PostgreSQL; H2, by whether it knows similar ones or none at all. */
+  /**
+   * The SQL states for a missing table. The first is PostgreSQL's; MySQL and H2 use the others.
+   */
   static final Set<String> NO_TABLE = Set.of("42P01", "42S02", "42S03", "42S04");
 
   private TableVersion() {}
 
   /**
-   * Refuses tables of a newer release.
-   *
-   * @return false where there is no version because there are no tables yet
-   * @throws TableVersionException when a newer release wrote them
+   * Rejects tables of a newer release.
+   * @return false if no version is stored yet
+   * @throws TableVersionException if a newer release wrote the tables
    */
   static boolean check(Connection connection, TableNames names) throws SQLException {
     try (Statement statement = connection.createStatement();
@@ -45,13 +45,15 @@ final class TableVersion {
       }
     }
     if (!connection.getAutoCommit()) {
-      // PostgreSQL refuses whatever follows a failed statement.
+      // PostgreSQL aborts a transaction after a failed statement.
       connection.rollback();
     }
     return false;
   }
 
-  /** As {@link #check}; fails where there is no version. */
+  /**
+   * Works like {@link #check}, but also fails if no version is stored.
+   */
   static void require(Connection connection, TableNames names) throws SQLException {
     if (!check(connection, names)) {
       throw new SQLException("the table " + names.format() + " or its row is missing");

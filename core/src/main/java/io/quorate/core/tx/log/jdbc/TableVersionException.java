@@ -20,8 +20,10 @@ public final class TableVersionException extends RuntimeException {
         null);
   }
 
-  /** The same for the caller's thread, with its stack. */
-  TableVersionException here() {
+  /**
+   * Wraps this exception in one that has the calling thread's stack trace.
+   */
+  TableVersionException withCallerStack() {
     return new TableVersionException(String.valueOf(getMessage()), this);
   }
 }

@@ -36,7 +36,9 @@ final class WriterSession implements AutoCloseable {
     return borrowed != null;
   }
 
-  /** Not with H2, whose files an interrupt of the caller would close. */
+  /**
+   * Returns whether a caller's thread may commit on this session, which requires a pipelined dialect.
+   */
   boolean isUsableByCallers() {
     return isOpen() && tables.isPipelined();
   }
@@ -155,28 +157,27 @@ final class WriterSession implements AutoCloseable {
   }
 
   /**
-   * How the rows of a transaction are inconsistent; empty where they are consistent or cannot be
-   * read.
+   * Returns an exception if the transaction's rows can be read and are inconsistent.
    */
   Optional<LogDamagedException> damageOf(TxId tx) {
     try {
       Connection connection = connection();
-      Optional<LogDamagedException> found = queries.disagreement(connection, tx);
+      Optional<LogDamagedException> found = queries.findInconsistency(connection, tx);
       rollBack(connection);
       return found;
-    } catch (SQLException away) {
+    } catch (SQLException outage) {
       close();
       return Optional.empty();
     }
   }
 
   private Connection connection() throws SQLException {
-    BorrowedConnection mine = borrowed;
-    if (mine == null) {
-      mine = database.borrow(tables.writerUse());
-      borrowed = mine;
+    BorrowedConnection current = borrowed;
+    if (current == null) {
+      current = database.borrow(tables.writerUse());
+      borrowed = current;
     }
-    return mine.connection();
+    return current.connection();
   }
 
   private void rollBack(Connection connection) {
@@ -189,13 +190,15 @@ final class WriterSession implements AutoCloseable {
     }
   }
 
-  /** Gives the connection back. The next batch borrows another. */
+  /**
+   * Returns the connection to the pool. The next batch borrows another.
+   */
   @Override
   public void close() {
-    BorrowedConnection mine = borrowed;
+    BorrowedConnection current = borrowed;
     borrowed = null;
-    if (mine != null) {
-      mine.close();
+    if (current != null) {
+      current.close();
     }
   }
 }

@@ -24,7 +24,9 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each call is answered once, and an interrupt hits nothing but the call. */
+/**
+ * Tests that each call yields exactly one verdict, and that interrupts do not leak out of a call.
+ */
 @Tag("repeat")
 class CallRunnerTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -32,44 +34,44 @@ class CallRunnerTest {
 
   private final ManualTimers timers = new ManualTimers();
   private final CallRunner runner = new CallRunner(timers, GRACE, new Observers(List.of()));
-  private final AtomicInteger answers = new AtomicInteger();
-  private final AtomicBoolean interruptedInAnswer = new AtomicBoolean();
+  private final AtomicInteger verdictCount = new AtomicInteger();
+  private final AtomicBoolean interruptedInHandler = new AtomicBoolean();
 
   private CompletableFuture<Verdict> start(Function<BranchRef, Verdict> participant) {
     BranchRef ref =
         new BranchRef(tx("a"), "leg-0", Phase.TRY, 1, new Epoch("rig", 1), Instant.EPOCH);
     Relay relay = new Relay("relay", 1, TIMEOUT, participant);
     Relay.State state =
-        new Relay.State(tx("a"), ref.epoch(), Instant.EPOCH, 1, 0, 1, 1, Relay.Mood.RUNNING);
-    CompletableFuture<Verdict> answer = new CompletableFuture<>();
+        new Relay.State(tx("a"), ref.epoch(), Instant.EPOCH, 1, 0, 1, 1, Relay.Status.RUNNING);
+    CompletableFuture<Verdict> result = new CompletableFuture<>();
     runner.start(
         relay,
         state,
         new Call(ref, TIMEOUT),
         Thread::startVirtualThread,
         (verdict, hasReturned) -> {
-          answers.incrementAndGet();
-          interruptedInAnswer.compareAndSet(false, Thread.currentThread().isInterrupted());
-          answer.complete(verdict);
+          verdictCount.incrementAndGet();
+          interruptedInHandler.compareAndSet(false, Thread.currentThread().isInterrupted());
+          result.complete(verdict);
         });
-    return answer;
+    return result;
   }
 
-  private void assertAllOver() {
-    runner.awaitNone(Duration.ofSeconds(Rig.PATIENCE_SECONDS));
-    assertThat(interruptedInAnswer).isFalse();
+  private void assertNothingLeaked() {
+    runner.awaitNone(Duration.ofSeconds(Rig.TIMEOUT_SECONDS));
+    assertThat(interruptedInHandler).isFalse();
     assertThat(timers.waiting()).as("timers left behind").isZero();
   }
 
   @Test
-  void an_answer_in_time_is_given_as_it_is() throws Exception {
+  void a_verdict_before_the_timeout_is_delivered_unchanged() throws Exception {
     assertThat(get(start(ref -> new Verdict.No("sold out")))).isEqualTo(new Verdict.No("sold out"));
-    assertAllOver();
-    assertThat(answers).hasValue(1);
+    assertNothingLeaked();
+    assertThat(verdictCount).hasValue(1);
   }
 
   @Test
-  void whatever_is_thrown_is_unknown_and_so_is_nothing() throws Exception {
+  void an_exception_an_error_or_a_null_result_becomes_an_unknown_verdict() throws Exception {
     assertThat(
             get(
                 start(
@@ -84,42 +86,42 @@ class CallRunnerTest {
                       throw new StackOverflowError();
                     })))
         .isInstanceOf(Verdict.Unknown.class);
-    assertThat(get(start(CallRunnerTest::nothing))).isInstanceOf(Verdict.Unknown.class);
-    assertAllOver();
+    assertThat(get(start(CallRunnerTest::returnNull))).isInstanceOf(Verdict.Unknown.class);
+    assertNothingLeaked();
   }
 
-  @SuppressWarnings("NullAway") // What a participant in another language of the JVM can do.
-  private static Verdict nothing(BranchRef ref) {
+  @SuppressWarnings("NullAway") // Simulates a participant that ignores the nullness contract.
+  private static Verdict returnNull(BranchRef ref) {
     return null;
   }
 
   @Test
-  void a_call_whose_time_is_up_is_interrupted_and_answered_once() throws Exception {
-    CountDownLatch out = new CountDownLatch(1);
-    CompletableFuture<Verdict> answer =
+  void a_call_that_times_out_is_interrupted_and_yields_one_verdict() throws Exception {
+    CountDownLatch callStarted = new CountDownLatch(1);
+    CompletableFuture<Verdict> result =
         start(
             ref -> {
-              out.countDown();
+              callStarted.countDown();
               await(new CountDownLatch(1));
               return Relay.ok();
             });
-    await(out);
+    await(callStarted);
     timers.advance(TIMEOUT.minusNanos(1));
-    assertThat(answer).isNotDone();
+    assertThat(result).isNotDone();
     timers.advance(Duration.ofNanos(1));
-    assertThat(get(answer)).isInstanceOf(Verdict.Unknown.class);
+    assertThat(get(result)).isInstanceOf(Verdict.Unknown.class);
     timers.advance(GRACE);
-    assertAllOver();
-    assertThat(answers).hasValue(1);
+    assertNothingLeaked();
+    assertThat(verdictCount).hasValue(1);
   }
 
   @Test
-  void a_definite_answer_in_spite_of_the_interrupt_counts() throws Exception {
-    CountDownLatch out = new CountDownLatch(1);
-    CompletableFuture<Verdict> answer =
+  void a_definite_verdict_after_the_interrupt_is_accepted() throws Exception {
+    CountDownLatch callStarted = new CountDownLatch(1);
+    CompletableFuture<Verdict> result =
         start(
             ref -> {
-              out.countDown();
+              callStarted.countDown();
               try {
                 new CountDownLatch(1).await();
               } catch (InterruptedException expected) {
@@ -127,58 +129,58 @@ class CallRunnerTest {
               }
               return new Verdict.Ok(new byte[] {7});
             });
-    await(out);
+    await(callStarted);
     timers.advance(TIMEOUT);
-    assertThat(get(answer)).isInstanceOf(Verdict.Ok.class);
-    assertAllOver();
+    assertThat(get(result)).isInstanceOf(Verdict.Ok.class);
+    assertNothingLeaked();
   }
 
   @Test
-  void a_call_that_ignores_its_interrupt_is_unknown_after_the_grace_and_late_answers_are_dropped()
+  void a_call_that_ignores_its_interrupt_is_unknown_after_the_grace_period()
       throws Exception {
-    CountDownLatch out = new CountDownLatch(1);
+    CountDownLatch callStarted = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     CountDownLatch ended = new CountDownLatch(1);
-    CompletableFuture<Verdict> answer =
+    CompletableFuture<Verdict> result =
         start(
             ref -> {
-              out.countDown();
-              boolean left = false;
-              while (!left) {
+              callStarted.countDown();
+              boolean released = false;
+              while (!released) {
                 try {
                   go.await();
-                  left = true;
+                  released = true;
                 } catch (InterruptedException ignored) {
-                  left = false;
+                  released = false;
                 }
               }
               ended.countDown();
               return Relay.ok();
             });
-    await(out);
+    await(callStarted);
     timers.advance(TIMEOUT);
-    assertThat(answer).isNotDone();
+    assertThat(result).isNotDone();
     timers.advance(GRACE);
-    assertThat(get(answer)).isEqualTo(new Verdict.Unknown("no answer within PT3S"));
+    assertThat(get(result)).isEqualTo(new Verdict.Unknown("no answer within PT3S"));
     go.countDown();
     await(ended);
-    assertAllOver();
-    assertThat(answers).hasValue(1);
+    assertNothingLeaked();
+    assertThat(verdictCount).hasValue(1);
   }
 
   @Test
-  void once_stopped_no_call_is_started_and_those_out_are_interrupted() throws Exception {
-    CountDownLatch out = new CountDownLatch(1);
-    CompletableFuture<Verdict> answer =
+  void stopping_interrupts_calls_in_flight_and_rejects_new_ones() throws Exception {
+    CountDownLatch callStarted = new CountDownLatch(1);
+    CompletableFuture<Verdict> result =
         start(
             ref -> {
-              out.countDown();
+              callStarted.countDown();
               await(new CountDownLatch(1));
               return Relay.ok();
             });
-    await(out);
+    await(callStarted);
     runner.stop();
-    assertThat(get(answer)).isEqualTo(new Verdict.Unknown("the coordinator stopped"));
+    assertThat(get(result)).isEqualTo(new Verdict.Unknown("the coordinator stopped"));
     AtomicBoolean called = new AtomicBoolean();
     CompletableFuture<Verdict> never =
         start(
@@ -187,7 +189,7 @@ class CallRunnerTest {
               return Relay.ok();
             });
     timers.close();
-    runner.awaitNone(Duration.ofSeconds(Rig.PATIENCE_SECONDS));
+    runner.awaitNone(Duration.ofSeconds(Rig.TIMEOUT_SECONDS));
     assertThat(never).isNotDone();
     assertThat(called).isFalse();
   }

@@ -99,7 +99,7 @@ class DueQueuesTest {
   }
 
   @Test
-  void polls_beside_an_unknown_backlog_are_bounded_and_find_a_row_that_appears_within_it()
+  void polls_read_few_rows_and_still_find_work_inside_a_backlog_of_unknown_definitions()
       throws Exception {
     add("unknown", 10_000, 1);
     add("unknown", 10_000, 3);
@@ -115,7 +115,7 @@ class DueQueuesTest {
   }
 
   @Test
-  void a_long_backlog_leaves_the_last_memory_to_other_definitions() throws Exception {
+  void a_long_backlog_yields_to_other_definitions_when_memory_is_low() throws Exception {
     add("reminder", 20_000, 1);
     for (int i = 0; i < 5; i++) {
       turn();

@@ -39,12 +39,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What is wrong with one transaction stays with it, and heals. */
+/**
+ * Tests that a failing transaction is quarantined without affecting others, and is retried later.
+ */
 @Timeout(300)
 @Tag("repeat")
-class ContainmentTest {
+class FailureIsolationTest {
   private static final RuntimeConfig CONFIG = Rig.QUICK.withRecoveriesMax(2);
-  private static final Duration LONGER_THAN_ANY_PAUSE = Duration.ofMinutes(5);
+  private static final Duration BACKOFF_MAX = Duration.ofMinutes(5);
 
   @TempDir Path directory;
   private Rig rig;
@@ -60,7 +62,9 @@ class ContainmentTest {
     rig.close();
   }
 
-  /** What reading a transaction may throw. */
+  /**
+   * The failures that are injected into the read of a transaction.
+   */
   enum Failure {
     BROKEN_CODE(() -> new IllegalStateException("a bad cell")),
     NO_ANSWER(() -> new LogUnavailableException("statement timed out")),
@@ -73,7 +77,7 @@ class ContainmentTest {
     }
   }
 
-  private void leave(String... ids) throws Exception {
+  private void writeUnfinished(String... ids) throws Exception {
     Epoch before = rig.log.acquire("before", Duration.ofSeconds(10));
     for (String id : ids) {
       LogRecord begin = Relay.of(ref -> Relay.ok()).enlist(tx(id), input("1"), rig.log.now());
@@ -82,11 +86,11 @@ class ContainmentTest {
     }
   }
 
-  private Relay counting(CountDownLatch taken) {
+  private Relay counting(CountDownLatch resumed) {
     return Relay.of(
         ref -> {
           ended.add(ref.tx());
-          taken.countDown();
+          resumed.countDown();
           return Relay.ok();
         });
   }
@@ -97,9 +101,9 @@ class ContainmentTest {
 
   @ParameterizedTest
   @EnumSource
-  void one_that_cannot_be_read_holds_nobody_up_and_is_taken_up_when_it_heals(Failure failure)
+  void an_unreadable_transaction_blocks_no_others_and_resumes_once_it_is_readable(Failure failure)
       throws Exception {
-    leave("sick", "b", "c", "d");
+    writeUnfinished("sick", "b", "c", "d");
     rig.log.unreadable(tx("sick"), failure.thrown);
     CountDownLatch others = new CountDownLatch(3);
     List<CoordinatorState> states = new CopyOnWriteArrayList<>();
@@ -108,15 +112,15 @@ class ContainmentTest {
       await(others);
       assertThat(ended).containsExactlyInAnyOrder(tx("b"), tx("c"), tx("d"));
       assertThat(rig.log.reads).containsEntry(tx("sick"), 1);
-      SetAsideTransaction aside = runtime.operator().setAside(null, 10).getFirst();
-      assertThat(aside.tx()).isEqualTo(tx("sick"));
-      assertThat(aside.why()).contains(failure.thrown.get().getMessage());
-      assertThat(aside.attempts()).isEqualTo(1);
+      SetAsideTransaction quarantined = runtime.operator().setAside(null, 10).getFirst();
+      assertThat(quarantined.tx()).isEqualTo(tx("sick"));
+      assertThat(quarantined.why()).contains(failure.thrown.get().getMessage());
+      assertThat(quarantined.attempts()).isEqualTo(1);
 
       rig.advance(Duration.ofSeconds(1));
       await().until(() -> attempts(runtime) == 2);
       rig.log.heal(tx("sick"));
-      rig.advance(LONGER_THAN_ANY_PAUSE);
+      rig.advance(BACKOFF_MAX);
       awaitEnd(tx("sick"));
       assertThat(get(start(runtime, "sick", "1"))).isInstanceOf(Outcome.Done.class);
       assertThat(runtime.operator().setAside(null, 10)).isEmpty();
@@ -125,16 +129,16 @@ class ContainmentTest {
   }
 
   @Test
-  void those_the_log_did_not_answer_for_come_back_with_the_log() throws Exception {
-    leave("a", "b");
+  void transactions_skipped_during_an_outage_resume_when_the_log_recovers() throws Exception {
+    writeUnfinished("a", "b");
     rig.log.unreadable(
         tx("a"),
         () -> {
-          rig.log.away(true);
+          rig.log.unavailable(true);
           return new LogUnavailableException("no route to host");
         });
-    CountDownLatch taken = new CountDownLatch(2);
-    try (TransactionRuntime runtime = rig.open(CONFIG, counting(taken))) {
+    CountDownLatch resumed = new CountDownLatch(2);
+    try (TransactionRuntime runtime = rig.open(CONFIG, counting(resumed))) {
       await().until(() -> runtime.state().status() == CoordinatorState.Status.LOG_AWAY);
       assertThat(attempts(runtime)).isEqualTo(1);
       assertThat(runtime.operator().setAside(null, 10))
@@ -142,13 +146,13 @@ class ContainmentTest {
           .extracting(SetAsideTransaction::tx)
           .containsExactly(tx("a"));
       rig.log.heal(tx("a"));
-      rig.log.away(false);
-      await(taken); // No timer has moved.
+      rig.log.unavailable(false);
+      await(resumed); // Simulated time has not advanced, so no backoff timer caused this.
     }
   }
 
   @Test
-  void one_that_fails_at_a_second_look_is_looked_at_a_third_time() throws Exception {
+  void a_failed_reload_after_an_outage_is_retried() throws Exception {
     CountDownLatch out = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     Relay relay =
@@ -170,14 +174,14 @@ class ContainmentTest {
       assertThat(get(answer)).isInstanceOf(Outcome.Pending.class);
       await().until(() -> attempts(runtime) == 1);
       rig.log.heal(tx("a"));
-      rig.advance(LONGER_THAN_ANY_PAUSE);
+      rig.advance(BACKOFF_MAX);
       awaitEnd(tx("a"));
     }
   }
 
   @Test
-  void what_fails_again_and_again_is_tried_further_and_further_apart() throws Exception {
-    leave("sick");
+  void repeated_load_failures_are_retried_with_exponential_backoff() throws Exception {
+    writeUnfinished("sick");
     rig.log.unreadable(tx("sick"), () -> new IllegalStateException("a bad cell"));
     try (TransactionRuntime runtime = rig.open(CONFIG, counting(new CountDownLatch(0)))) {
       for (int attempt = 1; attempt <= 12; attempt++) {
@@ -185,7 +189,7 @@ class ContainmentTest {
         await().until(() -> attempts(runtime) >= reached);
         Duration pause = Quarantine.RETRY.pauseAfter(attempt, tx("sick").hashCode());
         rig.advance(pause.minusNanos(1));
-        letTheLoopTurn();
+        awaitMorePolls();
         assertThat(attempts(runtime)).as("not before its time").isEqualTo(attempt);
         rig.advance(Duration.ofNanos(1));
       }
@@ -194,17 +198,17 @@ class ContainmentTest {
   }
 
   private static int attempts(TransactionRuntime runtime) {
-    List<SetAsideTransaction> aside = runtime.operator().setAside(null, 1);
-    return aside.isEmpty() ? 0 : aside.getFirst().attempts();
+    List<SetAsideTransaction> quarantined = runtime.operator().setAside(null, 1);
+    return quarantined.isEmpty() ? 0 : quarantined.getFirst().attempts();
   }
 
-  private void letTheLoopTurn() {
-    int looks = rig.log.looks.get();
-    await().until(() -> rig.log.looks.get() >= looks + 3);
+  private void awaitMorePolls() {
+    int polls = rig.log.polls.get();
+    await().until(() -> rig.log.polls.get() >= polls + 3);
   }
 
   @Test
-  void an_error_while_driving_sets_it_aside_for_a_while_and_not_for_ever() throws Exception {
+  void an_error_in_a_running_transaction_quarantines_it_temporarily() throws Exception {
     AtomicInteger appends = new AtomicInteger();
     try (TransactionRuntime runtime = rig.open(CONFIG, counting(new CountDownLatch(0)))) {
       rig.log.plan(
@@ -214,14 +218,14 @@ class ContainmentTest {
             }
             return FaultyLog.Fault.NONE;
           });
-      Outcome<byte[]> told = get(start(runtime, "a", "1"));
-      assertThat(told)
+      Outcome<byte[]> outcome = get(start(runtime, "a", "1"));
+      assertThat(outcome)
           .isInstanceOfSatisfying(
               Outcome.Parked.class, parked -> assertThat(parked.why()).contains("Java heap space"));
       assertThat(runtime.operator().show(tx("a")).orElseThrow().setAside())
           .contains("Java heap space");
       assertThat(rig.log.read(tx("a"))).hasSize(1);
-      rig.advance(LONGER_THAN_ANY_PAUSE);
+      rig.advance(BACKOFF_MAX);
       awaitEnd(tx("a"));
       assertThat(get(start(runtime, "a", "1"))).isInstanceOf(Outcome.Done.class);
       assertThat(runtime.operator().show(tx("a")).orElseThrow().setAside()).isNull();
@@ -229,27 +233,27 @@ class ContainmentTest {
   }
 
   @Test
-  void a_turn_that_fails_whatever_with_does_not_end_the_loop() throws Exception {
-    leave("a");
+  void the_recovery_loop_survives_exceptions_and_errors() throws Exception {
+    writeUnfinished("a");
     AtomicInteger failures = new AtomicInteger();
-    rig.log.looksFail(
+    rig.log.pollsFail(
         () ->
             switch (failures.incrementAndGet()) {
               case 1 -> new StackOverflowError("deep");
               case 2 -> new IllegalStateException("odd");
               default -> null;
             });
-    CountDownLatch taken = new CountDownLatch(1);
-    try (TransactionRuntime runtime = rig.open(CONFIG, counting(taken))) {
-      await(taken);
+    CountDownLatch resumed = new CountDownLatch(1);
+    try (TransactionRuntime runtime = rig.open(CONFIG, counting(resumed))) {
+      await(resumed);
       assertThat(failures).hasValueGreaterThan(2);
     }
   }
 
   @Test
-  void those_set_aside_are_listed_in_pages() throws Exception {
+  void quarantined_transactions_are_listed_in_pages() throws Exception {
     String[] ids = {"s1", "s2", "s3", "s4", "s5"};
-    leave(ids);
+    writeUnfinished(ids);
     for (String id : ids) {
       rig.log.unreadable(tx(id), () -> new IllegalStateException("a bad cell"));
     }
@@ -271,7 +275,7 @@ class ContainmentTest {
   }
 
   @Test
-  void a_caller_hears_that_the_log_was_lost_meanwhile() throws Exception {
+  void a_resolution_fails_during_an_outage_and_can_be_repeated() throws Exception {
     try (TransactionRuntime runtime =
         rig.open(
             new Relay("relay", 1, Duration.ofHours(1), ref -> new Verdict.Unknown("timeout")))) {
@@ -288,7 +292,7 @@ class ContainmentTest {
   }
 
   @Test
-  void a_caller_that_asks_again_at_once_gets_an_answer_of_its_own() throws Exception {
+  void a_request_that_is_repeated_from_its_failure_handler_succeeds() throws Exception {
     try (TransactionRuntime runtime =
         rig.open(
             new Relay("relay", 1, Duration.ofHours(1), ref -> new Verdict.Unknown("timeout")))) {
@@ -299,13 +303,14 @@ class ContainmentTest {
             await(waiting);
             return FaultyLog.Fault.UNAVAILABLE;
           });
-      // On the thread that drives the transaction, which is not done with its failure yet.
+      // The handler runs on the transaction's thread, before that has finished handling the
+      // failure.
       CompletableFuture<Standing> second =
           runtime
               .cancel(tx("a"), "once")
               .handle(
-                  (standing, away) -> {
-                    assertThat(away).isInstanceOf(LogUnavailableException.class);
+                  (standing, unavailable) -> {
+                    assertThat(unavailable).isInstanceOf(LogUnavailableException.class);
                     rig.log.plan(records -> FaultyLog.Fault.NONE);
                     return runtime.cancel(tx("a"), "twice");
                   })

@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class VocabularyTest {
+class ValueTypesTest {
   private static final Epoch EPOCH = new Epoch("me", 1);
 
   private static BranchRef ref(String tx, String branch) {
@@ -16,7 +16,7 @@ class VocabularyTest {
   }
 
   @Test
-  void an_id_of_the_full_length_is_taken_and_one_more_character_is_not() {
+  void an_id_may_have_at_most_128_characters() {
     assertThat(new TxId("x".repeat(128)).value()).hasSize(128);
     assertThatThrownBy(() -> new TxId("x".repeat(129)))
         .isInstanceOf(IllegalArgumentException.class)
@@ -25,7 +25,7 @@ class VocabularyTest {
   }
 
   @Test
-  void an_id_with_anything_but_printable_ascii_is_refused_and_the_place_is_named() {
+  void an_id_with_an_invalid_character_is_rejected_with_its_position() {
     for (String bad : List.of("", "a b", "a\nb", "ä", "a\u0000")) {
       assertThatThrownBy(() -> new TxId(bad)).isInstanceOf(IllegalArgumentException.class);
     }
@@ -42,7 +42,7 @@ class VocabularyTest {
   }
 
   @Test
-  void a_key_is_the_same_for_every_attempt_and_coordinator_and_another_for_each_phase() {
+  void a_key_depends_on_the_phase_but_not_on_the_attempt_or_epoch() {
     BranchRef first = ref("a", "b");
     BranchRef later =
         new BranchRef(
@@ -52,7 +52,7 @@ class VocabularyTest {
   }
 
   @Test
-  void bounds_of_attempts_epochs_and_pauses_are_kept() {
+  void out_of_range_attempts_epochs_and_poll_delays_are_rejected() {
     assertThatThrownBy(() -> new BranchRef(new TxId("a"), "b", Phase.TRY, 0, EPOCH, Instant.EPOCH))
         .hasMessage("attempt: 0 (expected: >= 1)");
     assertThatThrownBy(() -> new Epoch("me", -1)).hasMessage("number: -1 (expected: >= 0)");
