@@ -31,23 +31,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of facts: one byte format (1), two bytes count, then per fact one byte tag and its
- * fields in order, as {@link RecordFields} has them. A reader refuses a format or tag it does not
- * know.
+ * Encodes the facts of a record: a format byte (1), a two-byte count, and then for each fact a tag byte followed by its fields, as written by {@link RecordFields}. Decoding rejects an unknown format or tag.
  */
 final class FactCodec {
   private static final byte FORMAT = 1;
 
   /**
-   * A trace is stored as a resolution of this branch, which no step can be named. Releases that
-   * know no traces refuse a new tag, but ignore an {@code UNDO} resolution in the first record.
+   * A trace is stored as a resolution of this branch, which is not a valid step name. Releases without tracing would reject a new tag, but ignore an {@code UNDO} resolution in the first record.
    */
   private static final String TRACE_BRANCH = "#trace";
 
   /**
-   * The kept keys of a migration follow it as the items of this list, which no step can be named.
-   * Releases that know lists ignore it, and keep the keys too. Older ones, which would call the
-   * step under its new name, skip the saga.
+   * {@link SagaFact.Migrated#keptKeys} is stored after its migration as the items of this list, which is not a valid step name. Releases that support lists ignore it, and keep the keys anyway. Older ones, which would call the step under its new name, cannot decode it and skip the saga.
    */
   private static final String KEPT_KEYS = "#keys";
 

@@ -134,7 +134,9 @@ public final class Migration<I> {
     return change == null ? old : change.apply(old);
   }
 
-  /** What an old step is called now; empty for one this migration does not know. */
+  /**
+   * Returns the new name of an old step, or empty if this migration does not mention it.
+   */
   Optional<String> nameOf(String old) {
     return retired.containsKey(old) ? Optional.of(old) : Optional.ofNullable(names.get(old));
   }
@@ -148,7 +150,9 @@ public final class Migration<I> {
     return retired;
   }
 
-  /** The old version's steps, as far as this migration says. */
+  /**
+   * Returns the names of the old steps that this migration keeps, renames or retires.
+   */
   Set<String> oldNames() {
     Set<String> all = new LinkedHashSet<>(names.keySet());
     all.addAll(retired.keySet());

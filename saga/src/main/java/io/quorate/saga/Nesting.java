@@ -46,7 +46,9 @@ record Nesting<P, I>(String prefix, BiFunction<StepContext, P, I> mapper) {
     };
   }
 
-  /** A context that finds results by name; the only kind of context there is. */
+  /**
+   * A context that looks up results by step name. Every context that the saga creates implements it.
+   */
   interface NamedResults extends StepContext {
     byte @Nullable [] stored(String name);
 

@@ -54,7 +54,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SagaCoordinator implements AutoCloseable {
 
-  /** Room in the first record for the other fields beside the input. */
+  /**
+   * Reserves space in the first record for the fields other than the input.
+   */
   private static final int INPUT_BYTES_MAX = LogRecord.BODY_BYTES_MAX - 1024;
 
   private final TransactionLog log;

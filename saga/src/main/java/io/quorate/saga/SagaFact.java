@@ -12,15 +12,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is durably known of a saga. A record's body is a list of facts, and a saga's state is the
- * fold of all its facts: the live saga and the recovered one are the same function of the same
- * facts.
+ * An event in the history of a saga. Sagas are event-sourced: each record's body is a list of facts, and the durable state is the result of applying them in order. A running saga and a recovered one use the same code for that, so their states cannot diverge.
  */
 sealed interface SagaFact {
 
   /**
-   * A step as its definition had it when the saga began, so that a later version, which may know
-   * another order, can still tell which steps may have been running.
+   * The stored description of one step. It lets a later version of the definition, whose steps may be ordered differently, determine which steps may have been running.
    */
   record Outline(
       String step,
@@ -33,7 +30,7 @@ sealed interface SagaFact {
       after = Set.copyOf(after);
     }
 
-    String inWords() {
+    String describe() {
       return kind.name().toLowerCase(Locale.ROOT)
           + (role == StepRole.CALL ? "" : " " + role.name().toLowerCase(Locale.ROOT))
           + (isConditional ? " with a condition" : "")
@@ -78,9 +75,8 @@ sealed interface SagaFact {
   record Refused(String step, String reason) implements SagaFact {}
 
   /**
-   * The saga is to be undone.
-   *
-   * @param doubtful the steps that may have run although no answer is known
+   * The decision to roll back.
+   * @param doubtful the steps that are in doubt: they may have run, but have no known result
    */
   record Decided(String why, List<String> doubtful) implements SagaFact {
     public Decided {
@@ -101,15 +97,11 @@ sealed interface SagaFact {
   record Resolved(Resolution resolution, Instant at) implements SagaFact {}
 
   /**
-   * From here on the saga follows another version of its definition. Holds all that a later reader
-   * needs, so that the migration itself may be gone by then. It is the first fact of its record,
-   * where {@link io.quorate.core.internal.tx.CurrentVersion} expects it.
-   *
+   * The saga has switched to another version of its definition. The fact is self-contained, so that the history stays readable after the migration has been removed from the code. It is the first fact of its record, where {@link io.quorate.core.internal.tx.CurrentVersion} expects it.
    * @param names the new name of each earlier step
    * @param input the input in its new form
-   * @param outline the steps of the version followed from here on
-   * @param keptKeys the old names of the renamed, unfinished steps, which keep their idempotency
-   *     keys; always empty in the records of earlier releases. See {@link StepNames}
+   * @param outline the steps of the new version
+   * @param keptKeys the old names of the renamed, unfinished steps, which keep their idempotency keys; always empty in the records of earlier releases. See {@link StepNames}
    */
   record Migrated(
       int from,
@@ -131,13 +123,13 @@ sealed interface SagaFact {
   }
 
   /**
-   * It was recovered after a crash that may have lost answers whose result its caller had already
-   * got: from here on it goes forward unless a participant refuses. Only under {@link
-   * Durability#START_DURABLE}.
+   * A {@link Durability#START_DURABLE} saga was recovered after a crash. Its caller may have received a successful outcome whose records were lost, so a deadline, a cancellation or exhausted retries must no longer roll it back.
    */
   record Resumed() implements SagaFact {}
 
-  /** It is over: done, or undone. */
+  /**
+   * The saga has ended: successfully if {@code done} is true, and otherwise by a rollback.
+   */
   record Ended(boolean done) implements SagaFact {}
 
   /**

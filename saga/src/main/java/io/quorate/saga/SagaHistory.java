@@ -18,10 +18,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A saga's decoded records.
- *
- * @param lastSeq of the last record
- * @param parked whether the last record says that it waits for an operator
+ * A saga's decoded records, from which it is resumed and, if necessary, migrated.
+ * @param lastSeq the sequence number of the last record
+ * @param parked whether the last record parks the saga
  */
 record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedger ledger) {
 
@@ -52,8 +51,7 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
   }
 
   /**
-   * Continues with {@code definition}, migrating to it where the history is of an older version. A
-   * saga that has ended is read from its records alone.
+   * Resumes the saga with the registered definition, and migrates it if it follows an older version. A saga that has ended is read from its records alone.
    */
   <I> SagaTransitionBuilder<I> resume(SagaDefinition<I> registered, Recovery recovery)
       throws UnreadableHistoryException {
@@ -61,11 +59,11 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
       return new SagaTransitionBuilder<>(state(registered, recovery, ledger, null), recovery.now());
     }
     boolean isFirstStart = lastSeq == 0 && recovery.history().getFirst().due() != null;
-    boolean mayHaveLostAnswers =
+    boolean mayHaveLostResults =
         !isFirstStart
             && (recovery.afterCrash() || ledger.resumed())
             && ledger.began().durability() == Durability.START_DURABLE;
-    List<SagaFact> migration = migration(registered, mayHaveLostAnswers);
+    List<SagaFact> migration = migration(registered, mayHaveLostResults);
     SagaLedger seen = ledger;
     for (SagaFact fact : migration) {
       seen = seen.apply(fact);
@@ -75,27 +73,27 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
       requireKnown(definition, ledger.steps().keySet());
       requireSameOutline(definition);
     }
-    if (mayHaveLostAnswers && seen.forward()) {
+    if (mayHaveLostResults && seen.forward()) {
       seen = withRetiredInDoubt(definition, seen);
     }
     SagaState<I> state = state(definition, recovery, seen, input(definition, seen));
     if (!migration.isEmpty()) {
       requireNothingThatCouldStillFail(state);
     }
-    SagaTransitionBuilder<I> turn =
+    SagaTransitionBuilder<I> builder =
         new SagaTransitionBuilder<>(
-            asked(state, isFirstStart, recovery.afterCrash(), mayHaveLostAnswers), recovery.now());
+            withStepsInDoubt(state, isFirstStart, recovery.afterCrash(), mayHaveLostResults), recovery.now());
     if (isFirstStart) {
-      turn.markFirstStart();
+      builder.markFirstStart();
     }
-    migration.forEach(turn::write);
+    migration.forEach(builder::write);
     if (seen.forward()
         && !seen.resumed()
         && recovery.afterCrash()
         && seen.began().durability() == Durability.START_DURABLE) {
-      turn.note(new SagaFact.Resumed());
+      builder.note(new SagaFact.Resumed());
     }
-    return turn;
+    return builder;
   }
 
   /** A retired step is not called again, so only a compensation can cover its lost result. */
@@ -108,17 +106,17 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
           && step.kind() == StepKind.COMPENSATABLE
           && known.is(StepState.Status.IDLE)
           && (known.locked() || !step.locks())) {
-        seen = seen.with(step.name(), known.asked(false));
+        seen = seen.with(step.name(), known.inDoubt(false));
       }
     }
     return seen;
   }
 
   /**
-   * An earlier coordinator may have called these steps, and its calls may still be on their way.
+   * Marks the steps that an earlier coordinator may have called. Calls are normally not logged before they are made, so every step that was ready to run must be treated as in doubt. Otherwise a rollback could omit the compensation of a call that has taken effect or is still in flight.
    */
-  private static <I> SagaState<I> asked(
-      SagaState<I> state, boolean isFirstStart, boolean afterCrash, boolean mayHaveLostAnswers) {
+  private static <I> SagaState<I> withStepsInDoubt(
+      SagaState<I> state, boolean isFirstStart, boolean afterCrash, boolean mayHaveLostResults) {
     LedgerBuilder seen = new LedgerBuilder(state.ledger());
     if (!afterCrash) {
       for (var step : state.ledger().steps().entrySet()) {
@@ -130,20 +128,20 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
     if (state.ledger().forward()) {
       for (Step<I, ?> step : state.definition().steps()) {
         if (state.mayRun(step.name())) {
-          seen.put(step.name(), seen.step(step.name()).asked(isFirstStart));
-        } else if (mayHaveLostAnswers) {
+          seen.put(step.name(), seen.step(step.name()).inDoubt(isFirstStart));
+        } else if (mayHaveLostResults) {
           seen.put(step.name(), seen.step(step.name()).perhapsCalled());
         }
       }
     }
     if (state.ledger().isEnding()) {
-      seen.put(Step.ON_END, seen.step(Step.ON_END).asked(false));
+      seen.put(Step.ON_END, seen.step(Step.ON_END).inDoubt(false));
     }
     return state.with(seen.build());
   }
 
   /** Returns the facts that migrate the saga to {@code definition}; none if it has that version. */
-  private <I> List<SagaFact> migration(SagaDefinition<I> definition, boolean mayHaveLostAnswers)
+  private <I> List<SagaFact> migration(SagaDefinition<I> definition, boolean mayHaveLostResults)
       throws UnreadableHistoryException {
     int version = definition.id().version();
     if (ledger.version() == version) {
@@ -174,12 +172,14 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
             migrated.names(),
             migrated.input(),
             outline,
-            keptKeys(migrated.names(), mayHaveLostAnswers)));
+            keptKeys(migrated.names(), mayHaveLostResults)));
     return facts;
   }
 
-  /** If answers were lost, any step without a result may have run under its old name. */
-  private List<String> keptKeys(Map<String, String> names, boolean mayHaveLostAnswers) {
+  /**
+   * Returns the old names of the renamed steps that must keep their idempotency keys. If results may have been lost, that includes every step without one.
+   */
+  private List<String> keptKeys(Map<String, String> names, boolean mayHaveLostResults) {
     Set<String> unfinished = ledger.unfinished();
     return ledger.began().outline().stream()
         .filter(step -> step.role().hasEffect())
@@ -188,7 +188,7 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
         .filter(
             old ->
                 unfinished.contains(old)
-                    || (mayHaveLostAnswers
+                    || (mayHaveLostResults
                         && ledger.forward()
                         && ledger.step(old).is(StepState.Status.IDLE)))
         .toList();
@@ -204,8 +204,7 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
   }
 
   /**
-   * Past its point of no return a saga must not get a step that may fail: it could then neither be
-   * finished nor undone.
+   * Rejects a migration that adds a step which can fail to a saga past its point of no return. If that step failed, the saga could be neither completed nor rolled back.
    */
   private void requireNothingThatCouldStillFail(SagaState<?> state)
       throws UnreadableHistoryException {
@@ -288,7 +287,7 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
   }
 
   /**
-   * A step that is new, gone, moved or of another kind could decide about what is final already.
+   * Rejects a definition whose steps have changed without a new version. An added, removed or reordered step could otherwise roll back a saga that has passed its point of no return.
    */
   private void requireSameOutline(SagaDefinition<?> definition) throws UnreadableHistoryException {
     if (ledger.began().outline().equals(definition.shape().outline())) {
@@ -302,7 +301,7 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
       if (was == null) {
         differences.add(now.step() + " is new");
       } else if (!was.equals(now)) {
-        differences.add("%s was %s and is %s".formatted(now.step(), was.inWords(), now.inWords()));
+        differences.add("%s was %s and is %s".formatted(now.step(), was.describe(), now.describe()));
       }
     }
     before.keySet().forEach(step -> differences.add(step + " is gone"));

@@ -9,15 +9,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fold of a saga's facts: all that is durably known, and nothing else. Immutable.
- *
- * @param began how it began, with the input in the form of the version followed now
- * @param version the version of the definition followed now
- * @param steps what is known of each step anything is known of
+ * The durable state of a saga, computed by applying its facts in order. Immutable.
+ * @param began the first fact, with the input and outline of the current version
+ * @param version the current version of the definition
+ * @param steps the state of each step that has one; all others are {@link StepState#NEW}
  * @param flows the conditions, waits, signals and items of the steps that have any
- * @param undoing why it is being undone; {@code null} while it goes forward
- * @param resumed whether a crash may have lost answers whose result its caller had already got
- * @param ended how it ended: true for done; {@code null} while it has not
+ * @param undoing the reason for the rollback, or {@code null} while the saga moves forward
+ * @param resumed whether the history contains {@link SagaFact.Resumed}
+ * @param ended true if it succeeded, false if it ended otherwise, {@code null} while unfinished
  * @param abandoned the decision of the operator who ended it without its definition
  */
 record SagaLedger(
@@ -83,7 +82,9 @@ record SagaLedger(
     return undoing == null;
   }
 
-  /** The steps without an answer that the version followed so far may have called. */
+  /**
+   * Returns the steps that have no result, but may have been called under the current version.
+   */
   Set<String> mayBeRunning() {
     Set<String> running = new LinkedHashSet<>();
     for (SagaFact.Outline outline : began.outline()) {
@@ -129,7 +130,8 @@ record SagaLedger(
   SagaLedger migrate(SagaFact.Migrated migrated) {
     Map<String, StepState> renamed = new LinkedHashMap<>();
     steps.forEach((name, state) -> renamed.put(migrated.names().getOrDefault(name, name), state));
-    // The new version may know another order: note what may have been running under the old one.
+    // The new version may order its steps differently, so those that may have been running under
+    // the old order are marked explicitly.
     for (String old : mayBeRunning()) {
       String name = migrated.names().getOrDefault(old, old);
       StepState state = renamed.getOrDefault(name, StepState.NEW);

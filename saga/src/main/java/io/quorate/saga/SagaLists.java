@@ -9,13 +9,13 @@ import java.util.Map;
  * pass over the steps.
  */
 final class SagaLists<I> {
-  private final SagaTransitionBuilder<I> turn;
+  private final SagaTransitionBuilder<I> builder;
 
   /** The number of items that count against the parallelism, by list. */
   private final Map<String, Integer> active = new HashMap<>();
 
-  SagaLists(SagaTransitionBuilder<I> turn) {
-    this.turn = turn;
+  SagaLists(SagaTransitionBuilder<I> builder) {
+    this.builder = builder;
   }
 
   /** Counts a step against the parallelism of its list, if it has one. */
@@ -33,12 +33,12 @@ final class SagaLists<I> {
 
   boolean needsItems(Step<I, ?> step) {
     return step.role() == StepRole.FOR_EACH
-        && turn.state().ledger().flow(step.name()).items() == null;
+        && builder.state().ledger().flow(step.name()).items() == null;
   }
 
   /** Records the items and adds their steps to the saga, or parks the list. */
   void compute(ForEach<I, ?> list) {
-    SagaState<I> state = turn.state();
+    SagaState<I> state = builder.state();
     String name = list.name();
     SagaFact.Items items;
     SagaDefinition<I> expanded;
@@ -51,11 +51,11 @@ final class SagaLists<I> {
       }
       expanded = state.definition().expanded(state.ledger().apply(items)::flow);
     } catch (RuntimeException failed) {
-      turn.park(name, Phase.TRY, 0, "the list cannot be computed: " + failed.getMessage());
+      builder.park(name, Phase.TRY, 0, "the list cannot be computed: " + failed.getMessage());
       return;
     }
-    turn.note(items);
-    turn.note(new SagaFact.Expanded(name, expanded.shape().outline()));
-    turn.follow(expanded);
+    builder.note(items);
+    builder.note(new SagaFact.Expanded(name, expanded.shape().outline()));
+    builder.follow(expanded);
   }
 }

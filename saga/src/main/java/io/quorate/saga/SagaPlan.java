@@ -15,24 +15,23 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a saga does next, given what is known. Looks only at the state and the time, never
- * at how they came about, so that a recovered saga continues exactly as a live one would.
- *
- * <p>Forward, a step starts once all it waits for is done; backward, a step is undone once all that
- * waited for it leave nothing behind. The saga ends when nothing is left to do.
+ * Decides what a saga does next. The decision depends only on the state and the time, not on the input that led to them, so a recovered saga continues in the same way as a running one.
+ * 
+ * <p>Going forward, a step starts when all of its prerequisites are done. In a rollback, a step is compensated only when no step that depends on it has an effect left or a call in flight. Compensations therefore run in reverse dependency order, and never remove an effect that a later step still relies on.
  */
 final class SagaPlan<I> {
-  private final SagaTransitionBuilder<I> turn;
+  private final SagaTransitionBuilder<I> builder;
   private final Map<String, TxId> busyLocks;
   private final boolean probes;
 
   /**
-   * @param busyLocks locks just found held by others, with their holders: waited for, not asked for
+   * Creates the planner for one transition.
+   * @param busyLocks the locks that the log has just denied, with their holders; they are not requested again in this transition
    * @param probes see {@link SagaWaits#advance}
    */
-  SagaPlan(SagaTransitionBuilder<I> turn, Map<String, TxId> busyLocks, boolean probes) {
+  SagaPlan(SagaTransitionBuilder<I> builder, Map<String, TxId> busyLocks, boolean probes) {
     this.probes = probes;
-    this.turn = turn;
+    this.builder = builder;
     this.busyLocks = busyLocks;
   }
 
@@ -42,101 +41,103 @@ final class SagaPlan<I> {
   }
 
   Transition<SagaState<I>> advance() {
-    if (turn.state().ledger().ended() != null) {
-      return turn.finish(null, false);
+    if (builder.state().ledger().ended() != null) {
+      return builder.finish(null, false);
     }
-    new SagaWaits<>(turn, this).dropRetired();
+    new SagaWaits<>(builder, this).dropRetired();
     checkDeadline();
-    if (turn.state().ledger().isEnding() || goForward() || goBackward()) {
+    if (builder.state().ledger().isEnding() || goForward() || goBackward()) {
       end();
     }
-    if (turn.state().ledger().ended() != null) {
-      return turn.finish(null, false);
+    if (builder.state().ledger().ended() != null) {
+      return builder.finish(null, false);
     }
     Instant wakeAt = wakeAt();
     boolean stuck = isStuck();
-    if (stuck && !turn.state().parked()) {
-      turn.answer(SagaStanding.outcome(turn.state()));
+    if (stuck && !builder.state().parked()) {
+      builder.answer(SagaStanding.outcome(builder.state()));
     }
-    return turn.finish(stuck ? null : wakeAt, stuck);
+    return builder.finish(stuck ? null : wakeAt, stuck);
   }
 
   private void checkDeadline() {
-    SagaState<I> state = turn.state();
+    SagaState<I> state = builder.state();
     Instant deadline = state.ledger().began().deadline();
-    if (deadline != null && !turn.now().isBefore(deadline) && mayTurnBack()) {
+    if (deadline != null && !builder.now().isBefore(deadline) && canRollBack()) {
       decide("deadline of %s passed".formatted(deadline));
     }
   }
 
   /** Whether a deadline or a caller may still undo the saga. */
-  boolean mayTurnBack() {
-    SagaState<I> state = turn.state();
+  boolean canRollBack() {
+    SagaState<I> state = builder.state();
     return state.ledger().forward()
         && state.ledger().ended() == null
         && !state.replaying()
         && !state.pastNoReturn();
   }
 
-  /** The step has refused, or may not run: what is done has to be undone. */
+  /**
+   * Records that a step has failed without effect, and starts the rollback unless it has begun.
+   */
   void refuse(Step<I, ?> step, String reason) {
-    turn.note(new SagaFact.Refused(step.name(), reason));
-    if (turn.state().ledger().forward()) {
+    builder.note(new SagaFact.Refused(step.name(), reason));
+    if (builder.state().ledger().forward()) {
       decide(step.name() + " refused: " + reason);
     }
   }
 
   void decide(String why) {
-    List<String> doubtful = List.copyOf(turn.state().doubtful());
-    turn.note(new SagaFact.Decided(why, doubtful));
-    turn.waitForNothing();
-    turn.emit(new TxEvent.Decided(turn.tx(), false, why));
+    List<String> doubtful = List.copyOf(builder.state().doubtful());
+    builder.note(new SagaFact.Decided(why, doubtful));
+    builder.cancelWaits();
+    builder.emit(new TxEvent.Decided(builder.tx(), false, why));
   }
 
   /** Starts the steps that are ready, and returns whether all steps are done. */
   private boolean goForward() {
     boolean allDone = true;
-    SagaLists<I> lists = new SagaLists<>(turn);
-    for (Step<I, ?> step : turn.state().definition().steps()) {
+    SagaLists<I> lists = new SagaLists<>(builder);
+    for (Step<I, ?> step : builder.state().definition().steps()) {
       String name = step.name();
-      if (!turn.state().ledger().forward()) {
+      if (!builder.state().ledger().forward()) {
         return false;
       }
       boolean isNext =
-          turn.state().step(name).is(StepState.Status.IDLE) && turn.state().prerequisitesDone(name);
+          builder.state().step(name).is(StepState.Status.IDLE) && builder.state().prerequisitesDone(name);
       if (isNext && lists.needsItems(step)) {
         lists.compute(step.list().orElseThrow());
         return goForward();
       }
       // An item that has begun continues, even if a new release has lowered the parallelism.
-      if (isNext && (lists.admits(step) || !turn.state().isGated(name)) && isSelected(step)) {
+      if (isNext && (lists.admits(step) || !builder.state().isGated(name)) && isSelected(step)) {
         if (!step.role().hasEffect()) {
-          new SagaWaits<>(turn, this).advance(step, probes);
+          new SagaWaits<>(builder, this).advance(step, probes);
         } else if (isReady(name) && hasLock(step)) {
           callOrExpire(step, Phase.TRY);
         }
       }
-      if (!turn.state().step(name).is(StepState.Status.DONE)) {
+      if (!builder.state().step(name).is(StepState.Status.DONE)) {
         allDone = false;
         lists.count(step);
       }
     }
-    return allDone && turn.state().inFlight().isEmpty();
+    return allDone && builder.state().inFlight().isEmpty();
   }
 
   /** Returns whether the step runs. Evaluates and records its condition the first time. */
   private boolean isSelected(Step<I, ?> step) {
-    SagaState<I> state = turn.state();
+    SagaState<I> state = builder.state();
     if (!state.isGated(step.name())) {
       return true;
     }
     try {
       boolean runs = step.isSelected(state.contextOf(step.name()), state.requireInput());
       Optional<String> unused = runs ? step.lockFor(state.requireInput()) : Optional.empty();
-      turn.note(new SagaFact.Selected(step.name(), runs));
+      builder.note(new SagaFact.Selected(step.name(), runs));
       return runs;
     } catch (Throwable failed) {
-      turn.park(
+      builder.park(
           step.name(), Phase.TRY, 0, "the condition failed: " + CallbackFailures.printable(failed));
       return false;
     }
@@ -144,110 +145,114 @@ final class SagaPlan<I> {
 
   /** Returns whether the step waits for neither a call nor a time. */
   boolean isReady(String step) {
-    return !turn.state().inFlight().containsKey(step) && !isLater(turn.state().notBefore(step));
+    return !builder.state().inFlight().containsKey(step) && !isLater(builder.state().notBefore(step));
   }
 
   private void callOrExpire(Step<I, ?> step, Phase phase) {
-    StepFlow flow = turn.state().ledger().flow(step.name());
+    StepFlow flow = builder.state().ledger().flow(step.name());
     String ambiguity = flow.names().ambiguity(phase);
     if (ambiguity != null) {
-      turn.park(step.name(), phase, 0, ambiguity);
+      builder.park(step.name(), phase, 0, ambiguity);
     } else if (flow.until() == null) {
-      turn.call(step.name(), phase, step.timeout());
+      builder.call(step.name(), phase, step.timeout());
     } else {
-      new SagaReply<>(turn, this)
+      new SagaReply<>(builder, this)
           .takeMessage(step, phase, new Verdict.Unknown("no reply within " + step.waitTime()));
     }
   }
 
   /** Runs {@code onEnd} if there is one, and then ends the saga. */
   private void end() {
-    Step<I, ?> onEnd = turn.state().definition().shape().onEnd();
-    if (onEnd == null || turn.state().step(Step.ON_END).is(StepState.Status.DONE)) {
-      boolean isDone = turn.state().ledger().forward();
-      turn.note(new SagaFact.Ended(isDone));
-      turn.emit(new TxEvent.Ended(turn.tx(), isDone));
-      turn.answer(SagaStanding.outcome(turn.state()));
+    Step<I, ?> onEnd = builder.state().definition().shape().onEnd();
+    if (onEnd == null || builder.state().step(Step.ON_END).is(StepState.Status.DONE)) {
+      boolean isDone = builder.state().ledger().forward();
+      builder.note(new SagaFact.Ended(isDone));
+      builder.emit(new TxEvent.Ended(builder.tx(), isDone));
+      builder.answer(SagaStanding.outcome(builder.state()));
       return;
     }
-    if (!turn.state().ledger().isEnding()) {
-      turn.note(new SagaFact.Selected(Step.ON_END, true));
+    if (!builder.state().ledger().isEnding()) {
+      builder.note(new SagaFact.Selected(Step.ON_END, true));
     }
-    if (turn.state().step(Step.ON_END).is(StepState.Status.IDLE) && isReady(Step.ON_END)) {
-      turn.call(Step.ON_END, Phase.TRY, onEnd.timeout());
+    if (builder.state().step(Step.ON_END).is(StepState.Status.IDLE) && isReady(Step.ON_END)) {
+      builder.call(Step.ON_END, Phase.TRY, onEnd.timeout());
     }
   }
 
-  /** Whether the step's lock, if it has one, is held or taken by this turn's record. */
+  /**
+   * Returns whether the step needs no lock, holds it, or acquires it with this transition's record.
+   */
   private boolean hasLock(Step<I, ?> step) {
-    if (!step.locks() || turn.state().step(step.name()).locked()) {
+    if (!step.locks() || builder.state().step(step.name()).locked()) {
       return true;
     }
-    SagaState.LockWait wait = turn.state().lockWaits().get(step.name());
+    SagaState.LockWait wait = builder.state().lockWaits().get(step.name());
     if (wait != null && isLater(wait.retryAt())) {
       return false;
     }
     String lock;
     try {
-      lock = step.lockFor(turn.state().requireInput()).orElseThrow();
+      lock = step.lockFor(builder.state().requireInput()).orElseThrow();
     } catch (IllegalArgumentException failed) {
       // Failing the transition instead would also drop the result of the previous step.
-      turn.waitForLock(step.name(), null);
-      turn.park(step.name(), Phase.TRY, 0, String.valueOf(failed.getMessage()));
+      builder.waitForLock(step.name(), null);
+      builder.park(step.name(), Phase.TRY, 0, String.valueOf(failed.getMessage()));
       return false;
     }
     TxId holder = busyLocks.get(lock);
     if (holder != null) {
-      if (SagaLocks.waitedEnough(turn, step)) {
+      if (SagaLocks.hasTimedOut(builder, step)) {
         refuse(step, "lock %s is held by %s".formatted(lock, holder));
       } else {
-        SagaLocks.waitFor(turn, step, lock, holder);
+        SagaLocks.waitFor(builder, step, lock, holder);
       }
       return false;
     }
-    turn.lock(step.name(), lock);
+    builder.lock(step.name(), lock);
     return true;
   }
 
   /** Starts the compensations that are ready, and returns whether the saga is completely undone. */
   private boolean goBackward() {
-    SagaState<I> start = turn.state();
+    SagaState<I> start = builder.state();
     if (start.ledger().forward()) {
       return false;
     }
     List<Step<I, ?>> steps = start.definition().steps();
-    boolean left = !start.inFlight().isEmpty();
-    SagaLists<I> lists = new SagaLists<>(turn);
+    boolean hasWorkLeft = !start.inFlight().isEmpty();
+    SagaLists<I> lists = new SagaLists<>(builder);
     steps.stream().filter(this::isBusy).forEach(lists::count);
     for (Step<I, ?> step : steps.reversed()) {
       boolean wasBusy = isBusy(step);
-      left |=
+      hasWorkLeft |=
           wasBusy || lists.admits(step)
               ? undo(step)
-              : !turn.state().step(step.name()).leavesNothing();
+              : !builder.state().step(step.name()).hasNoEffect();
       if (!wasBusy && isBusy(step)) {
         lists.count(step);
       } else if (wasBusy && !isBusy(step) && step.parallelism() > 1) {
-        return goBackward(); // It was parked, which leaves room for an item that this pass has
-        // skipped.
+        // Parking this item has freed a slot for one that this pass has already skipped.
+        return goBackward();
       }
     }
-    for (Step<I, ?> gone : start.retired().values()) {
-      left |= undo(gone);
+    for (Step<I, ?> retired : start.retired().values()) {
+      hasWorkLeft |= undo(retired);
     }
-    return !left;
+    return !hasWorkLeft;
   }
 
-  /** Undoes the step if it is its turn; returns whether anything of it is left to be done. */
+  /**
+   * Starts the step's compensation if it is due, and returns whether the step is not yet undone.
+   */
   private boolean undo(Step<I, ?> step) {
-    SagaState<I> state = turn.state();
+    SagaState<I> state = builder.state();
     StepState known = state.step(step.name());
-    if (known.leavesNothing()) {
+    if (known.hasNoEffect()) {
       return false;
     }
     if (isNextToUndo(state, step.name()) && isReady(step.name())) {
       if (!state.callsParticipant(step)) {
-        turn.note(new SagaFact.Undone(step.name()));
+        builder.note(new SagaFact.Undone(step.name()));
         return false;
       }
       callOrExpire(step, Phase.CANCEL);
@@ -255,30 +260,32 @@ final class SagaPlan<I> {
     return true;
   }
 
-  /** Whether the step needs a compensation, and nothing is left of the steps that came after it. */
+  /**
+   * Returns whether the step needs a compensation, and all steps that depend on it are undone.
+   */
   static boolean isNextToUndo(SagaState<?> state, String step) {
     SagaShape<?> shape = state.definition().shape();
     Set<String> later = state.retired().containsKey(step) ? shape.names() : shape.before(step);
     return state.step(step).needsUndo()
         && later.stream()
             .allMatch(
-                name -> state.step(name).leavesNothing() && !state.inFlight().containsKey(name));
+                name -> state.step(name).hasNoEffect() && !state.inFlight().containsKey(name));
   }
 
   /** Returns whether the step has a call in flight, or waits to repeat one or for its reply. */
   private boolean isBusy(Step<I, ?> step) {
-    return turn.state().inFlight().containsKey(step.name())
-        || turn.state().notBefore(step.name()) != null;
+    return builder.state().inFlight().containsKey(step.name())
+        || builder.state().notBefore(step.name()) != null;
   }
 
   private boolean isLater(@Nullable Instant at) {
-    return at != null && at.isAfter(turn.now());
+    return at != null && at.isAfter(builder.now());
   }
 
   private @Nullable Instant wakeAt() {
-    SagaState<I> state = turn.state();
+    SagaState<I> state = builder.state();
     Instant deadline = state.ledger().began().deadline();
-    Instant earliest = deadline != null && mayTurnBack() ? deadline : null;
+    Instant earliest = deadline != null && canRollBack() ? deadline : null;
     for (String step : state.ledger().steps().keySet()) {
       Instant notBefore = state.notBefore(step);
       // An expired wait remains only while a step that a migration has put before it is unfinished.
@@ -301,20 +308,22 @@ final class SagaPlan<I> {
 
   /** A migration can move a compensation that has begun behind others, which then come first. */
   private boolean isUndoBlocked(String step) {
-    return !turn.state().ledger().forward(step) && !isNextToUndo(turn.state(), step);
+    return !builder.state().ledger().forward(step) && !isNextToUndo(builder.state(), step);
   }
 
   private static Instant earlier(@Nullable Instant a, Instant b) {
     return a == null || b.isBefore(a) ? b : a;
   }
 
-  /** Nothing is in flight or waits for time; only an operator can continue it. */
+  /**
+   * Returns whether a step needs an operator and no call or retry can make progress without one.
+   */
   private boolean isStuck() {
-    SagaState<I> state = turn.state();
+    SagaState<I> state = builder.state();
     if (!state.inFlight().isEmpty() || !state.lockWaits().isEmpty() || !state.polls().isEmpty()) {
       return false;
     }
-    boolean person = false;
+    boolean needsOperator = false;
     for (var entry : state.ledger().steps().entrySet()) {
       StepState step = entry.getValue();
       // A timer or signal may take weeks, and must not keep the saga off the operators' list
@@ -325,12 +334,14 @@ final class SagaPlan<I> {
       if ((step.retryAt() != null || awaitsReply) && !isUndoBlocked(entry.getKey())) {
         return false;
       }
-      person |= step.needsPerson();
+      needsOperator |= step.needsPerson();
     }
-    return person;
+    return needsOperator;
   }
 
-  /** The steps whose calls are out or are to be made again, for people. */
+  /**
+   * Returns the steps that a pending saga is waiting for, as reported to callers.
+   */
   static List<String> waitingFor(SagaState<?> state) {
     Set<String> steps = new LinkedHashSet<>(state.inFlight().keySet());
     steps.addAll(state.polls().keySet());

@@ -46,15 +46,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A saga definition as a pure protocol. Each transition records what became known as facts; then
- * {@link SagaPlan} decides what follows.
- *
- * @param <I> the input
+ * The state machine of one saga definition. Each transition first converts its input into {@link SagaFact}s, and then lets {@link SagaPlan} decide what happens next.
+ * @param <I> the saga's input type
  */
 final class SagaProtocol<I>
     implements TransactionProtocol<SagaState<I>>, SignalTarget<SagaState<I>>, MigratingProtocol {
 
-  /** The largest result of a step, in bytes: room for many of them in one record. */
+  /**
+   * The maximum size of a step's result, in bytes. It is about a quarter of the record size limit.
+   */
   static final int RESULT_BYTES_MAX = 4 << 20;
 
   private final SagaDefinition<I> definition;
@@ -96,18 +96,18 @@ final class SagaProtocol<I>
   @Override
   public Transition<SagaState<I>> begin(
       TxId tx, byte[] input, Epoch epoch, Instant now, Map<String, TxId> busyLocks) {
-    return plan(firstTurn(tx, input, epoch, now), busyLocks).advance();
+    return plan(firstTransition(tx, input, epoch, now), busyLocks).advance();
   }
 
   @Override
   public Transition<SagaState<I>> beginTraced(
       TxId tx, byte[] input, Epoch epoch, Instant now, Map<String, TxId> busyLocks, String trace) {
-    SagaTransitionBuilder<I> turn = firstTurn(tx, input, epoch, now);
-    turn.write(new SagaFact.Traced(trace));
-    return plan(turn, busyLocks).advance();
+    SagaTransitionBuilder<I> builder = firstTransition(tx, input, epoch, now);
+    builder.write(new SagaFact.Traced(trace));
+    return plan(builder, busyLocks).advance();
   }
 
-  private SagaTransitionBuilder<I> firstTurn(TxId tx, byte[] input, Epoch epoch, Instant now) {
+  private SagaTransitionBuilder<I> firstTransition(TxId tx, byte[] input, Epoch epoch, Instant now) {
     Start<I> start = start(tx, input, now);
     SagaFact.Began began = start.began();
     SagaState<I> state =
@@ -123,20 +123,22 @@ final class SagaProtocol<I>
             Map.of(),
             Map.of(),
             false);
-    SagaTransitionBuilder<I> turn = new SagaTransitionBuilder<>(state, now, id().encode());
-    turn.write(began);
+    SagaTransitionBuilder<I> builder = new SagaTransitionBuilder<>(state, now, id().encode());
+    builder.write(began);
     for (SagaFact items : start.items()) {
-      turn.note(items);
+      builder.note(items);
     }
-    turn.emit(new TxEvent.Began(tx, id()));
-    return turn;
+    builder.emit(new TxEvent.Began(tx, id()));
+    return builder;
   }
 
   /** The definition of a new saga with its items, its decoded input, and its first facts. */
   private record Start<I>(
       SagaDefinition<I> definition, I input, SagaFact.Began began, List<SagaFact.Items> items) {}
 
-  /** Rejects now what would make a step fail later, when the saga can no longer be rejected. */
+  /**
+   * Prepares a start. It validates the ID, lists and lock names now, before any step has had an effect.
+   */
   private Start<I> start(TxId tx, byte[] input, Instant now) {
     TxId unusedKey = KeyNamespace.qualify(definition.namespace(), tx);
     I decoded = definition.input().decode(input);
@@ -166,8 +168,8 @@ final class SagaProtocol<I>
         items);
   }
 
-  private SagaPlan<I> plan(SagaTransitionBuilder<I> turn, Map<String, TxId> busyLocks) {
-    return new SagaPlan<>(turn, busyLocks, signals != null && signals.hasSlots());
+  private SagaPlan<I> plan(SagaTransitionBuilder<I> builder, Map<String, TxId> busyLocks) {
+    return new SagaPlan<>(builder, busyLocks, signals != null && signals.hasSlots());
   }
 
   @Override
@@ -175,7 +177,9 @@ final class SagaProtocol<I>
     return enlist(tx, input, now, Optional.empty());
   }
 
-  /** The same with the caller's trace, in which the coordinator then starts the saga. */
+  /**
+   * Creates the first record with the caller's trace context, which the coordinator then continues.
+   */
   LogRecord enlist(TxId tx, byte[] input, Instant now, Optional<String> trace) {
     Start<I> start = start(tx, input, now);
     List<SagaFact> facts = new ArrayList<>(List.of(start.began()));
@@ -231,23 +235,23 @@ final class SagaProtocol<I>
   @Override
   public Transition<SagaState<I>> recoverSuspect(Recovery recovery, Map<String, TxId> busyLocks)
       throws UnreadableHistoryException {
-    SagaTransitionBuilder<I> turn = resume(recovery);
-    turn.markSuspect();
-    return plan(turn, busyLocks).advance();
+    SagaTransitionBuilder<I> builder = resume(recovery);
+    builder.markSuspect();
+    return plan(builder, busyLocks).advance();
   }
 
   private SagaTransitionBuilder<I> resume(Recovery recovery) throws UnreadableHistoryException {
     List<LogRecord> history = recovery.history();
-    SagaTransitionBuilder<I> turn = SagaHistory.read(history).resume(definition, recovery);
-    SagaLedger ledger = turn.state().ledger();
+    SagaTransitionBuilder<I> builder = SagaHistory.read(history).resume(definition, recovery);
+    SagaLedger ledger = builder.state().ledger();
     // A first record that waits for a lock is due later than its start; an enlisted one is not.
     Instant due = history.getFirst().due();
     if (history.size() == 1 && due != null && !due.isAfter(ledger.began().startedAt())) {
-      turn.emit(new TxEvent.Began(turn.tx(), id()));
+      builder.emit(new TxEvent.Began(builder.tx(), id()));
     } else if (ledger.ended() == null) {
-      turn.emit(new TxEvent.Recovered(turn.tx(), id(), history.size()));
+      builder.emit(new TxEvent.Recovered(builder.tx(), id(), history.size()));
     }
-    return turn;
+    return builder;
   }
 
   @Override
@@ -282,36 +286,36 @@ final class SagaProtocol<I>
     if (!Objects.equals(call, state.inFlight().get(call.ref().branch()))) {
       return Transition.stay(state);
     }
-    SagaTransitionBuilder<I> turn = new SagaTransitionBuilder<>(state, now);
-    turn.returned(call);
-    return turn.finish(null, false);
+    SagaTransitionBuilder<I> builder = new SagaTransitionBuilder<>(state, now);
+    builder.returned(call);
+    return builder.finish(null, false);
   }
 
   @Override
   public Transition<SagaState<I>> step(
       SagaState<I> state, Input input, Map<String, TxId> busyLocks) {
-    SagaTransitionBuilder<I> turn = new SagaTransitionBuilder<>(state, input.now());
-    SagaPlan<I> plan = plan(turn, busyLocks);
+    SagaTransitionBuilder<I> builder = new SagaTransitionBuilder<>(state, input.now());
+    SagaPlan<I> plan = plan(builder, busyLocks);
     switch (input) {
       case Input.Reply(Call call, Verdict verdict, Instant now) -> {
         if (!Objects.equals(call, state.inFlight().get(call.ref().branch()))) {
           return Transition.stay(state);
         }
-        new SagaReply<>(turn, plan).take(call, verdict);
+        new SagaReply<>(builder, plan).take(call, verdict);
       }
       case Input.Tick(Instant now) -> {}
       case Input.Cancel(String reason, Instant now) -> {
-        if (!plan.mayTurnBack()) {
+        if (!plan.canRollBack()) {
           return Transition.stay(state);
         }
         plan.decide("cancelled: " + reason);
       }
       case Input.Request request -> {
-        if (!new SagaRequests<>(turn, plan, checksValues).take(request.body())) {
+        if (!new SagaRequests<>(builder, plan, checksValues).take(request.body())) {
           return Transition.stay(state);
         }
       }
-      case Input.Resolve resolve -> new SagaResolution<>(turn, plan).take(resolve.resolution());
+      case Input.Resolve resolve -> new SagaResolution<>(builder, plan).take(resolve.resolution());
     }
     return plan.advance();
   }
@@ -330,7 +334,7 @@ final class SagaProtocol<I>
   @Override
   public List<Decision> decisions(List<LogRecord> history) throws UnreadableHistoryException {
     List<Decision> decisions = new ArrayList<>();
-    // The first record is that of the begin: it holds no decision.
+    // The BEGIN record contains no operator decisions.
     for (LogRecord record : history.subList(1, history.size())) {
       for (SagaFact fact : FactCodec.decode(record.body(), 0)) {
         if (fact instanceof SagaFact.Resolved(Resolution resolution, Instant at)) {
@@ -468,9 +472,7 @@ final class SagaProtocol<I>
   }
 
   /**
-   * An answer whose result cannot be decoded, such as a proxy's page, proves nothing: if it were
-   * logged, a later step or the compensation would fail on it for ever. A result that is too large,
-   * or that the step's own codec cannot read back, can never be stored.
+   * Validates a result before it is logged. A response that cannot be decoded, such as a proxy's error page, becomes an unknown outcome; if it were logged, later steps and the compensation would fail on it forever. A result that is too large, or that the step's own codec cannot read back, is reported as unstorable, because retrying cannot help.
    */
   static Verdict checked(Step<?, ?> step, Verdict verdict) {
     if (!(verdict instanceof Verdict.Ok(byte[] result))) {

@@ -11,7 +11,7 @@ import io.quorate.core.tx.machine.TxEvent;
 import java.time.Duration;
 
 /**
- * Decides what follows from an answer. For an action while the saga goes forward:
+ * Applies a participant's verdict. For an action of a saga that is moving forward:
  *
  * <pre>
  *               compensatable        pivot                retriable
@@ -20,45 +20,43 @@ import java.time.Duration;
  *   Conflict    undo the saga        undo the saga        hazard
  *   Unknown     try again, then      try again, then      try again, then park
  *               undo the saga        park
- *   Ongoing     ask again            ask again            ask again
+ *   Ongoing     poll                 poll                 poll
  * </pre>
  *
  * <p>A call that was not sent, or finds an earlier one in progress, is a {@link Deferral}. An
- * action whose result cannot be stored is parked immediately. An action that answers when the saga
- * is already being undone is undone if it is done or unknown. A compensation is retried while its
- * outcome is unknown, then parked; if it is refused, it is parked at once.
+ * action whose result cannot be stored is parked immediately. An action that returns during a rollback is compensated if it succeeded or its outcome is unknown. A compensation is retried while its outcome is unknown, and then parked; a refused one is parked immediately.
  */
 final class SagaReply<I> {
   private static final Duration POLL_MIN = Duration.ofMillis(10);
   private static final Duration POLL_MAX = Duration.ofDays(1);
 
   /**
-   * Up to here the next poll is kept in memory only: a participant may work for hours, and its
-   * answers meanwhile must not make the history longer. For longer pauses a record is written, so
-   * that the saga can leave memory.
+   * Polls up to this delay are scheduled only in memory, so that a participant that works for hours does not fill the log. A longer delay is recorded, so that the saga can be evicted.
    */
   private static final Duration POLL_UNWRITTEN_MAX = Duration.ofSeconds(10);
 
-  private final SagaTransitionBuilder<I> turn;
+  private final SagaTransitionBuilder<I> builder;
   private final SagaPlan<I> plan;
 
-  /** A broker may duplicate any request, so its participant must remember refusals in any case. */
+  /**
+   * Whether the verdict is a reply to a message. Such a refusal is final even after a lost attempt: a broker may duplicate any request, so the participant must store its refusals.
+   */
   private boolean isMessage;
 
-  SagaReply(SagaTransitionBuilder<I> turn, SagaPlan<I> plan) {
-    this.turn = turn;
+  SagaReply(SagaTransitionBuilder<I> builder, SagaPlan<I> plan) {
+    this.builder = builder;
     this.plan = plan;
   }
 
   void take(Call call, Verdict verdict) {
-    Step<I, ?> step = turn.state().definitionOf(call.ref().branch());
+    Step<I, ?> step = builder.state().definitionOf(call.ref().branch());
     if (step.role() == StepRole.AWAIT) {
-      new SagaWaits<>(turn, plan).onProbed(step, verdict);
+      new SagaWaits<>(builder, plan).onProbed(step, verdict);
       return;
     }
-    turn.answered(step.name());
-    turn.emit(new TxEvent.Answered(turn.tx(), call.ref(), verdict));
-    turn.returned(call);
+    builder.finishCall(step.name());
+    builder.emit(new TxEvent.Answered(builder.tx(), call.ref(), verdict));
+    builder.returned(call);
     apply(call, step, step.role() == StepRole.REQUEST ? ofSend(step, verdict) : verdict);
   }
 
@@ -70,7 +68,7 @@ final class SagaReply<I> {
     return switch (verdict) {
       case Verdict.Unknown failed when !Deferral.appliesTo(failed) ->
           Verdict.Unknown.inProgress(failed.cause());
-      case Verdict.No no when turn.state().step(step.name()).wasCalled() ->
+      case Verdict.No no when builder.state().step(step.name()).wasCalled() ->
           new Verdict.Unknown("not sent again: " + no.reason());
       default -> verdict;
     };
@@ -80,11 +78,11 @@ final class SagaReply<I> {
    * Applies the reply to a request, or its absence. It may overtake the broker's acknowledgement.
    */
   void takeMessage(Step<I, ?> step, Phase phase, Verdict verdict) {
-    Call call = new Call(turn.state().nextCall(step.name(), phase), step.timeout());
-    if (turn.state().inFlight().containsKey(step.name())) {
-      turn.emit(new TxEvent.Answered(turn.tx(), call.ref(), verdict));
+    Call call = new Call(builder.state().nextCall(step.name(), phase), step.timeout());
+    if (builder.state().inFlight().containsKey(step.name())) {
+      builder.emit(new TxEvent.Answered(builder.tx(), call.ref(), verdict));
     }
-    turn.forget(step.name());
+    builder.forget(step.name());
     isMessage = true;
     apply(
         call,
@@ -96,11 +94,11 @@ final class SagaReply<I> {
 
   private void apply(Call call, Step<I, ?> step, Verdict verdict) {
     if (call.ref().phase() == Phase.CANCEL) {
-      undone(call, step, verdict);
-    } else if (turn.state().ledger().forward(step.name())) {
+      applyToCompensation(call, step, verdict);
+    } else if (builder.state().ledger().forward(step.name())) {
       forward(call, step, verdict);
     } else {
-      late(step, verdict);
+      applyDuringRollback(step, verdict);
     }
   }
 
@@ -109,8 +107,8 @@ final class SagaReply<I> {
       case Verdict.Ok(byte[] result) -> done(step, result);
       case Verdict.No(String reason) -> {
         if (step.kind() == StepKind.RETRIABLE) {
-          again(call, step, step.retry(), new Verdict.Unknown("refused: " + reason));
-        } else if (!isMessage && mayHaveBeenHeardBefore(step)) {
+          retryOrGiveUp(call, step, step.retry(), new Verdict.Unknown("refused: " + reason));
+        } else if (!isMessage && hasEarlierAttemptInDoubt(step)) {
           plan.decide(step.name() + " refused: " + reason);
         } else {
           plan.refuse(step, reason);
@@ -118,7 +116,7 @@ final class SagaReply<I> {
       }
       case Verdict.Conflict(String fact) -> {
         if (step.kind() == StepKind.RETRIABLE) {
-          turn.note(new SagaFact.Conflicted(step.name(), Phase.TRY, fact));
+          builder.note(new SagaFact.Conflicted(step.name(), Phase.TRY, fact));
         } else {
           plan.refuse(step, "conflict: " + fact);
         }
@@ -129,104 +127,103 @@ final class SagaReply<I> {
   }
 
   /**
-   * Whether an earlier call of a step that can be undone has no known outcome: the participant may
-   * still execute that call after it has refused a later one. So the step is undone all the same,
-   * which is harmless where nothing happened. For a step that cannot be undone the participant must
-   * remember what it refused.
+   * Returns whether a compensatable step has an earlier attempt with an unknown outcome. That attempt may be delayed, and take effect after the participant has refused a later one. The step is therefore compensated despite the refusal, which is harmless if nothing happened. A pivot cannot be compensated, so its participant must store its refusals instead.
    */
-  private boolean mayHaveBeenHeardBefore(Step<I, ?> step) {
-    StepState known = turn.state().step(step.name());
+  private boolean hasEarlierAttemptInDoubt(Step<I, ?> step) {
+    StepState known = builder.state().step(step.name());
     return step.kind() == StepKind.COMPENSATABLE && known.mayHaveRun();
   }
 
   private void done(Step<I, ?> step, byte[] result) {
-    boolean decides = !turn.state().pastNoReturn() || step.kind() == StepKind.PIVOT;
-    turn.note(new SagaFact.Done(step.name(), result));
+    boolean decides = !builder.state().pastNoReturn() || step.kind() == StepKind.PIVOT;
+    builder.note(new SagaFact.Done(step.name(), result));
     if (decides && step.kind() == StepKind.PIVOT) {
-      turn.emit(new TxEvent.Decided(turn.tx(), true, step.name() + " is done"));
+      builder.emit(new TxEvent.Decided(builder.tx(), true, step.name() + " is done"));
     }
   }
 
-  /** An action's answer that comes when the saga is already being undone. */
-  private void late(Step<I, ?> step, Verdict verdict) {
+  /**
+   * Applies the verdict of an action that returns after the rollback has begun.
+   */
+  private void applyDuringRollback(Step<I, ?> step, Verdict verdict) {
     switch (verdict) {
-      case Verdict.Ok(byte[] result) -> turn.note(new SagaFact.Done(step.name(), result));
+      case Verdict.Ok(byte[] result) -> builder.note(new SagaFact.Done(step.name(), result));
       case Verdict.No(String reason) -> {
-        if (!mayHaveBeenHeardBefore(step)) {
-          turn.note(new SagaFact.Refused(step.name(), reason));
+        if (!hasEarlierAttemptInDoubt(step)) {
+          builder.note(new SagaFact.Refused(step.name(), reason));
         }
       }
       case Verdict.Conflict(String fact) ->
-          turn.note(new SagaFact.Refused(step.name(), "conflict: " + fact));
-      // Unless it was never sent, it stays doubtful, and is undone like a done one.
+          builder.note(new SagaFact.Refused(step.name(), "conflict: " + fact));
+      // Unless it was never sent, the step stays in doubt and is compensated.
       case Verdict.Unknown unknown -> {
-        if (unknown.isNotSent() && !turn.state().step(step.name()).wasCalled()) {
-          turn.note(new SagaFact.Refused(step.name(), unknown.cause()));
+        if (unknown.isNotSent() && !builder.state().step(step.name()).wasCalled()) {
+          builder.note(new SagaFact.Refused(step.name(), unknown.cause()));
         }
       }
       case Verdict.Ongoing o -> {}
     }
   }
 
-  private void undone(Call call, Step<I, ?> step, Verdict verdict) {
+  private void applyToCompensation(Call call, Step<I, ?> step, Verdict verdict) {
     switch (verdict) {
-      case Verdict.Ok ok -> turn.note(new SagaFact.Undone(step.name()));
+      case Verdict.Ok ok -> builder.note(new SagaFact.Undone(step.name()));
       case Verdict.No(String reason) -> park(call, step, "compensation refused: " + reason);
       case Verdict.Conflict(String fact) ->
-          turn.note(new SagaFact.Conflicted(step.name(), Phase.CANCEL, fact));
+          builder.note(new SagaFact.Conflicted(step.name(), Phase.CANCEL, fact));
       case Verdict.Unknown unknown -> unknown(call, step, step.undoRetry(), unknown);
       case Verdict.Ongoing(Duration pollAfter) -> poll(call, step, pollAfter);
     }
   }
 
-  private void unknown(Call call, Step<I, ?> step, Retry retry, Verdict.Unknown answer) {
-    if (Deferral.appliesTo(answer)) {
-      defer(call, step, retry, answer);
-    } else if (BarrierRetention.isExceededBy(answer)) {
+  private void unknown(Call call, Step<I, ?> step, Retry retry, Verdict.Unknown failure) {
+    if (Deferral.appliesTo(failure)) {
+      defer(call, step, retry, failure);
+    } else if (BarrierRetention.isExceededBy(failure)) {
       park(
           call,
           step,
-          "the saga is older than the participant's barrier retention: " + answer.cause());
-    } else if (UnstorableResultException.isReportedBy(answer)) {
-      park(call, step, answer.cause());
+          "the saga is older than the participant's barrier retention: " + failure.cause());
+    } else if (UnstorableResultException.isReportedBy(failure)) {
+      park(call, step, failure.cause());
     } else {
-      again(call, step, retry, answer);
+      retryOrGiveUp(call, step, retry, failure);
     }
   }
 
-  private void defer(Call call, Step<I, ?> step, Retry retry, Verdict.Unknown answer) {
+  private void defer(Call call, Step<I, ?> step, Retry retry, Verdict.Unknown failure) {
     String name = step.name();
-    StepState before = turn.state().step(name);
-    Deferral series = before.deferral().plus(answer, turn.now());
+    StepState before = builder.state().step(name);
+    Deferral series = before.deferral().plus(failure, builder.now());
     StepState known =
-        (series.wasSent() ? before.asked(false) : before).with(series, answer.cause());
-    turn.update(name, known);
-    Duration backoff = series.backoff(answer, turn.now(), step.patience(), turn.seed(name));
+        (series.wasSent() ? before.inDoubt(false) : before).with(series, failure.cause());
+    builder.update(name, known);
+    Duration backoff = series.backoff(failure, builder.now(), step.patience(), builder.seed(name));
     if (backoff != null) {
-      turn.pollAt(name, turn.now().plus(backoff));
-      turn.emit(new TxEvent.RetryScheduled(turn.tx(), call.ref(), backoff, answer.cause()));
+      builder.pollAt(name, builder.now().plus(backoff));
+      builder.emit(new TxEvent.RetryScheduled(builder.tx(), call.ref(), backoff, failure.cause()));
     } else if (call.ref().phase() == Phase.CANCEL || !known.isUnsent()) {
-      again(call, step, retry, Deferral.exhausted(answer));
+      retryOrGiveUp(call, step, retry, Deferral.exhausted(failure));
     } else if (step.kind() == StepKind.RETRIABLE) {
-      park(call, step, answer.cause());
+      park(call, step, failure.cause());
     } else {
-      plan.refuse(step, answer.cause());
+      plan.refuse(step, failure.cause());
     }
   }
 
-  private void again(Call call, Step<I, ?> step, Retry retry, Verdict.Unknown answer) {
-    String cause = answer.cause();
+  private void retryOrGiveUp(Call call, Step<I, ?> step, Retry retry, Verdict.Unknown failure) {
+    String cause = failure.cause();
     int attempt = call.ref().attempt();
     if (retry.allowsAfter(attempt)) {
-      Duration pause = answer.pause(retry.pauseAfter(attempt, turn.seed(step.name())));
-      turn.note(
+      Duration delay = failure.pause(retry.pauseAfter(attempt, builder.seed(step.name())));
+      builder.note(
           new SagaFact.Tried(
-              step.name(), call.ref().phase(), attempt, turn.now().plus(pause), cause));
-      turn.emit(new TxEvent.RetryScheduled(turn.tx(), call.ref(), pause, cause));
+              step.name(), call.ref().phase(), attempt, builder.now().plus(delay), cause));
+      builder.emit(new TxEvent.RetryScheduled(builder.tx(), call.ref(), delay, cause));
     } else if (call.ref().phase() == Phase.TRY
         && step.kind() == StepKind.COMPENSATABLE
-        && !turn.state().replaying()) {
-      turn.note(new SagaFact.Tried(step.name(), Phase.TRY, attempt, turn.now(), cause));
+        && !builder.state().replaying()) {
+      builder.note(new SagaFact.Tried(step.name(), Phase.TRY, attempt, builder.now(), cause));
       plan.decide(
           "%s has no known outcome after %d attempts: %s".formatted(step.name(), attempt, cause));
     } else {
@@ -235,29 +232,29 @@ final class SagaReply<I> {
   }
 
   private void poll(Call call, Step<I, ?> step, Duration pollAfter) {
-    Duration pause = pollAfter.compareTo(POLL_MIN) < 0 ? POLL_MIN : pollAfter;
-    pause = pause.compareTo(POLL_MAX) > 0 ? POLL_MAX : pause;
+    Duration delay = pollAfter.compareTo(POLL_MIN) < 0 ? POLL_MIN : pollAfter;
+    delay = delay.compareTo(POLL_MAX) > 0 ? POLL_MAX : delay;
     if (step.role() == StepRole.REQUEST) {
-      Duration timeout = pause.compareTo(step.waitTime()) > 0 ? pause : step.waitTime();
-      turn.note(new SagaFact.Waiting(step.name(), turn.now().plus(timeout)));
+      Duration timeout = delay.compareTo(step.waitTime()) > 0 ? delay : step.waitTime();
+      builder.note(new SagaFact.Waiting(step.name(), builder.now().plus(timeout)));
       return;
     }
-    if (pause.compareTo(POLL_UNWRITTEN_MAX) <= 0) {
-      StepState known = turn.state().step(step.name());
-      turn.update(step.name(), known.with(Deferral.SENT, known.detail()));
-      turn.pollAt(step.name(), turn.now().plus(pause));
+    if (delay.compareTo(POLL_UNWRITTEN_MAX) <= 0) {
+      StepState known = builder.state().step(step.name());
+      builder.update(step.name(), known.with(Deferral.SENT, known.detail()));
+      builder.pollAt(step.name(), builder.now().plus(delay));
       return;
     }
-    turn.note(
+    builder.note(
         new SagaFact.Tried(
             step.name(),
             call.ref().phase(),
             call.ref().attempt() - 1,
-            turn.now().plus(pause),
+            builder.now().plus(delay),
             "still in progress"));
   }
 
   private void park(Call call, Step<I, ?> step, String why) {
-    turn.park(step.name(), call.ref().phase(), call.ref().attempt(), why);
+    builder.park(step.name(), call.ref().phase(), call.ref().attempt(), why);
   }
 }

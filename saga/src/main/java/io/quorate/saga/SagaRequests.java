@@ -21,12 +21,12 @@ final class SagaRequests<I> {
   /** The attempt of a reply that names none. */
   static final int ANY_ATTEMPT = 0;
 
-  private final SagaTransitionBuilder<I> turn;
+  private final SagaTransitionBuilder<I> builder;
   private final SagaPlan<I> plan;
   private final boolean checksValues;
 
-  SagaRequests(SagaTransitionBuilder<I> turn, SagaPlan<I> plan, boolean checksValues) {
-    this.turn = turn;
+  SagaRequests(SagaTransitionBuilder<I> builder, SagaPlan<I> plan, boolean checksValues) {
+    this.builder = builder;
     this.plan = plan;
     this.checksValues = checksValues;
   }
@@ -58,40 +58,40 @@ final class SagaRequests<I> {
 
   /** Applies a request, and returns whether it changed the saga. */
   boolean take(byte[] request) {
-    List<SagaFact> facts = decode(turn.tx(), request);
+    List<SagaFact> facts = decode(builder.tx(), request);
     if (facts.isEmpty()) {
       return false;
     }
     return switch (facts.getFirst()) {
       case SagaFact.Signaled signal ->
-          takeSignal(signal.to(turn.state().currentName(signal.step())));
+          takeSignal(signal.to(builder.state().currentName(signal.step())));
       case SagaFact.Replied reply ->
           takeReply(
-              turn.state().currentName(reply.step()),
+              builder.state().currentName(reply.step()),
               reply.phase(),
               facts.getLast() instanceof SagaFact.Tried tried ? tried.attempt() : ANY_ATTEMPT,
               reply.verdict());
-      case SagaFact.TimerMoved moved -> new SagaWaits<>(turn, plan).move(moved);
+      case SagaFact.TimerMoved moved -> new SagaWaits<>(builder, plan).move(moved);
       case SagaFact.Resolved resolved when facts.getLast() instanceof SagaFact.Done done -> {
-        new SagaResolution<>(turn, plan).takeAsDone(resolved.resolution(), done.result());
+        new SagaResolution<>(builder, plan).takeAsDone(resolved.resolution(), done.result());
         yield true;
       }
-      default -> throw unsupported(turn.tx());
+      default -> throw unsupported(builder.tx());
     };
   }
 
   private boolean takeSignal(SagaFact.Signaled signal) {
-    SagaShape<I> shape = turn.state().definition().shape();
+    SagaShape<I> shape = builder.state().definition().shape();
     Codec<?> codec =
         checksValues && shape.has(signal.step())
             ? shape.step(signal.step()).codec()
             : Codec.bytes();
-    boolean isNew = isNew(turn.tx(), turn.state().ledger(), signal, codec);
+    boolean isNew = isNew(builder.tx(), builder.state().ledger(), signal, codec);
     if (isNew) {
-      turn.note(signal);
-      StepState step = turn.state().step(signal.step());
+      builder.note(signal);
+      StepState step = builder.state().step(signal.step());
       if (awaitsReader(step) || SagaWaits.lacksEndTime(step)) {
-        turn.note(new SagaFact.Done(signal.step(), signal.value()));
+        builder.note(new SagaFact.Done(signal.step(), signal.value()));
       }
     }
     return isNew;
@@ -194,7 +194,7 @@ final class SagaRequests<I> {
   }
 
   private boolean takeReply(String name, Phase phase, int attempt, Verdict verdict) {
-    SagaState<I> state = turn.state();
+    SagaState<I> state = builder.state();
     if (state.ledger().ended() != null) {
       return false;
     }
@@ -217,7 +217,7 @@ final class SagaRequests<I> {
     if (!isExpected(step, phase, attempt, checked)) {
       return false;
     }
-    new SagaReply<>(turn, plan).takeMessage(step, phase, checked);
+    new SagaReply<>(builder, plan).takeMessage(step, phase, checked);
     return true;
   }
 
@@ -227,7 +227,7 @@ final class SagaRequests<I> {
    * attempts.
    */
   private boolean isExpected(Step<I, ?> step, Phase phase, int attempt, Verdict verdict) {
-    SagaState<I> state = turn.state();
+    SagaState<I> state = builder.state();
     String name = step.name();
     boolean isForward = state.ledger().forward();
     if (phase != (isForward ? Phase.TRY : Phase.CANCEL)

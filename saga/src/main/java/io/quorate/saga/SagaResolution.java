@@ -6,32 +6,32 @@ import io.quorate.core.tx.machine.ResolutionRefusedException;
 import io.quorate.core.tx.machine.TxEvent;
 
 /**
- * What an operator may decide.
+ * Validates and applies an operator's decision. The table shows when each action is allowed.
  *
  * <pre>
  *                        RETRY   TAKE_AS_DONE   TAKE_AS_UNDONE            UNDO
  *   parked action        yes     yes            unless it is retriable    before the point of no return
- *   parked compensation  yes     no             yes                       is under way
+ *   parked compensation  yes     no             yes                       no
  *   conflict             yes     going forward  as for parked             as for parked
  * </pre>
  */
 final class SagaResolution<I> {
-  private final SagaTransitionBuilder<I> turn;
+  private final SagaTransitionBuilder<I> builder;
   private final SagaPlan<I> plan;
 
-  SagaResolution(SagaTransitionBuilder<I> turn, SagaPlan<I> plan) {
-    this.turn = turn;
+  SagaResolution(SagaTransitionBuilder<I> builder, SagaPlan<I> plan) {
+    this.builder = builder;
     this.plan = plan;
   }
 
   void take(Resolution resolution) {
     if (resolution.action() == Resolution.Action.RETRY
-        && turn.state().retired().containsKey(resolution.branch())
-        && turn.state().ledger().flow(resolution.branch()).isSkipped()) {
+        && builder.state().retired().containsKey(resolution.branch())
+        && builder.state().ledger().flow(resolution.branch()).isSkipped()) {
       return; // Loading the saga for this request has already dropped the retired wait.
     }
     Step<I, ?> step = step(resolution);
-    boolean forward = turn.state().ledger().forward(step.name());
+    boolean forward = builder.state().ledger().forward(step.name());
     switch (resolution.action()) {
       case RETRY -> {}
       case TAKE_AS_DONE -> {
@@ -48,13 +48,13 @@ final class SagaResolution<I> {
         if (!forward) {
           throw refused(resolution, "the saga is being undone already");
         }
-        if (turn.state().pastNoReturn()) {
+        if (builder.state().pastNoReturn()) {
           throw refused(resolution, "the saga is past its point of no return");
         }
       }
     }
-    turn.note(new SagaFact.Resolved(resolution, turn.now()));
-    turn.emit(new TxEvent.Resolved(turn.tx(), resolution, turn.now()));
+    builder.note(new SagaFact.Resolved(resolution, builder.now()));
+    builder.emit(new TxEvent.Resolved(builder.tx(), resolution, builder.now()));
     if (forward) {
       switch (resolution.action()) {
         case RETRY, TAKE_AS_DONE -> {}
@@ -71,26 +71,26 @@ final class SagaResolution<I> {
       throw refused(resolution, cause);
     }
     take(resolution);
-    turn.note(new SagaFact.Done(resolution.branch(), ((Verdict.Ok) checked).result()));
+    builder.note(new SagaFact.Done(resolution.branch(), ((Verdict.Ok) checked).result()));
   }
 
   private Step<I, ?> step(Resolution resolution) {
-    if (turn.state().ledger().ended() != null) {
+    if (builder.state().ledger().ended() != null) {
       throw new ResolutionRefusedException(
-          "transaction %s has ended; there is nothing left to decide".formatted(turn.tx()));
+          "transaction %s has ended; there is nothing left to decide".formatted(builder.tx()));
     }
     Step<I, ?> step;
     try {
-      step = turn.state().definitionOf(resolution.branch());
+      step = builder.state().definitionOf(resolution.branch());
     } catch (IllegalArgumentException unknown) {
       throw new ResolutionRefusedException(
-          "transaction %s: %s".formatted(turn.tx(), unknown.getMessage()));
+          "transaction %s: %s".formatted(builder.tx(), unknown.getMessage()));
     }
-    if (!turn.state().step(step.name()).needsPerson()) {
+    if (!builder.state().step(step.name()).needsPerson()) {
       throw refused(
           resolution,
           "step %s is %s and needs no decision"
-              .formatted(step.name(), turn.state().step(step.name()).status()));
+              .formatted(step.name(), builder.state().step(step.name()).status()));
     }
     return step;
   }
@@ -98,6 +98,6 @@ final class SagaResolution<I> {
   private ResolutionRefusedException refused(Resolution resolution, String why) {
     return new ResolutionRefusedException(
         "transaction %s: %s of %s: %s"
-            .formatted(turn.tx(), resolution.action(), resolution.branch(), why));
+            .formatted(builder.tx(), resolution.action(), resolution.branch(), why));
   }
 }

@@ -28,7 +28,8 @@ public final class SagaResults implements OutcomeValue {
 
   static byte[] encode(SagaLedger ledger) {
     List<SagaFact> facts = new ArrayList<>();
-    // By name, not in the order of the answers: after a crash those come in another one.
+    // Sorted by name, so that the encoding does not depend on the order in which the steps
+    // finished.
     new TreeMap<>(ledger.steps())
         .forEach(
             (name, step) -> {

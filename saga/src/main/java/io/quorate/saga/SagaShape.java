@@ -27,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SagaShape<I> {
 
-  /** A bound on what one saga may hold, and so on the size of its records. */
+  /**
+   * The maximum number of steps in a saga, which bounds the size of its records.
+   */
   static final int STEPS_MAX = 1_000;
 
   private final Map<String, Step<I, ?>> steps;
@@ -64,8 +66,9 @@ final class SagaShape<I> {
   }
 
   /**
-   * @param steps in the order of definition
-   * @param after for each step the names it waits for
+   * Builds and validates a graph.
+   * @param steps the steps in definition order
+   * @param after the names of each step's prerequisites
    */
   static <I> SagaShape<I> of(
       String saga,
@@ -96,21 +99,21 @@ final class SagaShape<I> {
           "saga %s: %d steps (expected: <= %d)".formatted(saga, steps.size(), STEPS_MAX));
     }
     Map<String, Step<I, ?>> sorted = sorted(saga, steps, after);
-    Map<String, Set<String>> waits = new LinkedHashMap<>();
-    Map<String, Set<String>> feeds = new LinkedHashMap<>();
+    Map<String, Set<String>> prerequisites = new LinkedHashMap<>();
+    Map<String, Set<String>> dependents = new LinkedHashMap<>();
     for (var entry : sorted.entrySet()) {
       String name = entry.getKey();
       boolean isPastPivot = false;
       Set<String> needed = Set.copyOf(after.getOrDefault(name, Set.of()));
-      waits.put(name, needed);
+      prerequisites.put(name, needed);
       for (String earlier : needed) {
-        feeds.computeIfAbsent(earlier, e -> new LinkedHashSet<>()).add(name);
+        dependents.computeIfAbsent(earlier, e -> new LinkedHashSet<>()).add(name);
         isPastPivot |= requireNonNull(sorted.get(earlier)).kind() != StepKind.COMPENSATABLE;
       }
       entry.setValue(
           entry.getValue().positioned(isPastPivot ? StepKind.RETRIABLE : StepKind.COMPENSATABLE));
     }
-    return new SagaShape<>(sorted, waits, feeds, onEnd);
+    return new SagaShape<>(sorted, prerequisites, dependents, onEnd);
   }
 
   boolean hasLists() {
@@ -295,7 +298,9 @@ final class SagaShape<I> {
     return found;
   }
 
-  /** All steps in an order in which they could run one by one. */
+  /**
+   * Returns all steps in topological order.
+   */
   List<Step<I, ?>> steps() {
     return ordered;
   }

@@ -37,7 +37,9 @@ final class SagaStanding {
     return new Standing(direction(state), branches, outcome(state));
   }
 
-  /** From the records alone: the definition may have changed, or be gone. */
+  /**
+   * Describes an ended saga from its records, because its definition may have changed or been removed.
+   */
   private static Standing ofEnded(SagaState<?> state) {
     Map<String, Standing.Branch> branches = new LinkedHashMap<>();
     for (SagaFact.Outline step : state.ledger().began().outline()) {
@@ -99,10 +101,12 @@ final class SagaStanding {
     if (!state.ledger().forward()) {
       return Outcome.Direction.BACKWARD;
     }
-    return state.certain() ? Outcome.Direction.FORWARD : Outcome.Direction.UNDECIDED;
+    return state.isCommitted() ? Outcome.Direction.FORWARD : Outcome.Direction.UNDECIDED;
   }
 
-  /** What a caller may be told now. */
+  /**
+   * Returns the outcome to report to callers in this state.
+   */
   static <I> Outcome<byte[]> outcome(SagaState<I> state) {
     SagaLedger ledger = state.ledger();
     SagaFact.Abandoned abandoned = ledger.abandoned();
@@ -153,7 +157,7 @@ final class SagaStanding {
     }
     for (String name : names) {
       StepState step = ledger.step(name);
-      if (!step.leavesNothing()) {
+      if (!step.hasNoEffect()) {
         facts.add(name + ": " + step.status());
       } else if (step.is(StepState.Status.IDLE)
           && (running.contains(name)

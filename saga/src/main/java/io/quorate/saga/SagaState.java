@@ -14,17 +14,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a saga that a coordinator is working on: what is durable ({@link SagaLedger}) and
- * what only this coordinator knows. Immutable.
- *
- * @param seq of the last record
- * @param input decoded, in the form of the version followed; {@code null} for a saga that was read
- *     after its end, whose input this release may not understand
- * @param retired steps an older version had; only ever undone
- * @param inFlight the calls whose answers are awaited, by step
- * @param lockWaits the steps that wait for a lock, by step
- * @param polls when a participant that is still at work is asked again, by step
- * @param parked whether the last record says that it waits for an operator
+ * The state of a saga in memory: its durable {@link SagaLedger}, plus the calls and waits that exist only in this coordinator. Immutable.
+ * @param seq the sequence number of the last record
+ * @param input the decoded input of the current version; {@code null} for a saga that was loaded after its end, whose input this release may be unable to decode
+ * @param retired steps of older versions, which can be compensated but are never started
+ * @param inFlight the calls in flight, by step
+ * @param lockWaits the waits for semantic locks, by step
+ * @param polls when an ongoing or deferred call is repeated, by step
+ * @param parked whether the last record parks the saga
  */
 record SagaState<I>(
     SagaDefinition<I> definition,
@@ -42,20 +39,20 @@ record SagaState<I>(
   /** A step's wait for a lock. */
   record LockWait(String lock, Instant since, int tries, Instant retryAt, TxId holder) {}
 
-  /** What else is known. */
   SagaState<I> with(SagaLedger known) {
     return new SagaState<>(
         definition, tx, epoch, seq, known, input, retired, inFlight, lockWaits, polls, parked);
   }
 
-  /** What else is under way. */
   SagaState<I> with(
       Map<String, Call> calls, Map<String, LockWait> waits, Map<String, Instant> nextPolls) {
     return new SagaState<>(
         definition, tx, epoch, seq, ledger, input, retired, calls, waits, nextPolls, parked);
   }
 
-  /** After another record, or none. */
+  /**
+   * Returns a copy with the sequence number and parked flag that result from a transition.
+   */
   SagaState<I> at(int lastSeq, boolean stuck) {
     return new SagaState<>(
         definition, tx, epoch, lastSeq, ledger, input, retired, inFlight, lockWaits, polls, stuck);
@@ -80,9 +77,7 @@ record SagaState<I>(
   }
 
   /**
-   * Whether it was recovered after a crash that may have lost answers whose result its caller had
-   * already got: it goes forward unless a participant refuses; see {@link
-   * Durability#START_DURABLE}.
+   * Returns whether the saga is repeating steps after a crash, when its caller may already have received a successful outcome; see {@link SagaFact.Resumed}.
    */
   boolean replaying() {
     return ledger.resumed() && ledger.forward();
@@ -165,7 +160,9 @@ record SagaState<I>(
     return true;
   }
 
-  /** Whether the step has been, or may have been, called without an answer so far. */
+  /**
+   * Returns whether the step has no result yet, but has been or may have been called.
+   */
   boolean mayRun(String name) {
     StepState state = step(name);
     if (!state.is(StepState.Status.IDLE) || isGated(name)) {
@@ -185,7 +182,9 @@ record SagaState<I>(
         && (state.locked() || !definition.shape().step(name).locks());
   }
 
-  /** The steps that would have to be undone although no answer of theirs is known. */
+  /**
+   * Returns the steps in doubt, which a rollback must compensate although they have no result.
+   */
   Set<String> doubtful() {
     Set<String> doubtful = new LinkedHashSet<>();
     for (Step<I, ?> step : definition.steps()) {
@@ -205,7 +204,9 @@ record SagaState<I>(
     return step(name).is(StepState.Status.PARKED);
   }
 
-  /** Whether a step that cannot be undone is done or may have run: it must go forward from here. */
+  /**
+   * Returns whether a step that cannot be compensated has run or may have run. A deadline or cancellation must then be ignored, because a rollback would leave that step's effect in place.
+   */
   boolean pastNoReturn() {
     if (ledger.isEnding()) {
       return true;
@@ -221,10 +222,9 @@ record SagaState<I>(
   }
 
   /**
-   * Whether it is certain to be done: the pivot is done, or a retriable step, which cannot refuse,
-   * is or may be. A pivot that is merely asked may still refuse.
+   * Returns whether the saga can no longer roll back, because its pivot has succeeded or a retriable step may have run. A pivot that is only in flight does not count, since it may still be refused.
    */
-  boolean certain() {
+  boolean isCommitted() {
     if (ledger.isEnding()) {
       return true;
     }

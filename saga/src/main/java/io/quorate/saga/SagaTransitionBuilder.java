@@ -56,24 +56,30 @@ final class SagaTransitionBuilder<I> {
     return state.tx();
   }
 
-  /** A fact that is part of the state already and has to be written. */
+  /**
+   * Adds a fact to the record without applying it, because the state already reflects it.
+   */
   void write(SagaFact fact) {
     facts.add(fact);
   }
 
   /**
-   * Has a record fsynced before any call, even one without facts: it shows that calls were made.
+   * Forces a record, even an empty one, before the first call of an enlisted saga. Recovery can then distinguish a saga that has never run from one whose calls are in doubt.
    */
   void markFirstStart() {
     isFirstStart = true;
   }
 
-  /** Has calls recorded before they are made; see {@link CrashCount}. */
+  /**
+   * Makes this transition record each call before it is made; see {@link CrashCount}.
+   */
   void markSuspect() {
     isSuspect = !isFirstStart;
   }
 
-  /** Changes what is known of a step in memory only. */
+  /**
+   * Changes a step's state in memory, without writing a fact.
+   */
   void update(String step, StepState known) {
     state = state.with(state.ledger().with(step, known));
   }
@@ -100,6 +106,9 @@ final class SagaTransitionBuilder<I> {
     note(new SagaFact.Tried(step, phase, state.step(step).attempts(), at, cause));
   }
 
+  /**
+   * Adds a fact to the record and applies it to the state.
+   */
   void note(SagaFact fact) {
     facts.add(fact);
     state = state.with(state.ledger().apply(fact));
@@ -134,7 +143,9 @@ final class SagaTransitionBuilder<I> {
     }
   }
 
-  /** From now on the step's answer is awaited. */
+  /**
+   * Starts a call to the participant, and marks the step as in flight.
+   */
   private void start(String step, Phase phase, Duration timeout) {
     Call call = new Call(state.nextCall(step, phase), timeout);
     emit(new TxEvent.Called(state.tx(), call.ref()));
@@ -154,18 +165,22 @@ final class SagaTransitionBuilder<I> {
     effects.add(new Effect.Start(call));
   }
 
-  /** The step's answer has come. */
-  void answered(String step) {
+  /**
+   * Removes the step's call from those in flight.
+   */
+  void finishCall(String step) {
     state = state.with(without(state.inFlight(), step), state.lockWaits(), state.polls());
   }
 
   /** Stops waiting for the step's call, and cancels its next poll. */
   void forget(String step) {
-    answered(step);
+    finishCall(step);
     state = state.with(state.inFlight(), state.lockWaits(), without(state.polls(), step));
   }
 
-  /** The same call is made again at that time. Not logged. */
+  /**
+   * Schedules a repetition of the same attempt, in memory only.
+   */
   void pollAt(String step, Instant at) {
     state = state.with(state.inFlight(), state.lockWaits(), with(state.polls(), step, at));
   }
@@ -195,9 +210,9 @@ final class SagaTransitionBuilder<I> {
   }
 
   /**
-   * The saga is being undone: it waits for no lock any more, nor for a step that was still at work.
+   * Cancels all lock waits and polls, at the start of a rollback.
    */
-  void waitForNothing() {
+  void cancelWaits() {
     state = state.with(state.inFlight(), Map.of(), Map.of());
   }
 
@@ -287,12 +302,15 @@ final class SagaTransitionBuilder<I> {
     return decides ? LogRecord.Kind.DECIDE : LogRecord.Kind.STEP;
   }
 
-  /** What must be durable before anything that follows from it may happen. */
+  /**
+   * Returns whether a fact must be fsynced before the transition's effects may run.
+   */
   private boolean forced(SagaFact fact) {
     boolean everyStep = state.ledger().began().durability() == Durability.EVERY_STEP;
     return switch (fact) {
       case SagaFact.Began b -> true;
-      // Without it a crash could give the lock to another saga while this step has its effect.
+      // If this were lost in a crash, another saga could take the lock after this step has had its
+      // effect.
       case SagaFact.Locked l -> true;
       case SagaFact.Traced t -> false;
       case SagaFact.Tried t -> CrashCount.isForced(t.cause());
@@ -300,7 +318,8 @@ final class SagaTransitionBuilder<I> {
       case SagaFact.Resumed r -> false;
       case SagaFact.Done d -> everyStep;
       case SagaFact.Refused r -> true;
-      // The caller may be told "undone" only if no recovery can end otherwise.
+      // If this were lost in a crash, recovery could complete a saga whose steps were already
+      // compensated.
       case SagaFact.Decided d -> true;
       case SagaFact.Undone u -> everyStep;
       case SagaFact.Parked p -> true;
@@ -309,8 +328,8 @@ final class SagaTransitionBuilder<I> {
       case SagaFact.Migrated m -> true;
       case SagaFact.Abandoned a -> true;
       case SagaFact.Ended e -> everyStep;
-      // A condition must not be evaluated again, a timer must not move, and a signal is
-      // acknowledged.
+      // After a crash, a condition must not be evaluated again, a timer must not move, and an
+      // acknowledged signal must not be lost.
       case SagaFact.Flow f -> true;
     };
   }

@@ -16,11 +16,11 @@ final class SagaWaits<I> {
   private static final String NO_END_TIME = "the end of the wait cannot be computed: ";
   private static final Duration PROBE_BACKOFF = Duration.ofMillis(500);
 
-  private final SagaTransitionBuilder<I> turn;
+  private final SagaTransitionBuilder<I> builder;
   private final SagaPlan<I> plan;
 
-  SagaWaits(SagaTransitionBuilder<I> turn, SagaPlan<I> plan) {
-    this.turn = turn;
+  SagaWaits(SagaTransitionBuilder<I> builder, SagaPlan<I> plan) {
+    this.builder = builder;
     this.plan = plan;
   }
 
@@ -32,7 +32,7 @@ final class SagaWaits<I> {
    */
   void advance(Step<I, ?> step, boolean probes) {
     String name = step.name();
-    StepFlow flow = turn.state().ledger().flow(name);
+    StepFlow flow = builder.state().ledger().flow(name);
     byte[] signal = flow.signal();
     Instant until = flow.until();
     if (signal != null && step.role() == StepRole.AWAIT) {
@@ -41,7 +41,7 @@ final class SagaWaits<I> {
       if (step.role() != StepRole.AWAIT) {
         complete(name, new byte[0]);
       } else if (probes) {
-        turn.probe(name, step.timeout());
+        builder.probe(name, step.timeout());
       } else {
         timeOut(step);
       }
@@ -54,18 +54,18 @@ final class SagaWaits<I> {
     WaitEnd.Expiry expiry;
     Instant until;
     try {
-      expiry = step.expiry(turn.state().contextOf(name), turn.state().requireInput(), turn.now());
-      until = requireInRange("time", expiry.at(), turn.now());
+      expiry = step.expiry(builder.state().contextOf(name), builder.state().requireInput(), builder.now());
+      until = requireInRange("time", expiry.at(), builder.now());
     } catch (Throwable failed) {
-      turn.park(name, Phase.TRY, 0, NO_END_TIME + CallbackFailures.printable(failed));
+      builder.park(name, Phase.TRY, 0, NO_END_TIME + CallbackFailures.printable(failed));
       return false;
     }
     Choice choice = step.choice();
     if (choice != null) {
-      turn.note(new SagaFact.Choosing(name, choice.signals(), expiry.option()));
+      builder.note(new SagaFact.Choosing(name, choice.signals(), expiry.option()));
     }
-    if (until.isAfter(turn.now()) || step.role() == StepRole.AWAIT) {
-      turn.note(new SagaFact.Waiting(name, until));
+    if (until.isAfter(builder.now()) || step.role() == StepRole.AWAIT) {
+      builder.note(new SagaFact.Waiting(name, until));
     }
     return true;
   }
@@ -88,21 +88,21 @@ final class SagaWaits<I> {
 
   /** Applies an operator's request, and returns whether it changed the saga. */
   boolean move(SagaFact.TimerMoved request) {
-    SagaState<I> state = turn.state();
+    SagaState<I> state = builder.state();
     String name = state.currentName(request.step());
     Instant until = state.ledger().ended() == null ? state.ledger().flow(name).until() : null;
     // Once its time has come, the timeout or a late sender may have closed the signal's slot for
     // good.
     if (until == null
-        || (state.definitionOf(name).role() == StepRole.AWAIT && !until.isAfter(turn.now()))) {
+        || (state.definitionOf(name).role() == StepRole.AWAIT && !until.isAfter(builder.now()))) {
       throw new RequestRefusedException(
           "saga %s: step %.80s is not waiting (expected: a wait that has begun and not expired)"
-              .formatted(turn.tx(), name));
+              .formatted(builder.tx(), name));
     }
     if (until.equals(request.until())) {
       return false;
     }
-    turn.note(new SagaFact.TimerMoved(name, request.until(), request.by(), request.why()));
+    builder.note(new SagaFact.TimerMoved(name, request.until(), request.by(), request.why()));
     return true;
   }
 
@@ -111,43 +111,43 @@ final class SagaWaits<I> {
    * on them.
    */
   void dropRetired() {
-    for (Step<I, ?> step : turn.state().retired().values()) {
-      if (!step.role().hasEffect() && turn.state().step(step.name()).is(StepState.Status.PARKED)) {
-        turn.note(new SagaFact.Selected(step.name(), false));
+    for (Step<I, ?> step : builder.state().retired().values()) {
+      if (!step.role().hasEffect() && builder.state().step(step.name()).is(StepState.Status.PARKED)) {
+        builder.note(new SagaFact.Selected(step.name(), false));
       }
     }
   }
 
   /** Applies the result of {@link SignalPort#closeSlot}. */
   void onProbed(Step<I, ?> step, Verdict verdict) {
-    turn.forget(step.name());
-    if (!turn.state().ledger().forward()) {
+    builder.forget(step.name());
+    if (!builder.state().ledger().forward()) {
       return;
     }
     switch (verdict) {
       case Verdict.Ok(byte[] request) -> {
         try {
-          boolean unused = new SagaRequests<>(turn, plan, true).take(request);
+          boolean unused = new SagaRequests<>(builder, plan, true).take(request);
         } catch (RequestRefusedException undecodable) {
-          turn.park(step.name(), Phase.TRY, 0, UNREADABLE_SIGNAL + undecodable.getMessage());
+          builder.park(step.name(), Phase.TRY, 0, UNREADABLE_SIGNAL + undecodable.getMessage());
         }
       }
       case Verdict.No closed -> timeOut(step);
-      default -> turn.pollAt(step.name(), turn.now().plus(PROBE_BACKOFF));
+      default -> builder.pollAt(step.name(), builder.now().plus(PROBE_BACKOFF));
     }
   }
 
   private void complete(String step, byte[] result) {
-    turn.forget(step);
-    turn.note(new SagaFact.Done(step, result));
+    builder.forget(step);
+    builder.note(new SagaFact.Done(step, result));
   }
 
   private void timeOut(Step<I, ?> step) {
     String name = step.name();
-    String reason = "timed out: no signal by " + turn.state().ledger().flow(name).until();
-    turn.note(new SagaFact.TimedOut(name));
+    String reason = "timed out: no signal by " + builder.state().ledger().flow(name).until();
+    builder.note(new SagaFact.TimedOut(name));
     Choice choice = step.choice();
-    SagaFact.Choosing recorded = turn.state().ledger().flow(name).choice();
+    SagaFact.Choosing recorded = builder.state().ledger().flow(name).choice();
     byte[] fallback =
         choice == null || recorded == null
             ? step.fallback()
@@ -155,9 +155,9 @@ final class SagaWaits<I> {
     if (fallback != null) {
       complete(name, fallback);
     } else if (step.kind() == StepKind.RETRIABLE) {
-      turn.park(name, Phase.TRY, 1, reason);
+      builder.park(name, Phase.TRY, 1, reason);
     } else {
-      turn.note(new SagaFact.Refused(name, reason));
+      builder.note(new SagaFact.Refused(name, reason));
       plan.decide(name + " " + reason);
     }
   }

@@ -6,19 +6,17 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is durably known of one step.
- *
- * @param status the last thing established
- * @param attempts how often the current phase was tried without a known outcome
- * @param retryAt not before then is it tried again; {@code null} without a wait
- * @param result what it returned, while {@code DONE} or later; {@code null} where there is none
- * @param detail the last result or error, as text for people
- * @param locked whether its lock is held
- * @param mayHaveRun whether an attempt was made whose outcome was not known
- * @param wasCalled whether the participant may know the key of its action; false for an enlisted
- *     saga that is taken up for the first time
- * @param deferral its calls that used up no attempt; kept in memory only
- * @param crashes its calls during which the process stopped
+ * The state of one step. Immutable.
+ * @param status the step's last established status
+ * @param attempts the number of attempts of the current phase that had an unknown outcome
+ * @param retryAt the earliest time of the next attempt, or {@code null} if there is no backoff
+ * @param result the action's encoded result, or {@code null} if there is none
+ * @param detail a human-readable description of the last result or error
+ * @param locked whether the step holds its semantic lock
+ * @param mayHaveRun whether an attempt had an unknown outcome
+ * @param wasCalled whether the participant may have seen the action's idempotency key; false for an enlisted saga that is loaded for the first time
+ * @param deferral the calls that did not count as attempts; kept in memory only
+ * @param crashes the calls during which the process stopped
  */
 record StepState(
     Status status,
@@ -35,12 +33,16 @@ record StepState(
   static final StepState NEW = new StepState(Status.IDLE, 0, null, "", false, false, false);
 
   enum Status {
-    /** No answer yet. Whether it is running is known by {@link SagaState} only. */
+    /**
+     * The action has no result yet. {@link SagaState} tracks whether a call is in flight.
+     */
     IDLE,
     DONE,
     /** Refused: no effect. */
     REFUSED,
-    /** Given up without an answer: to be undone like a done one. */
+    /**
+     * The action's outcome was unknown when the rollback began, so it must be compensated.
+     */
     DOUBTFUL,
     UNDONE,
     /** The action waits for an operator. */
@@ -51,7 +53,9 @@ record StepState(
     CONFLICT
   }
 
-  /** A step that waits for no time and has no call on record. */
+  /**
+   * Creates a state without a backoff, deferral or crash count.
+   */
   StepState(
       Status status,
       int attempts,
@@ -78,21 +82,27 @@ record StepState(
     return !wasCalled && deferral.isUnsent();
   }
 
-  boolean is(Status asked) {
-    return status == asked;
+  boolean is(Status expected) {
+    return status == expected;
   }
 
-  /** It has, or may have, an effect that undoing must remove. */
+  /**
+   * Returns whether the step has, or may have, an effect to compensate.
+   */
   boolean needsUndo() {
     return status == Status.DONE || status == Status.DOUBTFUL;
   }
 
-  /** Only an operator can decide how it continues. */
+  /**
+   * Returns whether the step is waiting for an operator's decision.
+   */
   boolean needsPerson() {
     return status == Status.PARKED || status == Status.PARKED_UNDO || status == Status.CONFLICT;
   }
 
-  /** Its action was, or may have been, called and has not refused. */
+  /**
+   * Returns whether the action has been or may have been called, and was not refused or compensated.
+   */
   boolean wasAskedForward() {
     return switch (status) {
       case IDLE -> mayHaveRun;
@@ -101,8 +111,10 @@ record StepState(
     };
   }
 
-  /** It has no known effect. */
-  boolean leavesNothing() {
+  /**
+   * Returns whether the step has nothing to compensate.
+   */
+  boolean hasNoEffect() {
     return status == Status.IDLE || status == Status.REFUSED || status == Status.UNDONE;
   }
 
@@ -132,7 +144,10 @@ record StepState(
     return new StepState(status, attempts, result, "waiting until " + until, locked, true, true);
   }
 
-  StepState asked(boolean isFirstStart) {
+  /**
+   * Returns a copy in which the action may have run.
+   */
+  StepState inDoubt(boolean isFirstStart) {
     return new StepState(
         status,
         attempts,
@@ -165,7 +180,9 @@ record StepState(
         status, attempts, retryAt, result, cause, locked, mayHaveRun, wasCalled, series, crashes);
   }
 
-  /** This coordinator has made its last call, so that call was not cut off by a crash. */
+  /**
+   * Resets the crash count when this coordinator made the last call itself, and so has survived it.
+   */
   StepState survived() {
     return new StepState(
         status,

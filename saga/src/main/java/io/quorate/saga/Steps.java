@@ -54,8 +54,8 @@ public final class Steps<I> {
     return compensatableCall(
         name,
         Codec.nothing(),
-        answering(action),
-        (c, input, done) -> answering(compensation).run(c, input));
+        asCall(action),
+        (c, input, done) -> asCall(compensation).run(c, input));
   }
 
   /** Creates a compensatable step whose result is stored with a custom codec. */
@@ -66,7 +66,7 @@ public final class Steps<I> {
     return compensatableCall(
             name,
             codec,
-            answering(codec, action),
+            asCall(codec, action),
             (c, input, done) -> {
               compensation.run(c, input, done);
               return new Verdict.Ok(new byte[0]);
@@ -84,12 +84,12 @@ public final class Steps<I> {
 
   /** Creates a {@linkplain StepKind#PIVOT pivot} without a result. */
   public Step<I, Void> pivot(String name, Step.Work<I> action) {
-    return pivotCall(name, Codec.nothing(), answering(action));
+    return pivotCall(name, Codec.nothing(), asCall(action));
   }
 
   /** Creates a {@linkplain StepKind#PIVOT pivot} whose result is stored with a custom codec. */
   public <R> Step<I, R> pivot(String name, Codec<R> codec, Step.Action<I, R> action) {
-    return pivotCall(name, codec, answering(codec, action)).encodingItsResult();
+    return pivotCall(name, codec, asCall(codec, action)).encodingItsResult();
   }
 
   /**
@@ -102,7 +102,7 @@ public final class Steps<I> {
 
   /** Creates a {@linkplain StepKind#RETRIABLE retriable} step without a result. */
   public Step<I, Void> retriable(String name, Step.Work<I> action) {
-    return retriableCall(name, Codec.nothing(), answering(action));
+    return retriableCall(name, Codec.nothing(), asCall(action));
   }
 
   /**
@@ -110,7 +110,7 @@ public final class Steps<I> {
    * codec.
    */
   public <R> Step<I, R> retriable(String name, Codec<R> codec, Step.Action<I, R> action) {
-    return retriableCall(name, codec, answering(codec, action)).encodingItsResult();
+    return retriableCall(name, codec, asCall(codec, action)).encodingItsResult();
   }
 
   /** Creates a compensatable step for a participant that returns a {@link Verdict}. */
@@ -313,7 +313,7 @@ public final class Steps<I> {
     };
   }
 
-  private static <I> Step.Call<I> answering(Step.Work<I> work) {
+  private static <I> Step.Call<I> asCall(Step.Work<I> work) {
     requireNonNull(work, "action");
     return (c, input) -> {
       work.run(c, input);
@@ -321,7 +321,7 @@ public final class Steps<I> {
     };
   }
 
-  private static <I, R> Step.Call<I> answering(Codec<R> codec, Step.Action<I, R> action) {
+  private static <I, R> Step.Call<I> asCall(Codec<R> codec, Step.Action<I, R> action) {
     requireNonNull(codec, "codec");
     requireNonNull(action, "action");
     return (c, input) -> {

@@ -124,7 +124,7 @@ class CallbackFailureTest {
 
   @Test
   void a_migration_leaves_the_saga_to_another_release() {
-    var saga = Driven.begin(order.then(charge).build(), "lamp");
+    var saga = SagaDriver.begin(order.then(charge).build(), "lamp");
     var migration =
         Migration.<String>from(1)
             .keep("charge")

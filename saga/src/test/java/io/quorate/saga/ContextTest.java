@@ -30,7 +30,9 @@ class ContextTest extends Running {
     seen.add(call + " as " + tenant.get());
   }
 
-  /** Asks to be polled again after {@code poll}, and succeeds never. */
+  /**
+   * Returns a saga whose step always responds with {@code Ongoing}.
+   */
   private SagaDefinition<String> polled(Duration poll) {
     return saga(
         1,
@@ -43,7 +45,7 @@ class ContextTest extends Running {
             },
             (c, order, result) -> {
               note("release");
-              return Driven.OK;
+              return SagaDriver.OK;
             }));
   }
 
@@ -65,7 +67,8 @@ class ContextTest extends Running {
     var outcome = sagas.runAsync(saga, ID, "lamp");
     assertThat(seen.take()).isEqualTo("reserve as acme");
     if (pollSeconds == 1) {
-      // The caller's own thread makes the next call too, if it is still at work when that is due.
+      // A poll can still inherit the caller's context if the first call's thread is running when
+      // it is due.
       assertThat(await().until(seen::take, call -> !call.equals("reserve as acme")))
           .isEqualTo("reserve as null");
     }
@@ -77,7 +80,7 @@ class ContextTest extends Running {
   }
 
   @Test
-  void a_caller_that_repeats_a_start_lends_the_saga_nothing() throws Exception {
+  void a_repeated_start_does_not_pass_its_thread_locals_to_the_saga() throws Exception {
     var saga = saga(1, steps.pivot("pay", (c, order) -> note("pay")));
     JdbcTransactionLog log = log();
     byte[] input = saga.input().encode("lamp");

@@ -8,7 +8,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import javax.sql.DataSource;
 
-/** One instance's way to the database, which a test can observe, block or break. */
+/**
+ * A data source proxy for one instance, whose statements a test can observe, delay or fail.
+ */
 final class DatabaseLink {
   /** Runs before each statement is sent, and again before its response is delivered. */
   interface Hook {

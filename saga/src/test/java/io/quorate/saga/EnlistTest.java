@@ -22,7 +22,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A start that belongs to the caller's own local transaction. */
+/**
+ * Tests starting a saga within the caller's local transaction (transactional outbox).
+ */
 @Timeout(300)
 @Tag("repeat")
 class EnlistTest {

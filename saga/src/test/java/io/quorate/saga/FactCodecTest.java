@@ -70,7 +70,7 @@ class FactCodecTest {
   }
 
   @Test
-  void every_fact_comes_back_as_it_was() throws Exception {
+  void every_fact_survives_a_round_trip() throws Exception {
     byte[] prefix = {7, 7, 7};
     byte[] body = FactCodec.encode(prefix, every());
     assertThat(FactCodec.decode(body, prefix.length))
@@ -79,7 +79,7 @@ class FactCodecTest {
   }
 
   @Test
-  void the_bytes_are_those_of_the_format() {
+  void the_encoding_matches_the_documented_format() {
     byte[] body =
         FactCodec.encode(
             new byte[0],
@@ -89,7 +89,7 @@ class FactCodecTest {
   }
 
   @Test
-  void a_newer_format_an_unknown_fact_and_bytes_left_over_are_refused() {
+  void a_newer_format_an_unknown_tag_and_trailing_bytes_are_rejected() {
     assertThatThrownBy(() -> FactCodec.decode(new byte[] {2, 0, 0}, 0))
         .isInstanceOf(UnreadableHistoryException.class)
         .hasMessageContaining("format 2");
@@ -100,7 +100,7 @@ class FactCodecTest {
   }
 
   @Test
-  void any_damage_is_an_unreadable_history_and_nothing_else() {
+  void corrupt_bytes_throw_only_unreadable_history_exceptions() {
     long seed = 20261123;
     Random random = new Random(seed);
     byte[] body = FactCodec.encode(new byte[0], every());
@@ -120,7 +120,7 @@ class FactCodecTest {
   }
 
   @Test
-  void a_cause_longer_than_people_read_is_cut() throws Exception {
+  void a_long_reason_is_truncated() throws Exception {
     byte[] body =
         FactCodec.encode(new byte[0], List.of(new SagaFact.Refused("a", "x".repeat(5_000))));
     assertThat(((SagaFact.Refused) FactCodec.decode(body, 0).getFirst()).reason())

@@ -1,7 +1,7 @@
 package io.quorate.saga;
 
-import static io.quorate.saga.Driven.LOST;
-import static io.quorate.saga.Driven.NO;
+import static io.quorate.saga.SagaDriver.LOST;
+import static io.quorate.saga.SagaDriver.NO;
 import static io.quorate.saga.Shop.ORDER;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.Duration.ofHours;
@@ -31,7 +31,7 @@ class ForwardTest {
 
   @Test
   void a_saga_of_n_steps_costs_n_plus_one_forced_records() {
-    Driven<Shop.Order> saga = Driven.begin(shop.inLine(), ORDER);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER);
     for (String step : new String[] {"hold", "authorize", "capture", "ship"}) {
       assertThat(saga.calls()).containsExactly(step);
       saga.perform(step);
@@ -43,8 +43,8 @@ class ForwardTest {
   }
 
   @Test
-  void steps_without_an_order_between_them_run_together() {
-    Driven<Shop.Order> saga = Driven.begin(shop.placeOrder(), ORDER);
+  void independent_steps_run_in_parallel() {
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.placeOrder(), ORDER);
     assertThat(saga.calls()).containsExactly("authorize", "hold");
     saga.ok("hold");
     assertThat(saga.calls()).as("capture waits for both").containsExactly("authorize");
@@ -53,18 +53,18 @@ class ForwardTest {
   }
 
   @Test
-  void a_done_saga_tells_what_its_steps_returned() {
-    Driven<Shop.Order> saga = Driven.begin(shop.placeOrder(), ORDER);
+  void a_completed_saga_returns_the_results_of_its_steps() {
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.placeOrder(), ORDER);
     saga.perform("hold").perform("authorize").perform("capture").perform("ship");
-    SagaResults results = SagaResults.decode((byte[]) saga.told(Outcome.Done.class).value());
+    SagaResults results = SagaResults.decode((byte[]) saga.reported(Outcome.Done.class).value());
     assertThat(results.of(shop.hold)).contains(new Shop.Hold("shelf of apple"));
     assertThat(results.of(shop.authorize)).contains(new Shop.Receipt(500));
     assertThat(results.of(shop.ship)).isEmpty();
   }
 
   @Test
-  void an_unknown_outcome_is_tried_again_with_the_same_key_and_a_growing_pause() {
-    Driven<Shop.Order> saga = Driven.begin(shop.inLine(), ORDER);
+  void an_unknown_outcome_is_retried_with_the_same_key_and_exponential_backoff() {
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER);
     String key = saga.call("hold").ref().key();
     saga.reply("hold", LOST);
     assertThat(saga.written()).as("a failed attempt costs no force").containsExactly("STEP?");
@@ -80,8 +80,8 @@ class ForwardTest {
   }
 
   @Test
-  void a_participant_that_is_still_at_it_is_asked_again_without_spending_an_attempt() {
-    Driven<Shop.Order> saga = Driven.begin(shop.inLine(), ORDER);
+  void an_ongoing_call_is_polled_without_using_an_attempt() {
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER);
     for (int poll = 0; poll < 50; poll++) {
       saga.reply("hold", new Verdict.Ongoing(ofSeconds(2)));
       assertThat(saga.calls()).isEmpty();
@@ -93,22 +93,22 @@ class ForwardTest {
   }
 
   @Test
-  void a_pivot_without_a_known_outcome_parks_and_is_never_guessed() {
-    Driven<Shop.Order> saga = Driven.begin(shop.inLine(), ORDER).ok("hold").ok("authorize");
+  void a_pivot_whose_outcome_stays_unknown_is_parked() {
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER).ok("hold").ok("authorize");
     saga.reply("capture", LOST).wait("retry").reply("capture", LOST);
     assertThat(saga.calls()).isEmpty();
     assertThat(saga.written()).containsExactly("PARK");
-    assertThat(saga.told()).isEqualTo(new Outcome.Parked<byte[]>(Driven.TX, "capture", "lost", 2));
+    assertThat(saga.reported()).isEqualTo(new Outcome.Parked<byte[]>(SagaDriver.TX, "capture", "lost", 2));
     saga.pass(ofHours(1_000));
     assertThat(saga.calls()).isEmpty();
   }
 
   @Test
-  void a_retriable_step_is_tried_again_even_when_it_refuses_and_parks_in_the_end() {
-    Driven<Shop.Order> saga = toShip();
+  void a_retriable_step_is_retried_after_a_refusal_and_eventually_parked() {
+    SagaDriver<Shop.Order> saga = toShip();
     saga.reply("ship", NO).wait("retry").reply("ship", LOST).wait("retry").reply("ship", NO);
-    assertThat(saga.told())
-        .isEqualTo(new Outcome.Parked<byte[]>(Driven.TX, "ship", "refused: no", 3));
+    assertThat(saga.reported())
+        .isEqualTo(new Outcome.Parked<byte[]>(SagaDriver.TX, "ship", "refused: no", 3));
     assertThat(saga.standing().direction()).isEqualTo(Outcome.Direction.FORWARD);
   }
 
@@ -121,25 +121,25 @@ class ForwardTest {
             .then(shop.ship)
             .deadline(ofMinutes(1))
             .build();
-    Driven<Shop.Order> before = Driven.begin(quick, ORDER).pass(ofMinutes(1));
+    SagaDriver<Shop.Order> before = SagaDriver.begin(quick, ORDER).pass(ofMinutes(1));
     assertThat(before.written()).containsExactly("DECIDE");
     assertThat(before.standing().direction()).isEqualTo(Outcome.Direction.BACKWARD);
 
-    Driven<Shop.Order> after = Driven.begin(quick, ORDER).ok("hold").pass(ofMinutes(2));
+    SagaDriver<Shop.Order> after = SagaDriver.begin(quick, ORDER).ok("hold").pass(ofMinutes(2));
     assertThat(after.standing().direction())
         .as("the pivot may still refuse")
         .isEqualTo(Outcome.Direction.UNDECIDED);
     after.ok("capture");
     assertThat(after.standing().direction()).isEqualTo(Outcome.Direction.FORWARD);
     after.ok("ship");
-    assertThat(after.told()).isInstanceOf(Outcome.Done.class);
+    assertThat(after.reported()).isInstanceOf(Outcome.Done.class);
   }
 
   @Test
-  void one_instant_before_the_deadline_is_in_time() {
+  void the_deadline_takes_effect_at_its_exact_time() {
     SagaDefinition<Shop.Order> quick =
         shop.named("quick").then(shop.hold).then(shop.authorize).deadline(ofMinutes(1)).build();
-    Driven<Shop.Order> saga = Driven.begin(quick, ORDER).pass(ofMinutes(1).minusNanos(1));
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(quick, ORDER).pass(ofMinutes(1).minusNanos(1));
     saga.ok("hold");
     assertThat(saga.calls()).containsExactly("authorize");
     saga.pass(Duration.ofNanos(1)).ok("authorize");
@@ -149,41 +149,41 @@ class ForwardTest {
   @Test
   @Tag("trap-27")
   void cancel_undoes_until_the_pivot_is_called_and_changes_nothing_from_then_on() {
-    Driven<Shop.Order> before = Driven.begin(shop.inLine(), ORDER).ok("hold").cancel();
+    SagaDriver<Shop.Order> before = SagaDriver.begin(shop.inLine(), ORDER).ok("hold").cancel();
     assertThat(before.standing().direction()).isEqualTo(Outcome.Direction.BACKWARD);
 
-    Driven<Shop.Order> during = Driven.begin(shop.inLine(), ORDER).ok("hold").ok("authorize");
+    SagaDriver<Shop.Order> during = SagaDriver.begin(shop.inLine(), ORDER).ok("hold").ok("authorize");
     int records = during.history().size();
     during.cancel();
     assertThat(during.history()).hasSize(records);
     during.ok("capture").cancel().ok("ship");
-    assertThat(during.told()).isInstanceOf(Outcome.Done.class);
+    assertThat(during.reported()).isInstanceOf(Outcome.Done.class);
   }
 
   @Test
-  void an_answer_nobody_waits_for_changes_nothing() {
-    Driven<Shop.Order> saga = Driven.begin(shop.inLine(), ORDER);
+  void a_stale_reply_is_ignored() {
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER);
     Call first = saga.call("hold");
     saga.reply("hold", LOST).wait("retry");
     int records = saga.history().size();
-    saga.take(new Input.Reply(first, Driven.NO, saga.now()));
+    saga.take(new Input.Reply(first, SagaDriver.NO, saga.now()));
     assertThat(saga.history()).hasSize(records);
     assertThat(saga.calls()).containsExactly("hold");
     saga.ok("hold").ok("authorize").ok("capture").ok("ship");
     Standing ended = saga.standing();
-    saga.take(new Input.Reply(first, Driven.NO, saga.now())).cancel();
+    saga.take(new Input.Reply(first, SagaDriver.NO, saga.now())).cancel();
     assertThat(saga.standing()).usingRecursiveComparison().isEqualTo(ended);
   }
 
   @Test
   void a_conflict_after_the_point_of_no_return_is_a_hazard() {
-    Driven<Shop.Order> saga = toShip().reply("ship", new Verdict.Conflict("cancelled by hand"));
-    assertThat(saga.told(Outcome.Hazard.class).facts())
+    SagaDriver<Shop.Order> saga = toShip().reply("ship", new Verdict.Conflict("cancelled by hand"));
+    assertThat(saga.reported(Outcome.Hazard.class).facts())
         .anyMatch(fact -> fact.toString().matches("ship: CONFLICT.*cancelled by hand"));
   }
 
   @Test
-  void an_answer_that_cannot_be_read_is_an_unknown_outcome_and_never_becomes_a_fact() {
+  void an_undecodable_result_is_an_unknown_outcome_and_is_not_stored() {
     Step<Shop.Order, Shop.Hold> page =
         shop.steps
             .compensatableCall(
@@ -192,31 +192,31 @@ class ForwardTest {
                 (c, o) -> new Verdict.Ok("<html>".getBytes(UTF_8)),
                 (c, o, held) -> {
                   shop.did.add("undo of " + held);
-                  return Driven.OK;
+                  return SagaDriver.OK;
                 })
             .retry(Retry.forever().attempts(1));
-    Driven<Shop.Order> saga = Driven.begin(shop.named("page").then(page).build(), ORDER);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.named("page").then(page).build(), ORDER);
     saga.perform("page");
     assertThat(saga.calls()).containsExactly("~page");
     saga.perform("~page");
     assertThat(shop.did).containsExactly("undo of Optional.empty");
-    assertThat(saga.told(Outcome.Undone.class).why().toString())
+    assertThat(saga.reported(Outcome.Undone.class).why().toString())
         .contains("no known outcome", "step page: result that cannot be read");
   }
 
   @Test
-  void what_a_step_without_result_is_answered_is_not_looked_at() {
+  void a_step_without_a_result_ignores_the_response_body() {
     Step<Shop.Order, Void> chatty =
         shop.steps.pivotCall(
             "chatty", Codec.of(Void.class), (c, o) -> new Verdict.Ok(new byte[] {'{', '}'}));
-    Driven<Shop.Order> saga = Driven.begin(shop.named("chatty").then(chatty).build(), ORDER);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.named("chatty").then(chatty).build(), ORDER);
     saga.perform("chatty");
-    assertThat(saga.told()).isInstanceOf(Outcome.Done.class);
+    assertThat(saga.reported()).isInstanceOf(Outcome.Done.class);
   }
 
   @Test
-  void a_participant_that_is_at_it_for_long_makes_no_history() {
-    Driven<Shop.Order> saga = Driven.begin(shop.inLine(), ORDER);
+  void only_polls_with_a_long_delay_write_a_record() {
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER);
     for (int poll = 0; poll < 100; poll++) {
       saga.reply("hold", new Verdict.Ongoing(Duration.ofSeconds(5)));
       assertThat(saga.calls()).isEmpty();
@@ -232,15 +232,15 @@ class ForwardTest {
   }
 
   @Test
-  void a_poll_behind_a_lost_attempt_is_waited_for_and_not_the_retry_that_is_over() {
-    Driven<Shop.Order> saga = Driven.begin(shop.inLine(), ORDER).reply("hold", LOST).wait("retry");
+  void a_poll_delay_replaces_the_expired_backoff_of_an_earlier_attempt() {
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER).reply("hold", LOST).wait("retry");
     saga.reply("hold", new Verdict.Ongoing(Duration.ofSeconds(5)));
     assertThat(saga.wakeAt()).isEqualTo(saga.now().plusSeconds(5));
   }
 
   @Test
-  void a_saga_that_turns_back_undoes_a_step_that_is_still_at_it() {
-    Driven<Shop.Order> saga = Driven.begin(shop.inLine(), ORDER);
+  void a_rollback_compensates_an_ongoing_step() {
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER);
     saga.reply("hold", new Verdict.Ongoing(Duration.ofSeconds(5))).cancel();
     assertThat(saga.calls()).containsExactly("~hold");
     saga.reply("~hold", new Verdict.Ongoing(Duration.ofSeconds(5))).wait("poll");
@@ -248,7 +248,7 @@ class ForwardTest {
   }
 
   @Test
-  void a_lock_that_cannot_be_taken_is_refused_before_anything_begins() {
+  void an_invalid_lock_name_rejects_the_start() {
     for (Function<Shop.Order, String> lock :
         List.<Function<Shop.Order, String>>of(
             o -> "",
@@ -258,18 +258,18 @@ class ForwardTest {
             })) {
       SagaDefinition<Shop.Order> saga =
           shop.named("later").then(shop.hold).then(shop.authorize.lock(lock)).build();
-      assertThatThrownBy(() -> Driven.begin(saga, ORDER))
+      assertThatThrownBy(() -> SagaDriver.begin(saga, ORDER))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("step authorize: lock: ");
       assertThatThrownBy(
-              () -> saga.protocol().enlist(Driven.TX, saga.input().encode(ORDER), Instant.EPOCH))
+              () -> saga.protocol().enlist(SagaDriver.TX, saga.input().encode(ORDER), Instant.EPOCH))
           .isInstanceOf(IllegalArgumentException.class);
     }
   }
 
   @Test
   void a_lock_is_part_of_the_record_that_lets_its_step_start() {
-    Driven<Shop.Order> saga = Driven.begin(locked(), ORDER);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(locked(), ORDER);
     assertThat(saga.last().locks()).containsExactly("sku:apple");
     assertThat(saga.calls()).containsExactly("hold");
     saga.ok("hold");
@@ -279,23 +279,23 @@ class ForwardTest {
   @Test
   void a_busy_lock_is_waited_for_and_then_the_step_is_refused() {
     var busy = java.util.Map.of("sku:apple", new TxId("other"));
-    Driven<Shop.Order> saga = Driven.begin(locked(), ORDER, busy);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(locked(), ORDER, busy);
     assertThat(saga.calls()).isEmpty();
     assertThat(saga.last().due()).isEqualTo(saga.wakeAt());
     int waits = 0;
-    while (saga.told() == null && waits++ < 1_000) {
+    while (saga.reported() == null && waits++ < 1_000) {
       saga.wait("for the lock");
     }
-    assertThat(saga.told())
+    assertThat(saga.reported())
         .isEqualTo(
-            new Outcome.Undone<byte[]>(Driven.TX, "hold refused: lock sku:apple is held by other"));
+            new Outcome.Undone<byte[]>(SagaDriver.TX, "hold refused: lock sku:apple is held by other"));
     assertThat(waits).as("asked further and further apart").isLessThan(30);
   }
 
   @Test
-  void a_lock_that_comes_free_in_time_lets_the_step_start() {
+  void a_step_starts_if_its_lock_is_released_before_the_timeout() {
     var busy = java.util.Map.of("sku:apple", new TxId("other"));
-    Driven<Shop.Order> saga = Driven.begin(locked(), ORDER, busy);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(locked(), ORDER, busy);
     saga.wait("for the lock").busyLocks(java.util.Map.of()).wait("for the lock");
     assertThat(saga.last().locks()).containsExactly("sku:apple");
     assertThat(saga.calls()).containsExactly("hold");
@@ -308,8 +308,8 @@ class ForwardTest {
         .build();
   }
 
-  private Driven<Shop.Order> toShip() {
-    return Driven.begin(shop.inLine(), ORDER)
+  private SagaDriver<Shop.Order> toShip() {
+    return SagaDriver.begin(shop.inLine(), ORDER)
         .perform("hold")
         .perform("authorize")
         .perform("capture");

@@ -35,18 +35,22 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A payment service that follows the Idempotency-Key draft. */
+/**
+ * Tests sagas against an HTTP service that follows the IETF Idempotency-Key draft.
+ */
 @Tag("repeat")
 class HttpServiceTest extends Running {
 
-  /** The statuses that it answers; then always 409. */
-  private final Queue<Integer> answers = new ConcurrentLinkedQueue<>();
+  /**
+   * The status codes that the service returns in order. After these, it always returns 409.
+   */
+  private final Queue<Integer> responses = new ConcurrentLinkedQueue<>();
 
   private final Map<String, String> headers = new ConcurrentHashMap<>();
   private final List<String> keys = new CopyOnWriteArrayList<>();
 
   private HttpParticipantBuilder service(Integer... statuses) throws IOException {
-    answers.addAll(List.of(statuses));
+    responses.addAll(List.of(statuses));
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
@@ -54,7 +58,7 @@ class HttpServiceTest extends Running {
         exchange -> {
           keys.add(exchange.getRequestHeaders().getFirst("Idempotency-Key"));
           headers.forEach(exchange.getResponseHeaders()::set);
-          exchange.sendResponseHeaders(Objects.requireNonNullElse(answers.poll(), 409), -1);
+          exchange.sendResponseHeaders(Objects.requireNonNullElse(responses.poll(), 409), -1);
           exchange.close();
         });
     server.start();
@@ -80,13 +84,13 @@ class HttpServiceTest extends Running {
 
   @ParameterizedTest
   @EnumSource(names = {"PIVOT", "COMPENSATABLE"})
-  void a_409_after_an_unknown_outcome_is_asked_again(StepKind kind) throws Exception {
+  void a_409_after_an_unknown_outcome_is_retried(StepKind kind) throws Exception {
     assertThat(run(pay(service(504, 409, 409, 409, 200), kind))).isInstanceOf(Outcome.Done.class);
     assertThat(keys).hasSize(5).containsOnly("\"order/1#pay/TRY\"");
   }
 
   @Test
-  void if_it_outlasts_patience_and_attempts_a_compensatable_step_is_undone() throws Exception {
+  void a_persistent_409_rolls_back_a_compensatable_step() throws Exception {
     var pay = pay(service(504), StepKind.COMPENSATABLE).retry(THRICE).patience(Duration.ZERO);
 
     assertThat(run(pay)).isInstanceOf(Outcome.Undone.class);
@@ -94,7 +98,7 @@ class HttpServiceTest extends Running {
   }
 
   @Test
-  void if_it_outlasts_them_a_pivot_is_parked_also_after_a_retry() throws Exception {
+  void a_persistent_409_parks_a_pivot_even_after_an_operator_retry() throws Exception {
     var saga = saga(1, pay(service(504), StepKind.PIVOT).retry(THRICE).patience(Duration.ZERO));
     SagaCoordinator sagas = open(saga);
     assertThat(sagas.run(saga, ID, "lamp")).isInstanceOf(Outcome.Parked.class);
@@ -135,7 +139,7 @@ class HttpServiceTest extends Running {
   }
 
   @Test
-  void a_409_to_the_very_first_call_is_a_refusal_also_of_an_enlisted_saga() throws Exception {
+  void a_409_to_the_first_call_is_a_refusal_even_for_an_enlisted_saga() throws Exception {
     var saga = saga(1, pay(service(), StepKind.PIVOT).retry(THRICE));
     SagaCoordinator sagas = open(saga);
     enlist(sagas, saga);
@@ -143,14 +147,14 @@ class HttpServiceTest extends Running {
   }
 
   @Test
-  void a_marked_409_is_always_a_refusal() throws Exception {
+  void a_409_with_the_refused_header_is_always_a_refusal() throws Exception {
     headers.put(TxHeaders.REFUSED, "true");
     assertThat(run(pay(service(504), StepKind.PIVOT).retry(THRICE)))
         .isInstanceOf(Outcome.Undone.class);
   }
 
   @Test
-  void a_pivot_outlasts_an_outage_and_is_refused_by_a_named_status() throws Exception {
+  void a_pivot_retries_through_an_outage_until_a_configured_status_refuses_it() throws Exception {
     assertThat(
             run(
                 pay(

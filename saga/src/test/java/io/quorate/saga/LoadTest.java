@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @Tag("repeat")
 class LoadTest extends Running {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final Semaphore called = new Semaphore(0);
   private final Step<String, Void> endless =
@@ -38,7 +38,7 @@ class LoadTest extends Running {
   private final SagaDefinition<String> report = saga(1, endless);
 
   @Test
-  void long_calls_do_not_keep_the_slots_of_recovery() throws Exception {
+  void long_calls_release_their_recovery_slots() throws Exception {
     try (SagaCoordinator first = open(report)) {
       for (int i = 0; i < 3; i++) {
         first.run(report, new TxId("report/" + i), "year", Duration.ZERO);
@@ -46,7 +46,7 @@ class LoadTest extends Running {
       called.acquire(3);
     }
     opened(SagaCoordinator.open(log(), QUICK.withRecoveriesMax(1), report));
-    assertThat(called.tryAcquire(3, PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    assertThat(called.tryAcquire(3, TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
   }
 
   @Test
@@ -60,13 +60,13 @@ class LoadTest extends Running {
     sagas.run(report, ID, "year", Duration.ZERO);
     called.acquire();
     sagas.cancel(ID, "customer left").get();
-    assertThat(sagas.run(report, ID, "year", PATIENCE)).isInstanceOf(Outcome.Undone.class);
-    assertThat(sagas.run(hurried, new TxId("late"), "year", PATIENCE))
+    assertThat(sagas.run(report, ID, "year", TIMEOUT)).isInstanceOf(Outcome.Undone.class);
+    assertThat(sagas.run(hurried, new TxId("late"), "year", TIMEOUT))
         .isInstanceOf(Outcome.Undone.class);
   }
 
   @Test
-  void a_caller_that_stops_waiting_learns_the_step_and_is_forgotten() throws Exception {
+  void a_caller_that_stops_waiting_gets_the_current_step_and_is_not_retained() throws Exception {
     SagaCoordinator sagas = open(report);
     sagas.run(report, ID, "year", Duration.ZERO);
     called.acquire();
@@ -82,10 +82,12 @@ class LoadTest extends Running {
     return new WeakReference<>(answer);
   }
 
-  /** The first call keeps its slot past its own time limit, and so past that of the second. */
+  /**
+   * The first call holds its slot for longer than the timeout of the call that waits for it.
+   */
   @Test
-  void at_most_bounds_the_calls_and_waiting_uses_up_no_time_limit() throws Exception {
-    Semaphore goOn = new Semaphore(0);
+  void at_most_limits_concurrent_calls_and_queueing_does_not_count_toward_the_timeout() throws Exception {
+    Semaphore proceed = new Semaphore(0);
     var saga =
         saga(
             1,
@@ -95,7 +97,7 @@ class LoadTest extends Running {
                     (c, order) -> {
                       called.release();
                       if (order.equals("slow")) {
-                        goOn.acquireUninterruptibly();
+                        proceed.acquireUninterruptibly();
                       }
                     })
                 .atMost(1)
@@ -107,12 +109,12 @@ class LoadTest extends Running {
     var waiting = sagas.runAsync(saga, new TxId("next"), "quick");
     assertThat(slow.get()).isInstanceOf(Outcome.Parked.class);
     assertThat(called.availablePermits()).isZero();
-    goOn.release();
+    proceed.release();
     assertThat(waiting.get()).isInstanceOf(Outcome.Done.class);
   }
 
   @Test
-  void the_lease_is_renewed_while_all_carriers_compute() throws Exception {
+  void the_lease_is_renewed_while_all_carrier_threads_are_busy() throws Exception {
     opened(SagaCoordinator.open(log(), QUICK.withLease(Duration.ofSeconds(1)), report));
     AtomicBoolean busy = new AtomicBoolean(true);
 

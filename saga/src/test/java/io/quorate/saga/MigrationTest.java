@@ -1,6 +1,6 @@
 package io.quorate.saga;
 
-import static io.quorate.saga.Driven.NO;
+import static io.quorate.saga.SagaDriver.NO;
 import static io.quorate.saga.Shop.ORDER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -35,7 +35,7 @@ class MigrationTest {
 
   @Test
   @Tag("trap-45")
-  void a_saga_goes_on_with_the_new_version_under_the_new_names() {
+  void a_migrated_saga_continues_with_the_new_step_names() {
     SagaDefinition<Shop.Order> v2 =
         v2().then(shop.hold)
             .then(reserve)
@@ -45,14 +45,14 @@ class MigrationTest {
                     .keep("hold", "capture")
                     .rename("authorize", "reserve-money"))
             .build();
-    Driven<Shop.Order> saga = Driven.begin(v1, ORDER).perform("hold").perform("authorize");
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(v1, ORDER).perform("hold").perform("authorize");
     saga.crash(true, v2);
     assertThat(saga.calls()).containsExactly("capture");
     assertThat(saga.written()).as("the change of version is durable").containsExactly("STEP");
     saga.reply("capture", NO).perform("~reserve-money");
     assertThat(shop.did).endsWith("give back 500");
     saga.crash(true, v2).perform("~hold");
-    assertThat(saga.told()).isInstanceOf(Outcome.Undone.class);
+    assertThat(saga.reported()).isInstanceOf(Outcome.Undone.class);
   }
 
   @Test
@@ -62,7 +62,7 @@ class MigrationTest {
             .then(take)
             .migrate(Migration.<Shop.Order>from(1).keep("authorize", "capture").retire(shop.hold))
             .build();
-    Driven<Shop.Order> saga = Driven.begin(v1, ORDER).perform("hold").crash(true, v2);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(v1, ORDER).perform("hold").crash(true, v2);
     assertThat(saga.calls()).containsExactly("authorize");
     saga.perform("authorize").reply("capture", NO);
     assertThat(saga.calls()).containsExactly("~authorize");
@@ -70,7 +70,7 @@ class MigrationTest {
     shop.did.clear();
     saga.perform("~hold");
     assertThat(shop.did).containsExactly("release shelf of apple");
-    assertThat(saga.told()).isInstanceOf(Outcome.Undone.class);
+    assertThat(saga.reported()).isInstanceOf(Outcome.Undone.class);
   }
 
   @Test
@@ -97,15 +97,15 @@ class MigrationTest {
             .then(shop.hold)
             .then(shop.capture)
             .build();
-    Driven<?> saga = Driven.begin(old, ORDER).perform("hold");
+    SagaDriver<?> saga = SagaDriver.begin(old, ORDER).perform("hold");
     crash(saga, v2);
     saga.perform("pay");
     assertThat(shop.did).endsWith("pay 500 EUR");
   }
 
-  @SuppressWarnings("unchecked") // the point of a migration: another input type takes over
-  private static void crash(Driven<?> saga, SagaDefinition<?> with) {
-    ((Driven<Object>) saga).crash(true, (SagaDefinition<Object>) with);
+  @SuppressWarnings("unchecked") // The migration changes the input type.
+  private static void crash(SagaDriver<?> saga, SagaDefinition<?> with) {
+    ((SagaDriver<Object>) saga).crash(true, (SagaDefinition<Object>) with);
   }
 
   @Test
@@ -121,7 +121,7 @@ class MigrationTest {
             .allOf(shop.hold, shop.authorize)
             .then(shop.capture)
             .build();
-    Driven<Shop.Order> saga = Driven.begin(parallel, ORDER).crash(true, v2);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(parallel, ORDER).crash(true, v2);
     assertThat(saga.calls()).containsExactly("authorize");
     saga.reply("authorize", NO);
     assertThat(saga.calls()).as("hold was in flight under version 1").containsExactly("~hold");
@@ -135,7 +135,7 @@ class MigrationTest {
             .then(shop.ship)
             .migrate(Migration.<Shop.Order>from(1).keep("hold", "capture").add("ship"))
             .build();
-    Driven<Shop.Order> saga = Driven.begin(withoutMoney(), ORDER).perform("hold").crash(true, v2);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(withoutMoney(), ORDER).perform("hold").crash(true, v2);
     saga.cancel();
     assertThat(saga.standing().direction())
         .as("not turned back")
@@ -157,11 +157,11 @@ class MigrationTest {
             .then(take)
             .migrate(Migration.<Shop.Order>from(1).keep("hold", "capture").add("authorize"))
             .build();
-    Driven<Shop.Order> before = Driven.begin(withoutMoney(), ORDER).crash(true, v2);
+    SagaDriver<Shop.Order> before = SagaDriver.begin(withoutMoney(), ORDER).crash(true, v2);
     before.ok("hold");
     assertThat(before.calls()).as("in time").containsExactly("authorize");
 
-    Driven<Shop.Order> during = Driven.begin(withoutMoney(), ORDER).perform("hold");
+    SagaDriver<Shop.Order> during = SagaDriver.begin(withoutMoney(), ORDER).perform("hold");
     assertThatThrownBy(() -> during.crash(true, v2))
         .hasMessageContaining("has passed its point of no return, or may have")
         .hasMessageContaining("authorize (compensatable)")
@@ -177,10 +177,10 @@ class MigrationTest {
                     .retire(shop.capture)
                     .retire(shop.ship))
             .build();
-    Driven<Shop.Order> decided = Driven.begin(v1WithShipping(), ORDER).ok("hold").ok("capture");
+    SagaDriver<Shop.Order> decided = SagaDriver.begin(v1WithShipping(), ORDER).ok("hold").ok("capture");
     assertThatThrownBy(() -> decided.crash(true, otherPivot))
         .hasMessageContaining("charge (pivot)");
-    Driven<Shop.Order> turning = Driven.begin(withoutMoney(), ORDER).ok("hold");
+    SagaDriver<Shop.Order> turning = SagaDriver.begin(withoutMoney(), ORDER).ok("hold");
     turning.reply("capture", NO).crash(true, v2);
     assertThat(turning.calls()).as("going back it starts nothing").containsExactly("~hold");
   }
@@ -194,10 +194,10 @@ class MigrationTest {
   }
 
   @Test
-  void a_history_the_migration_does_not_know_is_refused_with_the_difference() {
+  void a_history_with_a_step_that_the_migration_omits_is_rejected() {
     SagaDefinition<Shop.Order> v2 =
         v2().then(shop.authorize).migrate(Migration.<Shop.Order>from(1).keep("authorize")).build();
-    Driven<Shop.Order> saga = Driven.begin(v1, ORDER).perform("hold");
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(v1, ORDER).perform("hold");
     assertThatThrownBy(() -> saga.crash(true, v2))
         .hasMessageContaining("from version 1 to 2 says nothing of [hold]");
   }
@@ -206,19 +206,19 @@ class MigrationTest {
   void a_newer_history_or_changed_steps_under_the_same_version_are_refused() {
     SagaDefinition<Shop.Order> changed =
         SagaDefinition.named("order", 1, Shop.Order.class).then(shop.authorize).build();
-    Driven<Shop.Order> saga = Driven.begin(v1, ORDER).perform("hold");
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(v1, ORDER).perform("hold");
     assertThatThrownBy(() -> saga.crash(true, changed))
         .hasMessageContaining("has run steps [hold]")
         .hasMessageContaining("raise the version");
     SagaDefinition<Shop.Order> v2 = v2().then(shop.hold).then(take).build();
-    Driven<Shop.Order> newer = Driven.begin(v2, ORDER).perform("hold");
+    SagaDriver<Shop.Order> newer = SagaDriver.begin(v2, ORDER).perform("hold");
     assertThatThrownBy(() -> newer.crash(true, v1))
         .hasMessageContaining("follows version 2")
         .hasMessageContaining("version 1 is registered");
   }
 
   @Test
-  void a_migration_that_forgets_or_invents_a_step_is_refused_when_built() {
+  void a_migration_with_a_missing_or_unknown_step_is_rejected_when_built() {
     assertThatThrownBy(
             () ->
                 v2().then(shop.hold)

@@ -12,7 +12,9 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.concurrent.Executors;
 
-/** What the chapter shows of operations. */
+/**
+ * The operations examples that the documentation quotes.
+ */
 final class OperationsExample {
   private OperationsExample() {}
 

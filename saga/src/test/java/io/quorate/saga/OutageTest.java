@@ -18,19 +18,21 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** What an operator reads and does when a participant has failed for a while. */
+/**
+ * Tests the log messages and operator actions after a participant's outage.
+ */
 @Isolated
 class OutageTest extends Running {
   record Receipt(int number) {}
 
-  private final AtomicBoolean isBack = new AtomicBoolean();
+  private final AtomicBoolean isAvailable = new AtomicBoolean();
   private final Step<String, Receipt> pay =
       steps
           .pivot(
               "pay",
               Receipt.class,
               (c, order) -> {
-                if (!isBack.get()) {
+                if (!isAvailable.get()) {
                   throw new IOException("no route for " + order);
                 }
                 return new Receipt(1);
@@ -49,7 +51,7 @@ class OutageTest extends Running {
   }
 
   @Test
-  void a_cause_is_logged_once_with_its_stack_and_each_parking_with_advice() throws Exception {
+  void a_failure_cause_is_logged_once_and_each_parked_saga_is_logged_with_instructions() throws Exception {
     ByteArrayOutputStream log = new ByteArrayOutputStream();
     PrintStream before = System.err;
     System.setErr(new PrintStream(log, true, UTF_8));
@@ -85,7 +87,7 @@ class OutageTest extends Running {
   }
 
   @Test
-  void a_result_given_by_hand_reaches_later_steps() throws Exception {
+  void a_result_supplied_by_an_operator_reaches_later_steps() throws Exception {
     SagaCoordinator sagas = parked("lamp");
     String done = "\"branch\":\"pay\",\"action\":\"TAKE_AS_DONE\",\"result\":";
     assertThat(post(sagas, "resolve/lamp", done + "\"nonsense\","))
@@ -97,9 +99,9 @@ class OutageTest extends Running {
   }
 
   @Test
-  void one_request_retries_all_that_a_filter_accepts() throws Exception {
+  void one_request_retries_all_parked_sagas_that_match_a_filter() throws Exception {
     SagaCoordinator sagas = parked("lamp", "lamps", "desk");
-    isBack.set(true);
+    isAvailable.set(true);
     assertThat(post(sagas, "retry-all?step=pay", "")).startsWith("400");
     assertThat(post(sagas, "retry-all?since=2999-01-01T00:00:00Z", ""))
         .isEqualTo("200 {\"retried\":0}");

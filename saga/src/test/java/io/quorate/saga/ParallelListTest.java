@@ -42,7 +42,7 @@ class ParallelListTest extends LongRunning {
   }
 
   @Test
-  void a_slow_item_occupies_only_its_own_place() {
+  void a_slow_item_occupies_only_one_parallel_slot() {
     TestSagas sagas = run(reserve.parallelism(2), "abcd");
     assertThat(calls).containsExactly("+a", "+b");
     for (int item = 1; item < 4; item++) {

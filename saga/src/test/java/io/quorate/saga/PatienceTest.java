@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Calls that were not sent, or are still in progress, use up no attempt. */
+/**
+ * Tests the retry window ({@code patience}), in which unsent and in-progress calls use no attempts.
+ */
 class PatienceTest {
   private static final Verdict NOT_SENT = Verdict.Unknown.notSent("the circuit breaker is open");
   private static final Verdict IN_PROGRESS = Verdict.Unknown.inProgress("HTTP 409");
@@ -27,8 +29,10 @@ class PatienceTest {
     private static final long serialVersionUID = 1;
   }
 
-  /** Gives the same answer as long as the first attempt is repeated; returns the time that took. */
-  private static Duration repeat(Driven<?> saga, String call, Verdict verdict) {
+  /**
+   * Returns this verdict to each repetition of the first attempt, and returns the elapsed time.
+   */
+  private static Duration repeat(SagaDriver<?> saga, String call, Verdict verdict) {
     Instant began = saga.now();
     int records = saga.records().size();
     while (saga.reply(call, verdict).records().size() == records) {
@@ -40,8 +44,8 @@ class PatienceTest {
     return Duration.between(began, saga.now());
   }
 
-  private Driven<Shop.Order> atAuthorize() {
-    return Driven.begin(shop.inLine(), ORDER).perform("hold");
+  private SagaDriver<Shop.Order> atAuthorize() {
+    return SagaDriver.begin(shop.inLine(), ORDER).perform("hold");
   }
 
   @ParameterizedTest
@@ -56,7 +60,7 @@ class PatienceTest {
       assertThat(saga.wait("the backoff").call("authorize").ref().attempt()).isEqualTo(1);
     }
 
-    saga.perform("authorize").perform("capture").perform("ship").told(Outcome.Done.class);
+    saga.perform("authorize").perform("capture").perform("ship").reported(Outcome.Done.class);
   }
 
   @Test
@@ -66,7 +70,7 @@ class PatienceTest {
     assertThat(repeat(saga, "authorize", NOT_SENT)).isEqualTo(Duration.ofMinutes(1));
 
     assertThat(saga.calls()).containsExactly("~hold");
-    assertThat(saga.ok("~hold").told(Outcome.Undone.class).why()).contains("breaker is open");
+    assertThat(saga.ok("~hold").reported(Outcome.Undone.class).why()).contains("breaker is open");
   }
 
   @Test
@@ -77,14 +81,14 @@ class PatienceTest {
 
     var retriable = atAuthorize().perform("authorize").perform("capture");
     repeat(retriable, "ship", NOT_SENT);
-    assertThat(retriable.told(Outcome.Parked.class).branch()).isEqualTo("ship");
+    assertThat(retriable.reported(Outcome.Parked.class).branch()).isEqualTo("ship");
   }
 
   @Test
   void the_deadline_ends_the_wait_for_a_pivot_that_was_never_sent() {
     var definition =
         shop.named("s").then(shop.hold).then(shop.capture).deadline(Duration.ofSeconds(5)).build();
-    var saga = Driven.begin(definition, ORDER).perform("hold");
+    var saga = SagaDriver.begin(definition, ORDER).perform("hold");
 
     assertThat(repeat(saga, "capture", NOT_SENT)).isEqualTo(Duration.ofSeconds(5));
 
@@ -92,8 +96,8 @@ class PatienceTest {
   }
 
   @Test
-  void a_pivot_that_may_have_been_sent_is_never_taken_for_failed() {
-    List<Function<Driven<Shop.Order>, Driven<Shop.Order>>> histories =
+  void a_pivot_that_may_have_been_sent_is_parked_instead_of_rolled_back() {
+    List<Function<SagaDriver<Shop.Order>, SagaDriver<Shop.Order>>> histories =
         List.of(
             saga -> saga.crash(true),
             saga -> saga.reply("capture", IN_PROGRESS).wait("the backoff"),
@@ -104,7 +108,7 @@ class PatienceTest {
       repeat(saga, "capture", NOT_SENT);
       saga.cancel().wait("the second attempt").reply("capture", NOT_SENT);
 
-      assertThat(saga.told(Outcome.Parked.class).branch()).isEqualTo("capture");
+      assertThat(saga.reported(Outcome.Parked.class).branch()).isEqualTo("capture");
     }
   }
 
@@ -113,15 +117,15 @@ class PatienceTest {
     var saga = atAuthorize();
 
     assertThat(repeat(saga, "authorize", IN_PROGRESS)).isEqualTo(Duration.ofMinutes(1));
-    saga.putAside().wait("the second attempt").reply("authorize", IN_PROGRESS);
+    saga.reload().wait("the second attempt").reply("authorize", IN_PROGRESS);
     saga.wait("the third attempt").reply("authorize", IN_PROGRESS);
 
     assertThat(saga.calls()).containsExactly("~authorize");
   }
 
   @Test
-  void a_compensation_has_the_same_patience_and_then_its_attempts() {
-    var saga = atAuthorize().reply("authorize", Driven.NO);
+  void a_compensation_uses_attempts_only_after_its_retry_window() {
+    var saga = atAuthorize().reply("authorize", SagaDriver.NO);
 
     assertThat(repeat(saga, "~hold", NOT_SENT)).isEqualTo(Duration.ofMinutes(1));
 
@@ -140,10 +144,10 @@ class PatienceTest {
   @Test
   void a_step_sets_its_own_patience() {
     var hasty = shop.hold.patience(Duration.ofSeconds(3));
-    var saga = Driven.begin(shop.named("s").then(hasty).build(), ORDER);
+    var saga = SagaDriver.begin(shop.named("s").then(hasty).build(), ORDER);
 
     assertThat(repeat(saga, "hold", NOT_SENT)).isEqualTo(Duration.ofSeconds(3));
-    saga.told(Outcome.Undone.class);
+    saga.reported(Outcome.Undone.class);
     assertThatIllegalArgumentException()
         .isThrownBy(() -> shop.hold.patience(Duration.ofSeconds(-1)))
         .withMessageContaining("step hold: patience: PT-1S");
@@ -157,7 +161,7 @@ class PatienceTest {
             (c, order) -> {
               throw new CompletionException(new Rejected());
             });
-    var saga = Driven.begin(shop.named("s").then(step).build(), ORDER).perform("pay");
+    var saga = SagaDriver.begin(shop.named("s").then(step).build(), ORDER).perform("pay");
 
     assertThat(saga.wait("the backoff").call("pay").ref().attempt()).isEqualTo(1);
   }

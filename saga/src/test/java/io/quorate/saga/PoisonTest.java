@@ -62,12 +62,12 @@ class PoisonTest extends Running {
   }
 
   @Test
-  void a_call_that_outlives_every_coordinator_is_parked_and_not_undone() throws Exception {
+  void a_call_that_is_in_flight_at_every_crash_is_parked_and_not_compensated() throws Exception {
     SagaCoordinator sagas = opened(SagaCoordinator.open(log, config, hanging));
     sagas.run(hanging, ID, "a million lines", Duration.ZERO);
 
-    for (int life = 1; !isParked(); life++) {
-      awaitCall(life);
+    for (int generation = 1; !isParked(); generation++) {
+      awaitCall(generation);
       // The takeover fences the predecessor, which like a crashed one writes nothing more.
       sagas = opened(SagaCoordinator.open(log, config, hanging));
     }
@@ -80,12 +80,12 @@ class PoisonTest extends Running {
   @Test
   void a_long_call_that_deployments_keep_interrupting_is_not_parked() throws Exception {
     RuntimeConfig patient = config.withCallGrace(Duration.ofMinutes(1));
-    for (int life = 1; life <= 12; life++) {
+    for (int generation = 1; generation <= 12; generation++) {
       try (var sagas = SagaCoordinator.open(log, patient, hanging)) {
-        if (life == 1) {
+        if (generation == 1) {
           sagas.run(hanging, ID, "a long report", Duration.ZERO);
         }
-        awaitCall(life);
+        awaitCall(generation);
       }
     }
 
@@ -95,9 +95,9 @@ class PoisonTest extends Running {
   @ParameterizedTest
   @ValueSource(strings = {"authorize", "~hold"})
   void crashes_cause_growing_backoffs_and_use_up_no_attempt(String call) {
-    var saga = Driven.begin(shop.inLine(), ORDER).perform("hold");
+    var saga = SagaDriver.begin(shop.inLine(), ORDER).perform("hold");
     if (call.equals("~hold")) {
-      saga.reply("authorize", Driven.NO);
+      saga.reply("authorize", SagaDriver.NO);
     }
     assertThat(saga.crash(false).written()).as("one crash costs no write").isEmpty();
     assertThat(saga.crashRepeatedly().written()).containsExactly("STEP");
@@ -106,10 +106,10 @@ class PoisonTest extends Running {
       assertThat(saga.crash(false).calls()).isEmpty();
       assertThat(Duration.between(saga.now(), saga.wakeAt()))
           .isBetween(Duration.ofMillis(500 * seconds), Duration.ofSeconds(seconds));
-      assertThat(saga.putAside().wait("the backoff").call(call).ref().attempt()).isEqualTo(1);
+      assertThat(saga.reload().wait("the backoff").call(call).ref().attempt()).isEqualTo(1);
     }
 
-    assertThat(saga.crash(false).told(Outcome.Parked.class).branch())
+    assertThat(saga.crash(false).reported(Outcome.Parked.class).branch())
         .isEqualTo(call.replace("~", ""));
     saga.resolve(call.replace("~", ""), Resolution.Action.RETRY);
     assertThat(saga.calls()).containsExactly(call);
@@ -117,7 +117,7 @@ class PoisonTest extends Running {
 
   @Test
   void any_response_resets_the_count_and_a_crash_during_the_backoff_does_not_raise_it() {
-    var saga = Driven.begin(shop.inLine(), ORDER).crashRepeatedly().crash(true);
+    var saga = SagaDriver.begin(shop.inLine(), ORDER).crashRepeatedly().crash(true);
     Instant due = saga.wakeAt();
     for (int i = 0; i < 10; i++) {
       assertThat(saga.crash(true).wakeAt()).isEqualTo(due);
@@ -151,9 +151,9 @@ class PoisonTest extends Running {
   @ParameterizedTest
   @MethodSource("unstorable")
   void a_result_that_can_never_be_stored_parks_its_step_after_one_call(Step<String, ?> step) {
-    var saga = Driven.begin(saga(1, step), "lamp").perform(step.name());
+    var saga = SagaDriver.begin(saga(1, step), "lamp").perform(step.name());
 
-    assertThat(saga.told(Outcome.Parked.class).why()).startsWith("the result cannot be stored");
+    assertThat(saga.reported(Outcome.Parked.class).why()).startsWith("the result cannot be stored");
   }
 
   @Test

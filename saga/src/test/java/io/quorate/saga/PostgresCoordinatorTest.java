@@ -29,7 +29,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A coordinator on a real PostgreSQL, its end, and the next one. */
+/**
+ * Tests failover between coordinators on PostgreSQL.
+ */
 @Timeout(300)
 class PostgresCoordinatorTest {
   private static final Duration LEASE = Duration.ofHours(1);
@@ -72,7 +74,9 @@ class PostgresCoordinatorTest {
             .build());
   }
 
-  /** A log whose owner dies before it can give it back. */
+  /**
+   * Returns a log that ignores {@code release}, as if its coordinator had crashed.
+   */
   private static JoinableLog neverReleased(JdbcTransactionLog log) {
     return (JoinableLog)
         Proxy.newProxyInstance(
@@ -92,7 +96,7 @@ class PostgresCoordinatorTest {
 
   @Test
   @Tag("trap-49")
-  void a_start_joined_to_a_commit_is_finished_by_the_next_owner_once_the_lease_has_run_out()
+  void an_enlisted_saga_is_finished_by_the_next_owner_after_the_lease_expires()
       throws Exception {
     execute("create table orders(id varchar primary key)");
     try (var firstLog = log();

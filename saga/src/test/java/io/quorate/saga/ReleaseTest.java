@@ -47,7 +47,7 @@ class ReleaseTest extends Running {
   }
 
   @Test
-  void other_steps_under_the_same_version_leave_a_running_saga_alone() throws Exception {
+  void a_running_saga_is_skipped_if_its_steps_change_without_a_new_version() throws Exception {
     var before = saga(1, hold, pay, ship);
     leaveShipping(before);
     var changes =
@@ -84,7 +84,7 @@ class ReleaseTest extends Running {
   }
 
   @Test
-  void each_new_instance_works_at_once_and_takes_over_when_the_old_one_stops() throws Exception {
+  void a_new_instance_accepts_starts_immediately_and_takes_over_when_the_old_one_stops() throws Exception {
     var saga = saga(1, hold, pay);
     SagaCoordinator old = open(saga);
     for (int release = 0; release < 3; release++) {
@@ -102,7 +102,7 @@ class ReleaseTest extends Running {
   }
 
   @Test
-  void a_second_saga_coordinator_is_refused_and_the_first_goes_on() throws Exception {
+  void a_second_saga_coordinator_is_rejected_and_the_first_keeps_running() throws Exception {
     var saga = saga(1, pay);
     JdbcTransactionLog log = log();
     SagaCoordinator first = opened(SagaCoordinator.open(log, saga));
@@ -113,7 +113,7 @@ class ReleaseTest extends Running {
   }
 
   @Test
-  void an_equal_input_in_other_bytes_is_the_same_start() throws Exception {
+  void an_equal_input_with_a_different_encoding_is_a_repeated_start() throws Exception {
     AtomicInteger nonce = new AtomicInteger();
     Codec<String> salted =
         Codec.of(
@@ -198,8 +198,8 @@ class ReleaseTest extends Running {
     var before =
         saga(1, steps.compensatable("hold", String.class, (c, o) -> "A7", (c, o, was) -> {}), pay);
 
-    var saga = Driven.begin(before, "lamp").perform("hold").crash(true, saga(1, hold, pay));
+    var saga = SagaDriver.begin(before, "lamp").perform("hold").crash(true, saga(1, hold, pay));
 
-    saga.reply("pay", Driven.NO).perform("~hold").told(Outcome.Undone.class);
+    saga.reply("pay", SagaDriver.NO).perform("~hold").reported(Outcome.Undone.class);
   }
 }

@@ -30,8 +30,10 @@ class RenamedStepTest {
         .then(steps.pivot("pay", note));
   }
 
-  /** Rewrites the migration as the releases before the mark stored it, and recovers the saga. */
-  private static void removeMark(Driven<String> saga) throws UnreadableHistoryException {
+  /**
+   * Removes the kept keys from the stored migration, as early releases wrote it, and recovers the saga.
+   */
+  private static void removeMark(SagaDriver<String> saga) throws UnreadableHistoryException {
     for (LogRecord old : List.copyOf(saga.records().subList(1, saga.records().size()))) {
       List<SagaFact> facts =
           FactCodec.decode(old.body(), 0).stream()
@@ -58,9 +60,9 @@ class RenamedStepTest {
 
   @Test
   void action_and_compensation_keep_the_old_name() {
-    var saga = Driven.begin(v1, "lamp").ok("check").crash(true, v2).perform("keep");
+    var saga = SagaDriver.begin(v1, "lamp").ok("check").crash(true, v2).perform("keep");
 
-    saga.crash(true).reply("pay", Driven.NO).perform("~keep");
+    saga.crash(true).reply("pay", SagaDriver.NO).perform("~keep");
 
     assertThat(keys).containsExactly("tx/1#hold/TRY", "tx/1#hold/CANCEL");
     assertThat(CurrentVersion.of(saga.records())).isEqualTo(v2.id());
@@ -70,7 +72,7 @@ class RenamedStepTest {
   void a_step_whose_lazy_result_was_lost_keeps_the_old_name() {
     var lazy = order(1, "hold").durability(Durability.START_DURABLE).build();
 
-    Driven.begin(lazy, "lamp")
+    SagaDriver.begin(lazy, "lamp")
         .ok("check")
         .perform("hold")
         .crash(false, v2)
@@ -83,39 +85,39 @@ class RenamedStepTest {
   @Test
   void after_an_unmarked_migration_the_compensation_parks_and_a_retry_uses_both_names()
       throws Exception {
-    var saga = Driven.begin(v1, "lamp").ok("check").crash(true, v2).ok("keep");
+    var saga = SagaDriver.begin(v1, "lamp").ok("check").crash(true, v2).ok("keep");
     removeMark(saga);
 
-    saga.reply("pay", Driven.NO);
-    assertThat(saga.told(Outcome.Parked.class).why()).contains("as hold or as keep");
+    saga.reply("pay", SagaDriver.NO);
+    assertThat(saga.reported(Outcome.Parked.class).why()).contains("as hold or as keep");
     saga.resolve("keep", Resolution.Action.RETRY).crash(true).perform("~keep").ok("~check");
 
     assertThat(keys).containsExactly("tx/1#keep/CANCEL", "tx/1#hold/CANCEL");
-    assertThat(saga.told()).isInstanceOf(Outcome.Undone.class);
+    assertThat(saga.reported()).isInstanceOf(Outcome.Undone.class);
   }
 
   @Test
   void after_an_unmarked_migration_the_action_is_not_repeated_without_an_operator()
       throws Exception {
-    var saga = Driven.begin(v1, "lamp").ok("check").crash(true, v2);
+    var saga = SagaDriver.begin(v1, "lamp").ok("check").crash(true, v2);
     removeMark(saga);
 
     assertThat(saga.calls()).isEmpty();
     saga.resolve("keep", Resolution.Action.RETRY)
         .perform("keep")
-        .forgetTold()
-        .reply("pay", Driven.NO);
+        .clearReported()
+        .reply("pay", SagaDriver.NO);
 
     assertThat(keys).containsExactly("tx/1#hold/TRY");
-    assertThat(saga.told(Outcome.Parked.class).why()).contains("under each name");
+    assertThat(saga.reported(Outcome.Parked.class).why()).contains("under each name");
   }
 
   @Test
   void a_step_that_was_done_before_an_unmarked_migration_keeps_the_old_name() throws Exception {
-    var saga = Driven.begin(v1, "lamp").ok("check").ok("hold").crash(true, v2);
+    var saga = SagaDriver.begin(v1, "lamp").ok("check").ok("hold").crash(true, v2);
     removeMark(saga);
 
-    saga.reply("pay", Driven.NO).perform("~keep");
+    saga.reply("pay", SagaDriver.NO).perform("~keep");
 
     assertThat(keys).containsExactly("tx/1#hold/CANCEL");
   }
@@ -139,9 +141,9 @@ class RenamedStepTest {
             .migrate(Migration.<String>from(2).keep("check", "pay"))
             .build();
     var saga =
-        Driven.begin(v1, "lamp").ok("check").ok("hold").crash(true, second).crash(true, third);
+        SagaDriver.begin(v1, "lamp").ok("check").ok("hold").crash(true, second).crash(true, third);
 
-    saga.reply("pay", Driven.NO).ok("~check").perform("~hold");
+    saga.reply("pay", SagaDriver.NO).ok("~check").perform("~hold");
 
     assertThat(keys).containsExactly("tx/1#hold/CANCEL");
   }
@@ -155,9 +157,9 @@ class RenamedStepTest {
             .then(v1.steps().get(2))
             .migrate(Migration.<String>from(1).keep("check", "pay").retire(v1.steps().get(1)))
             .build();
-    var saga = Driven.begin(lazy, "lamp").ok("check").perform("hold").crash(false, retiring);
+    var saga = SagaDriver.begin(lazy, "lamp").ok("check").perform("hold").crash(false, retiring);
 
-    saga.ok("check").crash(true).reply("pay", Driven.NO).crash(true).ok("~check").perform("~hold");
+    saga.ok("check").crash(true).reply("pay", SagaDriver.NO).crash(true).ok("~check").perform("~hold");
 
     assertThat(keys).containsExactly("tx/1#hold/TRY", "tx/1#hold/CANCEL");
   }
@@ -170,10 +172,10 @@ class RenamedStepTest {
             .then(v1.steps().get(2))
             .migrate(Migration.<String>from(1).keep("check", "pay").retire(v1.steps().get(1)))
             .build();
-    var saga = Driven.begin(v1, "lamp").ok("check").ok("hold").reply("pay", Driven.NO);
+    var saga = SagaDriver.begin(v1, "lamp").ok("check").ok("hold").reply("pay", SagaDriver.NO);
     saga.reply("~hold", new Verdict.Unknown("timeout")).crash(true, retiring);
 
-    saga.reply("~check", Driven.NO);
+    saga.reply("~check", SagaDriver.NO);
 
     assertThat(saga.records().getLast().kind()).isEqualTo(LogRecord.Kind.PARK);
   }

@@ -450,7 +450,9 @@ abstract class ReplicaScenarios {
   enum Fault {
     /** Nothing reaches the database or the participant any more. */
     KILL,
-    /** All of it stops, and continues after the takeover. */
+    /**
+     * The replica pauses, and resumes after the takeover.
+     */
     FREEZE,
     /** Its statements and their responses are delayed, but it still reaches the participant. */
     SILENCE
@@ -553,7 +555,7 @@ abstract class ReplicaScenarios {
 
   @Test
   @Tag("long")
-  void steps_that_occupy_every_carrier_thread_cost_no_lease() throws Exception {
+  void the_lease_survives_steps_that_occupy_every_carrier_thread() throws Exception {
     CountDownLatch renewals = new CountDownLatch(5);
     Step.Work<String> computing =
         (call, input) -> {

@@ -123,7 +123,7 @@ class RewindTest extends Running {
 
   @ParameterizedTest
   @ValueSource(strings = {"open", "join", "share"})
-  void a_rewind_is_reported_and_tokens_grow_after_its_witness_is_gone(String mode)
+  void a_rewind_is_reported_and_tokens_keep_growing_under_the_next_coordinator(String mode)
       throws Exception {
     coordinator(mode, source, order).close();
     backUp();
@@ -310,7 +310,7 @@ class RewindTest extends Running {
   }
 
   @Test
-  void no_identity_is_drawn_before_a_restore_has_created_the_keys() throws Exception {
+  void no_identity_is_generated_before_a_restore_has_created_the_keys() throws Exception {
     execute("alter table tx_identity drop constraint tx_identity_pkey");
 
     assertThatThrownBy(() -> coordinator("share", source, order))

@@ -46,7 +46,7 @@ class RollbackTest {
                     Optional.of(TRACE)));
         log.append(
             log.acquire("new-release", Duration.ofMinutes(1)),
-            Driven.begin(saga, "lamp").records());
+            SagaDriver.begin(saga, "lamp").records());
       }
       TagsTest.update(database, "update tx_head set changed = 0 where tx = 'expired'");
 
@@ -55,12 +55,12 @@ class RollbackTest {
               .with(
                   Postgres.shared().url(String.valueOf(database.getDatabaseName())),
                   "enlisted",
-                  Driven.TX)
+                  SagaDriver.TX)
               .runSuccessfully();
 
       assertThat(output)
           .as(release.name())
-          .contains("enlisted Done", Driven.TX + " Done", "purged 1");
+          .contains("enlisted Done", SagaDriver.TX + " Done", "purged 1");
       assertThat(TagsTest.update(database, "delete from tx_tag")).isEqualTo(2);
     }
   }
@@ -77,7 +77,7 @@ class RollbackTest {
         log.append(
             epoch,
             List.of(protocol.enlist(new TxId("traced"), input, log.now(), Optional.of(TRACE))));
-        log.append(epoch, Driven.begin(saga, "lamp").crashRepeatedly().crash(true).records());
+        log.append(epoch, SagaDriver.begin(saga, "lamp").crashRepeatedly().crash(true).records());
         var waiting = Running.saga(2, Step.on(String.class).sleep("pause", Duration.ZERO));
         log.append(
             epoch, List.of(waiting.protocol().enlist(new TxId("waiting"), input, log.now())));
@@ -85,10 +85,10 @@ class RollbackTest {
 
       String output =
           Command.java(release.classPath(), RolledBackProcess.class.getName())
-              .with(directory, "traced", Driven.TX)
+              .with(directory, "traced", SagaDriver.TX)
               .runSuccessfully();
 
-      assertThat(output).as(release.name()).contains("traced Done", Driven.TX + " Done");
+      assertThat(output).as(release.name()).contains("traced Done", SagaDriver.TX + " Done");
       try (var log = FileTransactionLog.open(directory)) {
         assertThat(log.read(new TxId("waiting"))).as("a saga with a wait is left alone").hasSize(1);
       }

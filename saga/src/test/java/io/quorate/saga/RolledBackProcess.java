@@ -10,7 +10,9 @@ import java.time.Duration;
 import java.util.List;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** Finishes the sagas in a log; compiled against nothing that the first release lacks. */
+/**
+ * Finishes the sagas in a log. It runs on earlier releases, so it uses only the first release's API.
+ */
 final class RolledBackProcess {
   private RolledBackProcess() {}
 

@@ -13,7 +13,9 @@ import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests of a coordinator on a log in H2; closes what they have opened. */
+/**
+ * Base class for tests of a coordinator on an H2 log. It closes their resources after each test.
+ */
 @Timeout(300)
 abstract class Running {
   static final TxId ID = new TxId("order/1");

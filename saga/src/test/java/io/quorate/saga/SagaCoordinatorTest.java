@@ -30,7 +30,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sagas on a real log in a real directory. */
+/**
+ * Tests the coordinator's public API on a file log.
+ */
 @Timeout(300)
 @Tag("repeat")
 class SagaCoordinatorTest {
@@ -79,7 +81,7 @@ class SagaCoordinatorTest {
   }
 
   @Test
-  void two_who_start_the_same_id_at_once_wait_for_the_same_run() throws Exception {
+  void concurrent_starts_of_the_same_id_wait_for_the_same_run() throws Exception {
     CountDownLatch inside = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     AtomicInteger runs = new AtomicInteger();
@@ -112,7 +114,7 @@ class SagaCoordinatorTest {
   }
 
   @Test
-  void what_is_in_flight_when_the_coordinator_stops_is_finished_by_the_next_one() throws Exception {
+  void the_next_coordinator_finishes_a_saga_that_was_in_flight_at_shutdown() throws Exception {
     CountDownLatch inside = new CountDownLatch(1);
     CompletableFuture<Void> stuck = new CompletableFuture<>();
     AtomicInteger calls = new AtomicInteger();
@@ -192,7 +194,7 @@ class SagaCoordinatorTest {
   }
 
   @Test
-  void cancel_undoes_what_is_under_way() throws Exception {
+  void cancellation_compensates_the_step_in_flight() throws Exception {
     CountDownLatch inside = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     var slow =
@@ -226,7 +228,8 @@ class SagaCoordinatorTest {
             .timeout(Duration.ofMillis(20))
             .retry(Retry.never());
     SagaDefinition<Shop.Order> saga = shop.named("s").then(hang).build();
-    // The compensation has 20 ms too: interrupted on a slow machine, it still ends by itself.
+    // The 20 ms timeout also applies to the compensation. The grace period lets it finish on a
+    // slow machine.
     RuntimeConfig patient = QUICK.withCallGrace(Duration.ofSeconds(30));
     try (var log = FileTransactionLog.open(directory);
         var sagas = SagaCoordinator.open(log, patient, saga)) {
@@ -265,7 +268,7 @@ class SagaCoordinatorTest {
   }
 
   @Test
-  void a_definition_that_is_not_registered_and_a_closed_coordinator_refuse_with_a_reason()
+  void invalid_definitions_and_use_after_close_are_rejected_with_a_reason()
       throws Exception {
     SagaDefinition<Shop.Order> saga = shop.placeOrder();
     try (var log = FileTransactionLog.open(directory)) {
@@ -288,7 +291,7 @@ class SagaCoordinatorTest {
   }
 
   @Test
-  void a_second_coordinator_on_the_log_takes_over_and_the_first_one_says_so() throws Exception {
+  void a_second_coordinator_takes_over_and_fences_the_first() throws Exception {
     SagaDefinition<Shop.Order> saga = shop.placeOrder();
     try (var log = FileTransactionLog.open(directory)) {
       var first = SagaCoordinator.open(log, QUICK.withOwner("first"), saga);
@@ -308,7 +311,9 @@ class SagaCoordinatorTest {
     }
   }
 
-  /** A connection of another database; never touched. */
+  /**
+   * Returns a connection that fails the test if it is used.
+   */
   private static Connection noConnection() {
     return (Connection)
         Proxy.newProxyInstance(

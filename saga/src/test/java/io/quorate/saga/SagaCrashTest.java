@@ -10,7 +10,9 @@ import io.quorate.testkit.crash.Verifies;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Sagas die at every append and every message, and must keep every invariant. */
+/**
+ * Injects crashes at every append and message of a saga, and checks the transaction invariants.
+ */
 @Verifies({
   "INV-tx-A",
   "INV-tx-B",
@@ -31,7 +33,7 @@ class SagaCrashTest {
   @Tag("trap-2")
   @Tag("trap-3")
   @Tag("trap-27")
-  void three_steps_in_line_survive_every_pair_of_faults() {
+  void three_sequential_steps_survive_every_pair_of_faults() {
     report(of(shop.named("line").then(shop.hold).then(pay).then(ship()).build()).exhaust());
   }
 
@@ -41,18 +43,18 @@ class SagaCrashTest {
   }
 
   @Test
-  void the_shops_saga_survives_every_crash_with_every_turn() {
-    report(of(shops()).crashesMax(1).mishapsMax(0).exhaust());
+  void the_order_saga_survives_a_crash_at_every_point() {
+    report(of(orderSaga()).crashesMax(1).mishapsMax(0).exhaust());
   }
 
   @Test
-  void the_shops_saga_survives_every_single_fault() {
-    SagaDefinition<Shop.Order> placeOrder = shops();
+  void the_order_saga_survives_every_single_fault() {
+    SagaDefinition<Shop.Order> placeOrder = orderSaga();
     Shop.Order order = ORDER;
     CrashPoints.of(placeOrder.protocol(), placeOrder.input().encode(order)).faultsMax(1).exhaust();
   }
 
-  private SagaDefinition<Shop.Order> shops() {
+  private SagaDefinition<Shop.Order> orderSaga() {
     return shop.named("shop").allOf(shop.hold, shop.authorize).then(pay).then(ship()).build();
   }
 
@@ -91,7 +93,7 @@ class SagaCrashTest {
   }
 
   @Test
-  void a_wide_saga_survives_crashes_drawn_by_seed() {
+  void a_wide_saga_survives_randomly_sampled_crashes() {
     report(
         of(shop.named("wide")
                 .allOf(shop.hold, shop.authorize, plain("a"), plain("b"), plain("c"))
@@ -105,7 +107,9 @@ class SagaCrashTest {
     return shop.steps.compensatable(name, (c, o) -> {}, (c, o) -> {});
   }
 
-  /** Three attempts: thirty refusals in a row are no other than three, only longer. */
+  /**
+   * Uses three attempts, because the default of thirty would only make the runs longer.
+   */
   private Step<Shop.Order, Void> ship() {
     return shop.steps.retriable("ship", (c, o) -> {}).retry(Retry.forever().attempts(3));
   }

@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How long somebody waits for a saga. */
+/**
+ * Tests the timeout and interruption of a caller that waits for an outcome.
+ */
 @Timeout(300)
 class SagaWaitTest {
   private static final TxId ID = new TxId("order/1");
@@ -46,7 +48,7 @@ class SagaWaitTest {
   }
 
   @Test
-  void a_wait_that_cannot_be_is_refused_before_anything_begins() throws Exception {
+  void an_out_of_range_wait_is_rejected_before_the_saga_starts() throws Exception {
     for (Duration wrong :
         List.of(
             Duration.ofNanos(-1),
@@ -65,17 +67,17 @@ class SagaWaitTest {
   }
 
   @Test
-  void an_interrupted_thread_starts_the_saga_and_waits_for_nothing() throws Exception {
+  void an_interrupted_thread_starts_the_saga_and_returns_immediately() throws Exception {
     Thread.currentThread().interrupt();
-    Outcome<SagaResults> told = sagas.run(saga, ID, ORDER);
+    Outcome<SagaResults> reported = sagas.run(saga, ID, ORDER);
     assertThat(Thread.interrupted()).as("kept").isTrue();
-    assertThat(told).isInstanceOf(Outcome.Pending.class);
+    assertThat(reported).isInstanceOf(Outcome.Pending.class);
     go.countDown();
     assertThat(sagas.run(saga, ID, ORDER)).isInstanceOf(Outcome.Done.class);
   }
 
   @Test
-  void a_coordinator_says_how_it_is() {
+  void a_coordinator_reports_its_state() {
     assertThat(sagas.isRunning()).isTrue();
     assertThat(sagas.state().status()).isEqualTo(CoordinatorState.Status.RUNNING);
     sagas.close();

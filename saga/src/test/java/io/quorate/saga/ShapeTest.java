@@ -13,7 +13,7 @@ class ShapeTest {
   private final Shop shop = new Shop();
 
   @Test
-  void a_compensatable_step_behind_the_pivot_is_refused_and_both_are_named() {
+  void a_compensatable_step_after_the_pivot_is_rejected_with_both_names() {
     assertThatThrownBy(() -> shop.named("s").then(shop.capture).then(shop.hold).build())
         .isInstanceOf(InvalidSagaException.class)
         .hasMessageContaining("compensatable step \"hold\"")
@@ -21,7 +21,7 @@ class ShapeTest {
   }
 
   @Test
-  void a_compensatable_step_beside_the_pivot_is_refused() {
+  void a_compensatable_step_parallel_to_the_pivot_is_rejected() {
     assertThatThrownBy(() -> shop.named("s").allOf(shop.capture, shop.hold).build())
         .isInstanceOf(InvalidSagaException.class)
         .hasMessageContaining("\"hold\"")
@@ -29,7 +29,7 @@ class ShapeTest {
   }
 
   @Test
-  void a_compensatable_step_behind_or_beside_a_retriable_one_is_refused() {
+  void a_compensatable_step_after_or_parallel_to_a_retriable_one_is_rejected() {
     assertThatThrownBy(() -> shop.named("s").then(shop.ship).then(shop.hold).build())
         .isInstanceOf(InvalidSagaException.class)
         .hasMessageContaining("retriable step \"ship\"");
@@ -66,7 +66,7 @@ class ShapeTest {
   }
 
   @Test
-  void steps_that_wait_for_each_other_are_refused() {
+  void a_dependency_cycle_is_rejected() {
     assertThatThrownBy(
             () ->
                 shop.named("s")
@@ -78,7 +78,7 @@ class ShapeTest {
   }
 
   @Test
-  void steps_may_be_added_in_any_order_and_are_listed_in_one_that_can_run() {
+  void steps_may_be_added_in_any_order_and_are_listed_in_topological_order() {
     SagaDefinition<Shop.Order> saga =
         shop.named("s")
             .step(shop.ship, shop.capture)
@@ -91,7 +91,7 @@ class ShapeTest {
   }
 
   @Test
-  void names_and_durations_are_checked_where_they_are_given() {
+  void invalid_names_and_durations_are_rejected_immediately() {
     for (String bad : List.of("", " ", "a b", "a/b", "ä", "-a", "x".repeat(65))) {
       assertThatThrownBy(() -> shop.steps.pivot(bad, (c, o) -> {}))
           .isInstanceOf(IllegalArgumentException.class)
@@ -137,16 +137,16 @@ class ShapeTest {
     assertThat(saga.after("fulfil/pick")).isEqualTo(Set.of("hold"));
     assertThat(saga.after("capture")).isEqualTo(Set.of("fulfil/pack"));
 
-    Driven<Shop.Order> driven = Driven.begin(saga, Shop.ORDER).perform("hold");
+    SagaDriver<Shop.Order> driven = SagaDriver.begin(saga, Shop.ORDER).perform("hold");
     driven.perform("fulfil/pick").crash(true).perform("fulfil/pack");
     assertThat(driven.state().step("fulfil/pack").result())
         .isEqualTo(Codec.string().encode("box for shelf of apple"));
-    driven.reply("capture", Driven.NO);
+    driven.reply("capture", SagaDriver.NO);
     assertThat(driven.calls()).containsExactly("~fulfil/pack");
   }
 
   @Test
-  void a_nested_saga_has_a_name_like_a_step() {
+  void the_name_of_a_nested_saga_is_validated_like_a_step_name() {
     SagaDefinition<Shop.Order> inner = shop.named("inner").then(shop.hold).build();
     for (String bad : List.of("", "a#b", "a/b", "a b", "x".repeat(65))) {
       assertThatThrownBy(() -> shop.named("outer").nested(bad, inner, (c, o) -> o))
@@ -156,7 +156,7 @@ class ShapeTest {
   }
 
   @Test
-  void a_lock_behind_the_point_of_no_return_is_refused() {
+  void a_lock_after_the_point_of_no_return_is_rejected() {
     assertThatThrownBy(
             () ->
                 shop.named("s")

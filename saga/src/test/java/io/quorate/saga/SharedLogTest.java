@@ -43,7 +43,7 @@ class SharedLogTest extends Running {
           .encode();
 
   private final CountDownLatch called = new CountDownLatch(2);
-  private final CountDownLatch goOn = new CountDownLatch(1);
+  private final CountDownLatch proceed = new CountDownLatch(1);
   private final SagaDefinition<String> saga =
       saga(
           1,
@@ -51,7 +51,7 @@ class SharedLogTest extends Running {
               "ship",
               (c, order) -> {
                 called.countDown();
-                goOn.await();
+                proceed.await();
               }));
 
   private TransactionRuntime reservations(TransactionLog log) throws Exception {
@@ -67,7 +67,7 @@ class SharedLogTest extends Running {
               throws InterruptedException {
             if (ref.phase() == Phase.CONFIRM) {
               called.countDown();
-              goOn.await();
+              proceed.await();
             }
             return new Verdict.Ok(new byte[0]);
           }
@@ -79,7 +79,7 @@ class SharedLogTest extends Running {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void each_kind_recovers_its_own_after_a_restart_of_one_or_both(boolean both) throws Exception {
+  void each_coordinator_recovers_its_own_transactions_after_one_or_both_restart(boolean both) throws Exception {
     TransactionLog log = log();
     SagaCoordinator first = opened(SagaCoordinator.open(log, QUICK, saga));
     TransactionRuntime before = reservations(log);
@@ -92,7 +92,7 @@ class SharedLogTest extends Running {
     if (both) {
       first.close();
     }
-    goOn.countDown();
+    proceed.countDown();
     SagaCoordinator sagas = both ? opened(SagaCoordinator.open(log, QUICK, saga)) : first;
     TransactionRuntime after = reservations(log);
     await().until(() -> sagas.operator().unfinished(10).isEmpty());

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A shop's steps that note what they did; shared by the tests. */
+/**
+ * A test fixture with the steps of an order saga. Each step records its calls in {@link #did}.
+ */
 final class Shop {
   record Order(String id, String sku, long cents) {}
 

@@ -104,7 +104,7 @@ class SignalTest extends LongRunning {
 
   @ParameterizedTest
   @EnumSource
-  void of_a_signal_and_a_timeout_one_wins_and_the_sender_learns_which(Setup setup)
+  void a_race_between_a_signal_and_a_timeout_has_one_winner_that_the_sender_sees(Setup setup)
       throws Exception {
     deploy(setup, order);
     for (int i = 0; i < 8; i++) {
@@ -127,7 +127,7 @@ class SignalTest extends LongRunning {
 
   @ParameterizedTest
   @EnumSource
-  void of_a_signal_and_a_cancellation_one_wins_and_both_senders_learn_which(Setup setup)
+  void a_race_between_a_signal_and_a_cancellation_has_one_winner_that_both_callers_see(Setup setup)
       throws Exception {
     deploy(setup, order);
     for (int i = 0; i < 8; i++) {

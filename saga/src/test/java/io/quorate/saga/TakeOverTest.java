@@ -22,7 +22,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Two coordinators that want the same log. */
+/**
+ * Tests two coordinators that compete for the same log.
+ */
 @Timeout(300)
 @Tag("repeat")
 class TakeOverTest {
@@ -30,7 +32,7 @@ class TakeOverTest {
   private final SagaDefinition<Shop.Order> saga = new Shop().placeOrder();
 
   @BeforeEach
-  void name() {
+  void createDatabase() {
     database.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
   }
 
@@ -38,7 +40,9 @@ class TakeOverTest {
     return JdbcTransactionLog.open(JdbcLogConfig.builder(database).createTables(true).build());
   }
 
-  /** What another JVM on this host with this very process id calls itself. */
+  /**
+   * Returns the default owner name of another JVM with the same host name and process ID.
+   */
   private static String ownerInAnotherJvm() throws Exception {
     URL core = RuntimeConfig.class.getProtectionDomain().getCodeSource().getLocation();
     try (var other = new URLClassLoader(new URL[] {core}, ClassLoader.getPlatformClassLoader())) {
@@ -50,7 +54,7 @@ class TakeOverTest {
 
   @Test
   @Tag("trap-31")
-  void of_two_replicas_with_the_defaults_the_second_waits_and_the_first_goes_on() throws Exception {
+  void a_second_instance_with_a_default_owner_name_does_not_displace_the_first() throws Exception {
     RuntimeConfig defaults = RuntimeConfig.defaults().withLease(Duration.ofMinutes(1));
     RuntimeConfig second = defaults.withOwner(ownerInAnotherJvm()).withAcquireWait(Duration.ZERO);
     assertThat(second.owner().split("#")[0]).isEqualTo(defaults.owner().split("#")[0]);
@@ -66,7 +70,7 @@ class TakeOverTest {
   }
 
   @Test
-  void a_name_that_stays_the_same_takes_the_log_back_at_once() throws Exception {
+  void an_instance_with_the_same_owner_name_takes_over_immediately() throws Exception {
     CountDownLatch stopped = new CountDownLatch(1);
     RuntimeConfig stable =
         RuntimeConfig.defaults()

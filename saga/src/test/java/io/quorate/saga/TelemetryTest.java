@@ -51,7 +51,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a trace shows of sagas on a real log, by a real SDK. */
+/**
+ * Tests the traces of sagas with the OpenTelemetry SDK.
+ */
 @Timeout(300)
 @Tag("repeat")
 class TelemetryTest {
@@ -91,7 +93,9 @@ class TelemetryTest {
     }
   }
 
-  /** Runs a saga as somebody does who has a span of their own. */
+  /**
+   * Runs a saga inside a caller's span, and returns that span.
+   */
   private SpanData callerOf(SagaCoordinator sagas, SagaDefinition<Shop.Order> saga)
       throws Exception {
     Span caller = tracer.spanBuilder("POST /orders").startSpan();
@@ -129,7 +133,7 @@ class TelemetryTest {
   }
 
   @Test
-  void the_caller_the_saga_its_attempts_and_their_own_work_are_one_tree() throws Exception {
+  void the_spans_of_the_caller_the_saga_and_its_attempts_form_one_tree() throws Exception {
     var first =
         shop.steps
             .compensatable("first", (c, o) -> work(c, "sql 1"), (c, o) -> work(c, "undo 1"))
@@ -174,7 +178,7 @@ class TelemetryTest {
   }
 
   @Test
-  void what_an_http_participant_is_sent_names_the_step_that_calls_it() throws Exception {
+  void an_http_participant_receives_the_traceparent_of_the_calling_step() throws Exception {
     List<String> sent = new CopyOnWriteArrayList<>();
     ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     HttpServer server =

@@ -32,8 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Prints the cost of backlogs and replies on PostgreSQL, with default settings. Compared subjects
- * take turns.
+ * Prints the cost of backlogs and replies on PostgreSQL, with default settings. The runs of compared configurations are interleaved.
  */
 @Tag("long")
 @Timeout(900)

@@ -22,13 +22,13 @@ class WaitingForTest extends Running {
 
   @Test
   void the_records_alone_name_the_compensations_in_flight() {
-    var parallel = Driven.begin(shop.placeOrder(), ORDER).perform("hold").perform("authorize");
-    parallel.reply("capture", Driven.NO);
+    var parallel = SagaDriver.begin(shop.placeOrder(), ORDER).perform("hold").perform("authorize");
+    parallel.reply("capture", SagaDriver.NO);
     assertThat(waitingFor(parallel.read().outcome()))
         .containsExactlyInAnyOrder("hold", "authorize");
 
-    var inLine = Driven.begin(shop.inLine(), ORDER).perform("hold").perform("authorize");
-    inLine.reply("capture", Driven.NO);
+    var inLine = SagaDriver.begin(shop.inLine(), ORDER).perform("hold").perform("authorize");
+    inLine.reply("capture", SagaDriver.NO);
     assertThat(waitingFor(inLine.read().outcome())).containsExactly("authorize");
     assertThat(waitingFor(inLine.ok("~authorize").read().outcome())).containsExactly("hold");
   }

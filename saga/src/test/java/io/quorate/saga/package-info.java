@@ -1,4 +1,6 @@
-/** Tests of sagas: the pure protocol by exact records and effects, then real logs. */
+/**
+ * Tests of sagas: of the state machine's records and effects, and of coordinators on real logs.
+ */
 @NullMarked
 package io.quorate.saga;
 

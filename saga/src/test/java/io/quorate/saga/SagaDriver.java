@@ -26,11 +26,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One saga driven by hand through its pure protocol: no log, no thread, no clock but the one moved
- * by {@link #pass}. Names in what it returns are {@code step} for an action and {@code ~step} for a
- * compensation.
+ * Drives one saga through its state machine, without a log or threads and with a simulated clock. Calls are named {@code step} for an action and {@code ~step} for a compensation.
  */
-final class Driven<I> {
+final class SagaDriver<I> {
   static final TxId TX = new TxId("tx/1");
   static final Verdict OK = new Verdict.Ok(new byte[0]);
   static final Verdict NO = new Verdict.No("no");
@@ -38,8 +36,8 @@ final class Driven<I> {
 
   private SagaProtocol<I> protocol;
   private final List<LogRecord> history = new ArrayList<>();
-  private final Map<String, Call> out = new TreeMap<>();
-  private final List<Outcome<byte[]>> told = new ArrayList<>();
+  private final Map<String, Call> inFlight = new TreeMap<>();
+  private final List<Outcome<byte[]>> reported = new ArrayList<>();
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
   private long epoch = 1;
   private boolean isSuspect;
@@ -52,7 +50,7 @@ final class Driven<I> {
   private SagaState<I> state;
   private List<LogRecord> written = List.of();
 
-  private Driven(SagaDefinition<I> definition, I input, Map<String, TxId> busy) {
+  private SagaDriver(SagaDefinition<I> definition, I input, Map<String, TxId> busy) {
     protocol = new SagaProtocol<>(definition);
     this.busy = busy;
     Transition<SagaState<I>> begun =
@@ -61,60 +59,68 @@ final class Driven<I> {
     settle(begun);
   }
 
-  static <I> Driven<I> begin(SagaDefinition<I> definition, I input) {
-    return new Driven<>(definition, input, Map.of());
+  static <I> SagaDriver<I> begin(SagaDefinition<I> definition, I input) {
+    return new SagaDriver<>(definition, input, Map.of());
   }
 
-  static <I> Driven<I> begin(SagaDefinition<I> definition, I input, Map<String, TxId> busy) {
-    return new Driven<>(definition, input, busy);
+  static <I> SagaDriver<I> begin(SagaDefinition<I> definition, I input, Map<String, TxId> busy) {
+    return new SagaDriver<>(definition, input, busy);
   }
 
   private Epoch epoch() {
     return new Epoch("me", epoch);
   }
 
-  /** The calls that are out. */
+  /**
+   * Returns the names of the calls in flight.
+   */
   Set<String> calls() {
-    return out.keySet();
+    return inFlight.keySet();
   }
 
   Call call(String name) {
-    Call call = out.get(name);
-    assertThat(call).as("call %s among %s", name, out.keySet()).isNotNull();
+    Call call = inFlight.get(name);
+    assertThat(call).as("call %s among %s", name, inFlight.keySet()).isNotNull();
     return java.util.Objects.requireNonNull(call);
   }
 
-  /** The call that is out is answered so. */
-  Driven<I> reply(String name, Verdict verdict) {
+  /**
+   * Completes a call in flight with this verdict, without running the step's code.
+   */
+  SagaDriver<I> reply(String name, Verdict verdict) {
     Call call = call(name);
-    out.remove(name);
+    inFlight.remove(name);
     return take(new Input.Reply(call, verdict, now));
   }
 
-  Driven<I> ok(String name) {
+  SagaDriver<I> ok(String name) {
     return reply(name, OK);
   }
 
-  /** The real action or compensation runs and its verdict is delivered. */
-  Driven<I> perform(String name) {
+  /**
+   * Runs the step's action or compensation, and delivers its verdict.
+   */
+  SagaDriver<I> perform(String name) {
     return reply(name, protocol.perform(state, call(name)));
   }
 
-  Driven<I> take(Input input) {
+  SagaDriver<I> take(Input input) {
     settle(protocol.step(state, input, busy));
     return this;
   }
 
-  Driven<I> cancel() {
+  SagaDriver<I> cancel() {
     return take(new Input.Cancel("changed my mind", now));
   }
 
-  Driven<I> resolve(String step, Resolution.Action action) {
+  SagaDriver<I> resolve(String step, Resolution.Action action) {
     return take(new Input.Resolve(new Resolution(step, action, "ann", "ticket 88"), now));
   }
 
-  /** Time passes, and the saga is woken if it asked for that. */
-  Driven<I> pass(Duration duration) {
+  /**
+   * Advances the clock, and fires the saga's timer if it is due.
+   */
+  SagaDriver<I> pass(Duration duration) {
     now = now.plus(duration);
     if (wakeAt != null && !wakeAt.isAfter(now)) {
       wakeAt = null;
@@ -123,35 +129,39 @@ final class Driven<I> {
     return this;
   }
 
-  /** Time passes, and nobody wakes the saga. */
-  Driven<I> passUnnoticed(Duration duration) {
+  /**
+   * Advances the clock without firing the saga's timer.
+   */
+  SagaDriver<I> passWithoutTick(Duration duration) {
     now = now.plus(duration);
     return this;
   }
 
-  /** Time passes up to when the saga asked to be woken. */
-  Driven<I> wait(String why) {
+  /**
+   * Advances the clock to the saga's timer, and fires it.
+   */
+  SagaDriver<I> wait(String why) {
     assertThat(wakeAt).as(why).isNotNull();
     return pass(Duration.between(now, wakeAt));
   }
 
-  Driven<I> busyLocks(Map<String, TxId> locks) {
+  SagaDriver<I> busyLocks(Map<String, TxId> locks) {
     busy = locks;
     return this;
   }
 
   /**
-   * The coordinator dies; the next one finds all records, or all up to the last that was fsynced.
+   * Simulates a crash and recovery. Trailing {@code LAZY} records are lost unless {@code lazySurvive}.
    */
-  Driven<I> crash(boolean lazySurvive) {
+  SagaDriver<I> crash(boolean lazySurvive) {
     return crash(lazySurvive, protocol);
   }
 
-  Driven<I> crash(boolean lazySurvive, SagaDefinition<I> with) {
+  SagaDriver<I> crash(boolean lazySurvive, SagaDefinition<I> with) {
     return crash(lazySurvive, new SagaProtocol<>(with));
   }
 
-  private Driven<I> crash(boolean lazySurvive, SagaProtocol<I> with) {
+  private SagaDriver<I> crash(boolean lazySurvive, SagaProtocol<I> with) {
     if (!lazySurvive) {
       while (history.getLast().force() == LogRecord.Force.LAZY) {
         history.removeLast();
@@ -159,28 +169,30 @@ final class Driven<I> {
     }
     epoch++;
     protocol = with;
-    out.clear();
-    told.clear();
+    inFlight.clear();
+    reported.clear();
     wakeAt = null;
-    return takeUp();
+    return recover();
   }
 
   /** As {@link #crash}, for a saga that has outlived several coordinators without progress. */
-  Driven<I> crashRepeatedly() {
+  SagaDriver<I> crashRepeatedly() {
     isSuspect = true;
     crash(false);
     isSuspect = false;
     return this;
   }
 
-  /** The same coordinator forgets the saga and reads it again, as it does with one that sleeps. */
-  Driven<I> putAside() {
-    assertThat(out).as("nothing is out").isEmpty();
+  /**
+   * Evicts the saga and reloads it under the same epoch.
+   */
+  SagaDriver<I> reload() {
+    assertThat(inFlight).as("nothing is out").isEmpty();
     wakeAt = null;
-    return takeUp();
+    return recover();
   }
 
-  private Driven<I> takeUp() {
+  private SagaDriver<I> recover() {
     try {
       settle(
           isSuspect
@@ -196,7 +208,9 @@ final class Driven<I> {
     return new Recovery(history, epoch(), now, lastEpoch != epoch);
   }
 
-  /** Where the saga stands for somebody who reads its records now. */
+  /**
+   * Returns the standing that is derived from the records alone.
+   */
   Standing read() {
     try {
       return protocol.standing(recovery());
@@ -217,20 +231,22 @@ final class Driven<I> {
       switch (effect) {
         case Effect.Start(Call call) -> {
           String name = (call.ref().phase() == Phase.CANCEL ? "~" : "") + call.ref().branch();
-          assertThat(out.put(name, call)).as("call %s is out already", name).isNull();
+          assertThat(inFlight.put(name, call)).as("call %s is out already", name).isNull();
           assertThat(call.ref().epoch().number()).isEqualTo(epoch);
         }
         case Effect.WakeAt(Instant at) -> wakeAt = at;
         case Effect.GoOn unknown -> throw new AssertionError("a saga has no use for this");
-        case Effect.Answer(Outcome<byte[]> outcome) -> told.add(outcome);
+        case Effect.Answer(Outcome<byte[]> outcome) -> reported.add(outcome);
         case Effect.Emit e -> {}
       }
     }
   }
 
-  /** The kinds of the last transition's records, a {@code ?} behind those that need no fsync. */
+  /**
+   * Returns the kinds of the last transition's records, with {@code ?} appended to {@code LAZY} ones.
+   */
   List<String> written() {
-    return written.stream().map(Driven::kind).toList();
+    return written.stream().map(SagaDriver::kind).toList();
   }
 
   private static String kind(LogRecord record) {
@@ -238,7 +254,7 @@ final class Driven<I> {
   }
 
   List<String> history() {
-    return history.stream().map(Driven::kind).toList();
+    return history.stream().map(SagaDriver::kind).toList();
   }
 
   List<LogRecord> records() {
@@ -253,21 +269,25 @@ final class Driven<I> {
     return history.stream().filter(r -> r.force() == LogRecord.Force.FORCED).count();
   }
 
-  /** What callers were told since the last crash; at most one thing. */
-  @Nullable Outcome<byte[]> told() {
-    assertThat(told.size()).as("told %s", told).isLessThanOrEqualTo(1);
-    return told.isEmpty() ? null : told.getFirst();
+  /**
+   * Returns the only outcome reported since the last crash, or {@code null} if there is none.
+   */
+  @Nullable Outcome<byte[]> reported() {
+    assertThat(reported.size()).as("told %s", reported).isLessThanOrEqualTo(1);
+    return reported.isEmpty() ? null : reported.getFirst();
   }
 
-  /** The only thing callers were told, which must be of this kind. */
-  <T> T told(Class<T> kind) {
-    Outcome<byte[]> outcome = told();
+  /**
+   * Returns the reported outcome, and asserts its type.
+   */
+  <T> T reported(Class<T> kind) {
+    Outcome<byte[]> outcome = reported();
     assertThat(outcome).isInstanceOf(kind);
     return kind.cast(java.util.Objects.requireNonNull(outcome));
   }
 
-  Driven<I> forgetTold() {
-    told.clear();
+  SagaDriver<I> clearReported() {
+    reported.clear();
     return this;
   }
 
