@@ -22,7 +22,9 @@ final class ConfiguredPolicies implements Policies {
   private static final String PREFIX = "quorate.policies";
   private static final int IMPLICIT_MAX = 1_000;
 
-  /** For a service without properties. The step has a timeout, and a shorter one could undo it. */
+  /**
+   * The policy of a service without properties. Its timeout is effectively unlimited, so that only the step's own timeout applies.
+   */
   private static final PolicyConfig IMPLICIT =
       PolicyConfig.builder().timeout(Duration.ofDays(1)).build();
 

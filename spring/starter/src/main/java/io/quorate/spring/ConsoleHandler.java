@@ -20,7 +20,8 @@ record ConsoleHandler(TxConsole console, String path) implements HttpRequestHand
     String uri = request.getRequestURI();
     int start = uri.indexOf(path, request.getContextPath().length());
     if (start < 0) {
-      response.sendError(404); // Another spelling, which a security rule may have missed.
+      // The path is encoded differently, so a security rule may have missed it.
+      response.sendError(404);
       return;
     }
     int end = start + path.length();

@@ -10,7 +10,9 @@ import java.util.stream.Stream;
 /** The context's saga definitions, with the options of {@code quorate.sagas} applied. */
 record SagaDefinitions(List<SagaDefinition<?>> all, QuorateProperties properties) {
 
-  /** Returns the definitions to register, after checking that they outlast no barrier. */
+  /**
+   * Returns the definitions to register, after checking that none can exceed the barrier's retention.
+   */
   SagaDefinition<?>[] configured() {
     List<SagaDefinition<?>> configured = new ArrayList<>();
     for (SagaDefinition<?> saga : all) {

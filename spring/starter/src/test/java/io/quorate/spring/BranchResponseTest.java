@@ -23,7 +23,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** Only the barrier decides what a coordinator hears from a {@link Bank}. */
+/**
+ * Tests that the responses of a {@link Bank} always agree with its barrier.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(300)
 class BranchResponseTest {

@@ -50,7 +50,7 @@ class H2ModesTest {
         "PostgreSQL",
         "PostgreSQL;DATABASE_TO_LOWER=TRUE;DEFAULT_NULL_ORDERING=HIGH"
       })
-  void a_mode_works_or_is_rejected_at_once(String mode) throws Exception {
+  void a_mode_works_or_is_rejected_immediately(String mode) throws Exception {
     var source = new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";MODE=" + mode);
     Barrier barrier = Barrier.h2();
     var approval = Step.on(String.class).await("approval", String.class, Duration.ofDays(1));

@@ -54,7 +54,9 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The coordinators in the life of a context and of its transactions. */
+/**
+ * Tests how the coordinators follow the application context's lifecycle and Spring's transactions.
+ */
 @Timeout(300)
 class SagasTest {
   private static final Steps<String> STEPS = Step.on(String.class);

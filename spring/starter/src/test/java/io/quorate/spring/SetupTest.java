@@ -37,7 +37,9 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Mistakes in an application's setup end its start with an explanation. */
+/**
+ * Tests that setup mistakes fail the application's start with an explanation.
+ */
 @Timeout(300)
 class SetupTest {
   private final Applications applications = new Applications();

@@ -10,7 +10,9 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 
-/** Questions about the application's data source. */
+/**
+ * Looks up and inspects the application's data sources.
+ */
 public final class Databases {
   /** The SQL states of PostgreSQL, H2 and MariaDB. */
   private static final Set<String> NO_TABLE = Set.of("42P01", "42S02", "42S03", "42S04");

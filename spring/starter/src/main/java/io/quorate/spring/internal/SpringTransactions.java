@@ -21,11 +21,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
 
 /**
- * Tells whether a Spring transaction can still be joined.
- *
- * <p>Spring's own state cannot: during the callbacks after a commit, the transaction still looks
- * active and its connection is still bound, but no commit follows. A connection can also be bound
- * without any transaction of its own. This class therefore listens to the transaction managers.
+ * Determines whether a Spring transaction can still be joined.
+ * 
+ * <p>Spring's own state is not sufficient: during the callbacks after a commit, the transaction still looks active and its connection is still bound, but no commit follows, so a start that joined it could be lost. A connection can also be bound without a transaction. This class therefore listens to the transaction managers.
  */
 public final class SpringTransactions implements BeanPostProcessor, PriorityOrdered {
   private static final ThreadLocal<Map<ConnectionHolder, Progress>> OWNERS =
@@ -45,7 +43,9 @@ public final class SpringTransactions implements BeanPostProcessor, PriorityOrde
         }
       };
 
-  /** Learns of the end of one transaction before any of the application's callbacks. */
+  /**
+   * Records the end of one transaction before any of the application's callbacks run.
+   */
   private static final class Progress implements TransactionSynchronization, PriorityOrdered {
     final List<TransactionSynchronization> followers = new ArrayList<>();
     boolean hasEnded;

@@ -74,7 +74,7 @@ final class AdviceOrder {
   }
 
   /**
-   * A step's own call has no response to check, so an outer aspect must not hide a failure from it.
+   * Rethrows a failure that an aspect outside the barrier has swallowed. A step that calls the method directly has no HTTP response to check, and would otherwise count as successful.
    */
   private static @Nullable Object requireDecided(MethodInvocation call) throws Throwable {
     Object result = call.proceed();
@@ -86,8 +86,8 @@ final class AdviceOrder {
   }
 
   /**
-   * Begins an attempt. A failure is thrown in place of the method, once all aspects have admitted
-   * it.
+   * Begins an attempt.
+   * @param failure if not {@code null}, it is thrown instead of running the method, after all aspects have been entered
    */
   static void begin(MethodInvocation call, @Nullable Exception failure) {
     ((ProxyMethodInvocation) call).setUserAttribute(ENDING, null);
@@ -103,7 +103,9 @@ final class AdviceOrder {
     return new DefaultPointcutAdvisor(BRANCHES, advice);
   }
 
-  /** An aspect that turns failures into return values must not get half of the work committed. */
+  /**
+   * Rethrows a failure that an aspect inside the barrier has turned into a return value, so that the method's partial work is rolled back instead of committed.
+   */
   private static @Nullable Object requireReturned(MethodInvocation call, BranchMethods methods)
       throws Throwable {
     ProxyMethodInvocation invocation = (ProxyMethodInvocation) call;

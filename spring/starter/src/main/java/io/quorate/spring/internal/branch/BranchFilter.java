@@ -41,7 +41,7 @@ record BranchFilter(BranchRoutes routes) implements Filter {
     exchange.isErrorPage |=
         request.getDispatcherType() == DispatcherType.ERROR
             && ((HttpServletResponse) response).getStatus() >= 400;
-    // A forward or an asynchronous dispatch brings the response of the first one along.
+    // A forward or an asynchronous dispatch reuses the wrapper of the original dispatch.
     HeldResponse earlier = WebUtils.getNativeResponse(response, HeldResponse.class);
     HeldResponse held =
         earlier != null
@@ -52,7 +52,8 @@ record BranchFilter(BranchRoutes routes) implements Filter {
     try {
       chain.doFilter(request, earlier == null ? held : response);
     } finally {
-      BranchRoutes.Kind unused = exchange.route(); // An error page has another path.
+      // Caches the route now, because a later error dispatch has a different path.
+      BranchRoutes.Kind unused = exchange.route();
     }
     if (held.isFinal()) {
       return;

@@ -15,7 +15,7 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 
-/** Identifies the call to a {@link Branch} method, and reports the barrier's decision. */
+/** Identifies the call to a {@link io.quorate.spring.Branch} method, and reports the barrier's decision. */
 record BranchInterceptor(
     BranchMethods methods, Supplier<BranchRunners> runners, Supplier<Request> request)
     implements MethodInterceptor {
@@ -32,7 +32,9 @@ record BranchInterceptor(
     /** Lets the request prepare a call before it runs, and read its result afterwards. */
     default void track(BranchCall call) {}
 
-    /** Has {@code response} sent if this very exception leaves the handler, and returns it. */
+    /**
+     * Registers the response to send if this exception leaves the handler, and returns the exception.
+     */
     default RuntimeException reject(RuntimeException reason, HttpVerdicts.Response response) {
       return reason;
     }

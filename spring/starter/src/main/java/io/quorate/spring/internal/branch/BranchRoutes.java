@@ -27,14 +27,16 @@ import org.springframework.web.servlet.HandlerMapping;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
 import org.springframework.web.util.ServletRequestPathUtils;
 
-/** Tells whether a request is for a {@link Branch} method. Thread-safe. */
+/**
+ * Determines whether a request is for a {@link Branch} method. Thread-safe.
+ */
 final class BranchRoutes {
   /** How a route is related to the barrier. */
   enum Kind {
     /** The controller's method has the annotation. */
     BRANCH,
     /**
-     * A step's change that may be meant for a branch: the controller depends on one, or is missing.
+     * A modifying request from a step, whose controller is missing or depends on a bean with a {@link Branch} method.
      */
     INDIRECT,
     OTHER
@@ -57,7 +59,9 @@ final class BranchRoutes {
     return isFromStep(request) && SingleUse.isChange(request.getMethod());
   }
 
-  /** With lazy initialization, the first request from a step precedes its bean. */
+  /**
+   * Returns whether a request may need the check. A request from a step always may, because with lazy initialization its bean has not necessarily been inspected yet.
+   */
   boolean mayConcern(HttpServletRequest request) {
     return !methods.isEmpty() || isFromStep(request);
   }

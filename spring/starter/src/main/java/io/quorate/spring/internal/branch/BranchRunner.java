@@ -23,14 +23,16 @@ import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Runs a {@link Branch} method and the barrier in one Spring transaction. */
+/** Runs a {@link io.quorate.spring.Branch} method and the barrier in one Spring transaction. */
 record BranchRunner(
     Barrier barrier,
     DataSource dataSource,
     PlatformTransactionManager manager,
     StoredResults results) {
 
-  /** Takes what ends the method past the barrier, so that the whole transaction rolls back. */
+  /**
+   * Carries the method's failure through the barrier, so that the whole transaction rolls back.
+   */
   private static final class Rollback extends RuntimeException {
     private static final long serialVersionUID = 1;
 

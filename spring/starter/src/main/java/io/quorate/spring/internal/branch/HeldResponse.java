@@ -34,7 +34,9 @@ final class HeldResponse extends HttpServletResponseWrapper {
   private boolean isFinal;
   private @Nullable String errorMessage;
 
-  /** Asks {@code needsCheck} with the status before anything is sent. */
+  /**
+   * Wraps a response. It is buffered if {@code needsCheck} accepts its status before anything is sent.
+   */
   HeldResponse(HttpServletResponse target, IntPredicate needsCheck) {
     super(target);
     this.target = target;

@@ -56,7 +56,9 @@ final class StoredResults {
     return status(result) / 100 == 2;
   }
 
-  /** Returns the refusal that a coordinator would take an unsuccessful result for. */
+  /**
+   * Converts a result with status 409 to a refusal, and returns {@code null} for any other.
+   */
   static @Nullable Refusal refusal(Object result) {
     if (status(result) != 409) {
       return null;
@@ -73,7 +75,9 @@ final class StoredResults {
     return HAS_WEB && result instanceof ProblemDetail problem ? problem.getStatus() : 200;
   }
 
-  /** The stored form of one return type. No bytes stand for {@code null}. */
+  /**
+   * The stored form of one return type. An empty array represents {@code null}.
+   */
   class Form {
     private final Class<?> type;
     private final Supplier<Codec<Object>> codec;

@@ -34,10 +34,11 @@ final class RestTemplateSteps {
   static Object adapt(Object bean) {
     var template = (org.springframework.web.client.RestTemplate) bean;
     var interceptors = new ArrayList<>(template.getInterceptors());
-    template.getInterceptors().clear(); // Otherwise the factory comes back wrapped in them.
+    // With interceptors, getRequestFactory would return a wrapper.
+    template.getInterceptors().clear();
     ClientHttpRequestFactory usual = template.getRequestFactory();
     template.getInterceptors().addAll(interceptors);
-    if (usual != null) { // A mock has none.
+    if (usual != null) { // A mocked template has no factory.
       var forSteps =
           new InterceptingClientHttpRequestFactory(
               usual,

@@ -31,7 +31,9 @@ public record ServiceInterceptor(Supplier<Locator> locator, Supplier<Guard> guar
 
   /** Finds the instances of a service. */
   public interface Locator {
-    /** Knows no service. */
+    /**
+     * Resolves no service name.
+     */
     Locator NONE = url -> List.of();
 
     /** Returns the URLs to try, in order, or none if the host is not a known service. */
