@@ -18,11 +18,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,14 +28,6 @@ import org.jspecify.annotations.Nullable;
  * last one that leaves releases the log. Thread-safe.
  */
 public final class SharedEpoch {
-  /**
-   * Coordinators are opened without knowing of each other, so only the JVM can bring them together.
-   */
-  private static final Set<SharedEpoch> OPEN = ConcurrentHashMap.newKeySet();
-
-  /** Guards {@link #OPEN} and the users of each; never held while a log is called. */
-  private static final ReentrantLock USERS = new ReentrantLock();
-
   private final TransactionLog storage;
   private final String owner;
   private final ReentrantLock joining = new ReentrantLock();
@@ -50,9 +40,6 @@ public final class SharedEpoch {
   private volatile Duration lease = Duration.ZERO;
   private volatile boolean isSuperseded;
 
-  /** Members, and callers that are about to become one. */
-  private int users;
-
   /** The log is healthy, but another coordinator of this JVM runs the same kind on it. */
   public static final class InUseException extends IllegalStateException {
     private static final long serialVersionUID = 1;
@@ -62,7 +49,7 @@ public final class SharedEpoch {
     }
   }
 
-  private SharedEpoch(TransactionLog storage, String owner) {
+  SharedEpoch(TransactionLog storage, String owner) {
     this.storage = storage;
     this.owner = owner;
   }
@@ -76,7 +63,7 @@ public final class SharedEpoch {
     TransactionLog log = setup.log();
     RuntimeConfig config = setup.config();
     while (true) {
-      SharedEpoch shared = use(log.unwrapped(), config);
+      SharedEpoch shared = EpochRegistry.retain(log.unwrapped(), config);
       Tenure tenure = null;
       shared.joining.lock();
       try {
@@ -88,7 +75,7 @@ public final class SharedEpoch {
       } finally {
         shared.joining.unlock();
         if (tenure == null) {
-          shared.unuse(setup);
+          shared.release(setup);
         }
       }
     }
@@ -99,7 +86,6 @@ public final class SharedEpoch {
     SharedEpoch shared = new SharedEpoch(setup.log(), epoch.owner());
     shared.epoch = epoch;
     shared.lease = setup.config().lease();
-    shared.users = 1;
     return shared;
   }
 
@@ -120,52 +106,19 @@ public final class SharedEpoch {
     return all;
   }
 
-  @SuppressWarnings("ReferenceEquality") // A log is a resource, not a value.
-  private static SharedEpoch use(TransactionLog storage, RuntimeConfig config) {
-    USERS.lock();
-    try {
-      SharedEpoch shared =
-          OPEN.stream()
-              .filter(each -> each.storage == storage && !each.isSuperseded)
-              .findAny()
-              .orElseGet(() -> new SharedEpoch(storage, ownerFor(config)));
-      OPEN.add(shared);
-      shared.users++;
-      return shared;
-    } finally {
-      USERS.unlock();
-    }
-  }
-
-  /** Two log objects may lead to one database: under one name each would take it from the other. */
-  private static String ownerFor(RuntimeConfig config) {
-    Set<String> taken = OPEN.stream().map(each -> each.owner).collect(Collectors.toSet());
-    String name = config.owner();
-    for (int number = 2; isDefault(config) && taken.contains(name); number++) {
-      name = config.owner() + "/" + number;
-      name = name.substring(Math.max(0, name.length() - Epoch.OWNER_LENGTH_MAX));
-    }
-    return name;
-  }
-
-  private static boolean isDefault(RuntimeConfig config) {
-    return config.owner().equals(RuntimeConfig.defaults().owner());
-  }
-
   /**
    * Returns whether the holder is a coordinator of this JVM with a default owner name, in which case waiting for its lease to expire is pointless.
    */
   public static boolean isHeldHere(EpochHeldException held, RuntimeConfig config) {
-    return isDefault(config)
+    return EpochRegistry.hasDefaultOwner(config)
         && held.holder().startsWith(config.owner())
-        && OPEN.stream().anyMatch(each -> each.epoch.owner().equals(held.holder()));
+        && EpochRegistry.open().anyMatch(each -> each.epoch.owner().equals(held.holder()));
   }
 
   /** Returns whether coordinators of other kinds hold this very log object alone. */
-  @SuppressWarnings("ReferenceEquality") // A log is a resource, not a value.
   public static boolean isHeldByOtherKinds(TransactionLog log, Set<String> families) {
-    return OPEN.stream()
-        .filter(each -> each.storage == log.unwrapped() && !each.members.isEmpty())
+    return EpochRegistry.open()
+        .filter(each -> each.isOn(log.unwrapped()) && !each.members.isEmpty())
         .anyMatch(each -> families.stream().allMatch(family -> each.of(family).isEmpty()));
   }
 
@@ -190,12 +143,25 @@ public final class SharedEpoch {
     if (wanted.stream().allMatch(family -> of(family).isEmpty())) {
       return members.stream().anyMatch(member -> !member.lifecycle().isStopped());
     }
-    if (isDefault(config)) {
+    if (EpochRegistry.hasDefaultOwner(config)) {
       throw new InUseException(
           "log: has an open coordinator for %s (expected: one of each kind; register all definitions with it, close it first, or use another log)"
               .formatted(wanted));
     }
     return false; // A named owner takes over on purpose.
+  }
+
+  @SuppressWarnings("ReferenceEquality") // A log is a resource, not a value.
+  boolean isOn(TransactionLog unwrapped) {
+    return storage == unwrapped;
+  }
+
+  boolean isSuperseded() {
+    return isSuperseded;
+  }
+
+  String owner() {
+    return owner;
   }
 
   Epoch epoch() {
@@ -239,21 +205,12 @@ public final class SharedEpoch {
   /** Removes an engine, and releases the log after the last. Idempotent. */
   void leave(Engine engine, Tenure.Setup setup) {
     if (members.remove(engine)) {
-      unuse(setup);
+      release(setup);
     }
   }
 
-  private void unuse(Tenure.Setup setup) {
-    boolean isLast;
-    USERS.lock();
-    try {
-      isLast = --users == 0;
-      if (isLast) {
-        OPEN.remove(this);
-      }
-    } finally {
-      USERS.unlock();
-    }
+  private void release(Tenure.Setup setup) {
+    boolean isLast = EpochRegistry.release(this);
     if (isLast && !epoch.equals(Epoch.NONE)) {
       setup.release(epoch);
     }

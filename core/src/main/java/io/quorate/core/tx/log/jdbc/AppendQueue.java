@@ -31,6 +31,7 @@ final class AppendQueue {
   private final Condition notFull = lock.newCondition();
   private final Deque<PendingAppend> queue = new ArrayDeque<>();
   private final KnownHeads known = new KnownHeads();
+  private final SessionLoan session = new SessionLoan();
 
   /** Transactions whose first append has returned, but has not been written. */
   private final Set<TxId> unwritten = ConcurrentHashMap.newKeySet();
@@ -40,16 +41,6 @@ final class AppendQueue {
   private int awaited;
   private CompletableFuture<Void> lastLazy = CompletableFuture.completedFuture(null);
   private CompletableFuture<Void> flushed = lastLazy;
-
-  /** Whether the writer's thread is waiting, and a caller may use its open session. */
-  private boolean isSessionFree;
-
-  private boolean isSessionLent;
-
-  /** A batch that a caller could not commit; it precedes the queue. */
-  private @Nullable Batch unfinished;
-
-  private long lastUseNanos;
 
   /**
    * When the writer's current wait times out.
@@ -148,12 +139,10 @@ final class AppendQueue {
   @Nullable Batch takeOrWakeWriter(PendingAppend append, boolean canWrite) {
     lock.lock();
     try {
-      if (canWrite && isSessionFree && awaited == 1 && append.equals(queue.peekLast())) {
-        isSessionFree = false;
-        isSessionLent = true;
+      if (canWrite && awaited == 1 && append.equals(queue.peekLast()) && session.tryBorrow()) {
         return drain();
       }
-      if (!isSessionLent) {
+      if (!session.isLent()) {
         hasWork.signal();
       }
       return null;
@@ -170,11 +159,8 @@ final class AppendQueue {
   void returnSession(@Nullable Batch failed, boolean isUsable) {
     lock.lock();
     try {
-      isSessionLent = false;
-      isSessionFree = failed == null && isUsable;
-      unfinished = failed;
-      lastUseNanos = Database.nanos();
-      if (failed != null || closing || !queue.isEmpty() || wakeNanos - lastUseNanos <= 0) {
+      session.giveBack(failed, isUsable);
+      if (failed != null || closing || !queue.isEmpty() || wakeNanos - session.lastUseNanos() <= 0) {
         hasWork.signal();
       }
     } finally {
@@ -211,16 +197,14 @@ final class AppendQueue {
   @Nullable Batch take(long idleNanos, boolean lendsSession) {
     lock.lock();
     try {
-      isSessionFree = lendsSession;
-      lastUseNanos = Database.nanos();
+      session.onWriterIdle(lendsSession);
       while (true) {
-        while (isSessionLent) {
+        while (session.isLent()) {
           wakeNanos = Database.nanos(); // In the past, so that returning the session signals.
           hasWork.awaitUninterruptibly();
         }
-        Batch failed = unfinished;
+        Batch failed = session.takeUnfinished();
         if (failed != null) {
-          unfinished = null;
           return failed;
         }
         if (awaited > 0 || ((closing || !flushed.isDone()) && !queue.isEmpty())) {
@@ -230,7 +214,7 @@ final class AppendQueue {
           return null;
         }
         @Nullable PendingAppend oldest = queue.peekFirst();
-        wakeNanos = oldest == null ? lastUseNanos + idleNanos : oldest.queuedNanos + lazyNanos;
+        wakeNanos = oldest == null ? session.lastUseNanos() + idleNanos : oldest.queuedNanos + lazyNanos;
         long wait = wakeNanos - Database.nanos();
         if (wait <= 0) {
           return drain();
@@ -242,7 +226,7 @@ final class AppendQueue {
         }
       }
     } finally {
-      isSessionFree = false;
+      session.onWriterBusy();
       lock.unlock();
     }
   }

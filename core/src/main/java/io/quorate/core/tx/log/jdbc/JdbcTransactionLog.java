@@ -21,7 +21,6 @@ import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.log.SequenceConflictException;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.TxHead;
-import io.quorate.core.tx.sql.SqlFailures;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -92,21 +91,18 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   private static final Duration CLOSE_MAX = Duration.ofSeconds(12);
 
   private final JdbcLogConfig config;
-  private final SessionTimeouts timeouts;
   private final Database database;
 
   private final HeadQueries queries;
   private final JdbcSearch search;
   private final Leases leases;
   private final LogClock clock;
-  private final JoinedBegin joinedBegin;
+  private final Outbox outbox;
   private final AppendQueue queue;
   private final BatchWriter writer;
   private final Purger purger;
-  private final LogTables tables;
-  private final ReplicaGroup group;
   private final TableNames names;
-  private final ExclusiveEpochs exclusive;
+  private final LeaseHolders holders;
   private final RewindGuard guard;
   private final JoinGuard joinGuard;
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -114,14 +110,13 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   private JdbcTransactionLog(JdbcLogConfig config, TableNames names, boolean requiresPrimary) {
     this.config = config;
     this.names = names;
-    this.timeouts = new SessionTimeouts(config);
-    this.tables = names.dialect().tables(config.shard(), names, timeouts);
+    SessionTimeouts timeouts = new SessionTimeouts(config);
+    LogTables tables = names.dialect().tables(config.shard(), names, timeouts);
     this.database = new Database(config, tables, timeouts, requiresPrimary);
     this.queries = new HeadQueries(config.shard(), names);
     this.search = new JdbcSearch(config.shard(), names, database, timeouts);
     this.clock = new LogClock(config, names, tables);
     this.leases = new Leases(config, clock, names, tables);
-    this.joinedBegin = new JoinedBegin(config.shard(), names);
     this.queue = new AppendQueue(config);
     this.writer =
         new BatchWriter(
@@ -132,9 +127,12 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
 
     this.guard = new RewindGuard(config, names, database, tables);
     this.joinGuard = new JoinGuard(names.dialect(), database, guard.detector());
-    this.exclusive =
+    var exclusive =
         new ExclusiveEpochs(config.shard(), names, database, timeouts, leases, clock, queue, guard);
-    this.group = new ReplicaGroup(config.shard(), names, database, leases, clock, queue, guard);
+    var group = new ReplicaGroup(config.shard(), names, database, leases, clock, queue, guard);
+    this.holders = new LeaseHolders(database, timeouts, leases, exclusive, group);
+    this.outbox =
+        new Outbox(config.shard(), names, database, tables, holders, joinGuard, guard, this::now);
     this.purger = new Purger(config, this::purgeAsHolder);
   }
 
@@ -161,20 +159,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   }
 
   private static JdbcTransactionLog connect(JdbcLogConfig config, boolean requiresPrimary) {
-    TableNames names;
-    try (Connection connection = config.dataSource().getConnection()) {
-      Dialect dialect = Dialect.of(connection);
-      if (requiresPrimary) {
-        dialect.requireDurable(connection);
-      }
-      if (config.createTables()) {
-        Schema.create(connection, dialect, config.tablePrefix());
-      }
-      names = Schema.resolve(connection, dialect, config);
-    } catch (SQLException failure) {
-      throw new LogUnavailableException(
-          "shard " + config.shard() + " was not opened: " + failure.getMessage(), failure);
-    }
+    TableNames names = Schema.open(config, requiresPrimary);
     JdbcTransactionLog log = new JdbcTransactionLog(config, names, requiresPrimary);
     try {
       log.clock.open(log.database.query("opening", log::prepare));
@@ -222,17 +207,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   }
 
   private LogClock.Reading prepare(Connection connection) throws SQLException {
-    boolean exists = leases.exists(connection);
-    TableVersion.require(connection, names);
-    if (!exists) {
-      try {
-        leases.create(connection);
-      } catch (SQLException failure) {
-        if (SqlFailures.of(failure) != SqlFailures.DUPLICATE) {
-          throw failure;
-        }
-      }
-    }
+    Schema.prepareShard(connection, names, leases);
     joinGuard.open(connection);
     return clock.read(connection);
   }
@@ -240,7 +215,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   @Override
   public Epoch acquire(String owner, Duration lease) throws EpochHeldException {
     ensureOpen();
-    return exclusive.acquire(owner, lease);
+    return holders.acquire(owner, lease);
   }
 
   /**
@@ -251,8 +226,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   @Override
   public Optional<Membership> joinGroup(String owner, Duration lease) throws EpochHeldException {
     ensureOpen();
-    timeouts.follow(lease);
-    return group.isSupported() ? Optional.of(group.join(owner, lease)) : Optional.empty();
+    return holders.joinGroup(owner, lease);
   }
 
   /**
@@ -298,14 +272,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   @Override
   public void renew(Epoch epoch) throws FencedException {
     ensureOpen();
-    Member member = group.memberOf(epoch);
-    boolean isRenewed =
-        member == null
-            ? database.transact("renew", connection -> leases.renew(connection, epoch))
-            : group.renew(member);
-    if (!isRenewed) {
-      throw new FencedException(epoch, newest());
-    }
+    holders.renew(epoch);
   }
 
   @Override
@@ -313,12 +280,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
     if (closed.get()) {
       return;
     }
-    Member member = group.memberOf(epoch);
-    if (member == null) {
-      exclusive.release(epoch);
-    } else {
-      group.leave(member);
-    }
+    holders.release(epoch);
   }
 
   @Override
@@ -329,7 +291,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
     for (LogRecord record : copy) {
       names.dialect().requireStorable(record.body());
     }
-    PendingAppend append = writer.append(epoch, group.memberOf(epoch), copy);
+    PendingAppend append = writer.append(epoch, holders.memberOf(epoch), copy);
     if (append.awaited) {
       try {
         append.await();
@@ -364,19 +326,8 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   @Override
   public void append(Connection callersTransaction, LogRecord begin)
       throws SQLException, SequenceConflictException {
-    requireJoinable(callersTransaction, begin);
-    joinGuard.require(callersTransaction);
-    joinedBegin.insert(callersTransaction, begin, 0, now());
-  }
-
-  private void requireJoinable(Connection transaction, LogRecord begin) throws SQLException {
     ensureOpen();
-    JoinedBegin.requireJoinable(begin);
-    names.dialect().requireStorable(begin.body());
-    if (transaction.getAutoCommit()) {
-      throw new IllegalArgumentException(
-          "callersTransaction: autocommit is on (expected: off, there is nothing to join)");
-    }
+    outbox.append(callersTransaction, begin);
   }
 
   /**
@@ -388,35 +339,13 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   @Override
   public void append(Connection coordinatorsTransaction, Epoch epoch, LogRecord begin)
       throws SQLException, FencedException, SequenceConflictException {
-    requireJoinable(coordinatorsTransaction, begin);
-
-    // Read before the epoch row is locked, because the clock may need to update its ceiling in
-    // that row.
-    Instant now = now();
-    Member member = group.memberOf(epoch);
-    boolean holds =
-        member == null
-            ? epoch.number() != Epoch.NONE.number() && tables.holds(coordinatorsTransaction, epoch)
-            : tables.holds(coordinatorsTransaction, member);
-    if (!holds) {
-      throw new FencedException(epoch, newest());
-    }
-    joinedBegin.insert(coordinatorsTransaction, begin, member == null ? 0 : member.number(), now);
+    ensureOpen();
+    outbox.append(coordinatorsTransaction, epoch, begin);
   }
 
   @Override
   public void submit(LogRecord begin) throws SequenceConflictException {
-    JoinedBegin.requireJoinable(begin);
-    names.dialect().requireStorable(begin.body());
-    Instant now = now();
-    try {
-      if (!database.submit("submit", connection -> joinedBegin.tryInsert(connection, begin, now))) {
-        throw SequenceConflictException.begun(begin.tx());
-      }
-      guard.detector().onDurable(begin.tx(), 0);
-    } catch (LogUnavailableException outage) {
-      throw new IndeterminateException(String.valueOf(outage.getMessage()), outage);
-    }
+    outbox.submit(begin);
   }
 
   @Override
@@ -464,7 +393,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
     requireNonNull(epoch, "epoch");
     requireLimit(limit);
     Instant now = now();
-    Database.Work<RewindGuard.Observed<Optional<List<TxHead>>>> query =
+    Database.Work<RewindGuard.Observed<Optional<List<TxHead>>>> read =
         connection -> {
           RewindGuard.Row row = guard.read(connection);
           boolean holds =
@@ -477,9 +406,9 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
                   ? Optional.of(queries.due(connection, epoch.number(), now, limit))
                   : Optional.empty());
         };
-    Optional<List<TxHead>> due = guard.checked(() -> query("due", query));
+    Optional<List<TxHead>> due = guard.checked(() -> query("due", read));
     if (due.isEmpty()) {
-      throw new FencedException(epoch, newest());
+      throw holders.fenced(epoch);
     }
     return due.get();
   }
@@ -517,15 +446,15 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   }
 
   private int purgeAsHolder(int limit) {
-    long ownEpoch = exclusive.latestAcquired();
-    if (ownEpoch == Epoch.NONE.number() && !group.hasMembers()) {
+    long ownEpoch = holders.latestAcquired();
+    if (ownEpoch == Epoch.NONE.number() && !holders.hasMembers()) {
       return 0;
     }
     Instant before = clock.now(database::update).minus(config.retention());
     return database.transact(
         "purge",
         connection ->
-            group.hasMembers() || leases.newest(connection) == ownEpoch
+            holders.hasMembers() || leases.newest(connection) == ownEpoch
                 ? queries.purge(connection, before, limit)
                 : 0);
   }
@@ -542,10 +471,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
     int lost = writer.close();
     purger.close();
     try {
-      if (lost == 0) {
-        group.leaveAll();
-      }
-      exclusive.releaseAll();
+      holders.releaseAll(lost == 0);
     } finally {
       database.close();
     }
@@ -566,10 +492,6 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   private <T> T query(String what, Database.Work<T> read) {
     ensureOpen();
     return database.query(what, read);
-  }
-
-  private long newest() {
-    return database.query("epoch", leases::newest);
   }
 
   private void ensureOpen() {

@@ -19,7 +19,40 @@ final class Schema {
 
   private Schema() {}
 
-  static TableNames resolve(Connection connection, Dialect dialect, JdbcLogConfig config) {
+  /** Checks the database, creates the tables if so configured, and returns their names. */
+  static TableNames open(JdbcLogConfig config, boolean requiresPrimary) {
+    try (Connection connection = config.dataSource().getConnection()) {
+      Dialect dialect = Dialect.of(connection);
+      if (requiresPrimary) {
+        dialect.requireDurable(connection);
+      }
+      if (config.createTables()) {
+        create(connection, dialect, config.tablePrefix());
+      }
+      return resolve(connection, dialect, config);
+    } catch (SQLException failure) {
+      throw new LogUnavailableException(
+          "shard " + config.shard() + " was not opened: " + failure.getMessage(), failure);
+    }
+  }
+
+  /** Checks the schema version, and creates the shard's epoch row unless it exists. */
+  static void prepareShard(Connection connection, TableNames names, Leases leases)
+      throws SQLException {
+    boolean exists = leases.exists(connection);
+    TableVersion.require(connection, names);
+    if (!exists) {
+      try {
+        leases.create(connection);
+      } catch (SQLException failure) {
+        if (SqlFailures.of(failure) != SqlFailures.DUPLICATE) {
+          throw failure;
+        }
+      }
+    }
+  }
+
+  private static TableNames resolve(Connection connection, Dialect dialect, JdbcLogConfig config) {
     try {
       TableNames names = TableNames.resolve(connection, dialect, config.tablePrefix());
       if (!connection.getAutoCommit()) {
