@@ -31,18 +31,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the facts of a record: a format byte (1), a two-byte count, and then for each fact a tag byte followed by its fields, as written by {@link RecordFields}. Decoding rejects an unknown format or tag.
+ * Encodes the facts of a record: a format byte (1), a two-byte count, and then for each fact a tag
+ * byte followed by its fields, as written by {@link RecordFields}. Decoding rejects an unknown
+ * format or tag.
  */
 final class FactCodec {
   private static final byte FORMAT = 1;
 
   /**
-   * A trace is stored as a resolution of this branch, which is not a valid step name. Releases without tracing would reject a new tag, but ignore an {@code UNDO} resolution in the first record.
+   * A trace is stored as a resolution of this branch, which is not a valid step name. Releases
+   * without tracing would reject a new tag, but ignore an {@code UNDO} resolution in the first
+   * record.
    */
   private static final String TRACE_BRANCH = "#trace";
 
   /**
-   * {@link SagaFact.Migrated#keptKeys} is stored after its migration as the items of this list, which is not a valid step name. Releases that support lists ignore it, and keep the keys anyway. Older ones, which would call the step under its new name, cannot decode it and skip the saga.
+   * {@link SagaFact.Migrated#keptKeys} is stored after its migration as the items of this list,
+   * which is not a valid step name. Releases that support lists ignore it, and keep the keys
+   * anyway. Older ones, which would call the step under its new name, cannot decode it and skip the
+   * saga.
    */
   private static final String KEPT_KEYS = "#keys";
 

@@ -134,9 +134,7 @@ public final class Migration<I> {
     return change == null ? old : change.apply(old);
   }
 
-  /**
-   * Returns the new name of an old step, or empty if this migration does not mention it.
-   */
+  /** Returns the new name of an old step, or empty if this migration does not mention it. */
   Optional<String> nameOf(String old) {
     return retired.containsKey(old) ? Optional.of(old) : Optional.ofNullable(names.get(old));
   }
@@ -150,9 +148,7 @@ public final class Migration<I> {
     return retired;
   }
 
-  /**
-   * Returns the names of the old steps that this migration keeps, renames or retires.
-   */
+  /** Returns the names of the old steps that this migration keeps, renames or retires. */
   Set<String> oldNames() {
     Set<String> all = new LinkedHashSet<>(names.keySet());
     all.addAll(retired.keySet());

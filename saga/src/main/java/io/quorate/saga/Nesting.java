@@ -47,7 +47,8 @@ record Nesting<P, I>(String prefix, BiFunction<StepContext, P, I> mapper) {
   }
 
   /**
-   * A context that looks up results by step name. Every context that the saga creates implements it.
+   * A context that looks up results by step name. Every context that the saga creates implements
+   * it.
    */
   interface NamedResults extends StepContext {
     byte @Nullable [] stored(String name);

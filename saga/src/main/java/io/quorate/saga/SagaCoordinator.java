@@ -54,9 +54,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SagaCoordinator implements AutoCloseable {
 
-  /**
-   * Reserves space in the first record for the fields other than the input.
-   */
+  /** Reserves space in the first record for the fields other than the input. */
   private static final int INPUT_BYTES_MAX = LogRecord.BODY_BYTES_MAX - 1024;
 
   private final TransactionLog log;

@@ -12,12 +12,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event in the history of a saga. Sagas are event-sourced: each record's body is a list of facts, and the durable state is the result of applying them in order. A running saga and a recovered one use the same code for that, so their states cannot diverge.
+ * An event in the history of a saga. Sagas are event-sourced: each record's body is a list of
+ * facts, and the durable state is the result of applying them in order. A running saga and a
+ * recovered one use the same code for that, so their states cannot diverge.
  */
 sealed interface SagaFact {
 
   /**
-   * The stored description of one step. It lets a later version of the definition, whose steps may be ordered differently, determine which steps may have been running.
+   * The stored description of one step. It lets a later version of the definition, whose steps may
+   * be ordered differently, determine which steps may have been running.
    */
   record Outline(
       String step,
@@ -76,6 +79,7 @@ sealed interface SagaFact {
 
   /**
    * The decision to roll back.
+   *
    * @param doubtful the steps that are in doubt: they may have run, but have no known result
    */
   record Decided(String why, List<String> doubtful) implements SagaFact {
@@ -97,11 +101,15 @@ sealed interface SagaFact {
   record Resolved(Resolution resolution, Instant at) implements SagaFact {}
 
   /**
-   * The saga has switched to another version of its definition. The fact is self-contained, so that the history stays readable after the migration has been removed from the code. It is the first fact of its record, where {@link io.quorate.core.internal.tx.CurrentVersion} expects it.
+   * The saga has switched to another version of its definition. The fact is self-contained, so that
+   * the history stays readable after the migration has been removed from the code. It is the first
+   * fact of its record, where {@link io.quorate.core.internal.tx.CurrentVersion} expects it.
+   *
    * @param names the new name of each earlier step
    * @param input the input in its new form
    * @param outline the steps of the new version
-   * @param keptKeys the old names of the renamed, unfinished steps, which keep their idempotency keys; always empty in the records of earlier releases. See {@link StepNames}
+   * @param keptKeys the old names of the renamed, unfinished steps, which keep their idempotency
+   *     keys; always empty in the records of earlier releases. See {@link StepNames}
    */
   record Migrated(
       int from,
@@ -123,13 +131,13 @@ sealed interface SagaFact {
   }
 
   /**
-   * A {@link Durability#START_DURABLE} saga was recovered after a crash. Its caller may have received a successful outcome whose records were lost, so a deadline, a cancellation or exhausted retries must no longer roll it back.
+   * A {@link Durability#START_DURABLE} saga was recovered after a crash. Its caller may have
+   * received a successful outcome whose records were lost, so a deadline, a cancellation or
+   * exhausted retries must no longer roll it back.
    */
   record Resumed() implements SagaFact {}
 
-  /**
-   * The saga has ended: successfully if {@code done} is true, and otherwise by a rollback.
-   */
+  /** The saga has ended: successfully if {@code done} is true, and otherwise by a rollback. */
   record Ended(boolean done) implements SagaFact {}
 
   /**

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A saga's decoded records, from which it is resumed and, if necessary, migrated.
+ *
  * @param lastSeq the sequence number of the last record
  * @param parked whether the last record parks the saga
  */
@@ -51,7 +52,8 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
   }
 
   /**
-   * Resumes the saga with the registered definition, and migrates it if it follows an older version. A saga that has ended is read from its records alone.
+   * Resumes the saga with the registered definition, and migrates it if it follows an older
+   * version. A saga that has ended is read from its records alone.
    */
   <I> SagaTransitionBuilder<I> resume(SagaDefinition<I> registered, Recovery recovery)
       throws UnreadableHistoryException {
@@ -82,7 +84,8 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
     }
     SagaTransitionBuilder<I> builder =
         new SagaTransitionBuilder<>(
-            withStepsInDoubt(state, isFirstStart, recovery.afterCrash(), mayHaveLostResults), recovery.now());
+            withStepsInDoubt(state, isFirstStart, recovery.afterCrash(), mayHaveLostResults),
+            recovery.now());
     if (isFirstStart) {
       builder.markFirstStart();
     }
@@ -113,7 +116,10 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
   }
 
   /**
-   * Marks the steps that an earlier coordinator may have called. Calls are normally not logged before they are made, so every step that was ready to run must be treated as in doubt. Otherwise a rollback could omit the compensation of a call that has taken effect or is still in flight.
+   * Marks the steps that an earlier coordinator may have called. Calls are normally not logged
+   * before they are made, so every step that was ready to run must be treated as in doubt.
+   * Otherwise a rollback could omit the compensation of a call that has taken effect or is still in
+   * flight.
    */
   private static <I> SagaState<I> withStepsInDoubt(
       SagaState<I> state, boolean isFirstStart, boolean afterCrash, boolean mayHaveLostResults) {
@@ -177,7 +183,8 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
   }
 
   /**
-   * Returns the old names of the renamed steps that must keep their idempotency keys. If results may have been lost, that includes every step without one.
+   * Returns the old names of the renamed steps that must keep their idempotency keys. If results
+   * may have been lost, that includes every step without one.
    */
   private List<String> keptKeys(Map<String, String> names, boolean mayHaveLostResults) {
     Set<String> unfinished = ledger.unfinished();
@@ -204,7 +211,8 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
   }
 
   /**
-   * Rejects a migration that adds a step which can fail to a saga past its point of no return. If that step failed, the saga could be neither completed nor rolled back.
+   * Rejects a migration that adds a step which can fail to a saga past its point of no return. If
+   * that step failed, the saga could be neither completed nor rolled back.
    */
   private void requireNothingThatCouldStillFail(SagaState<?> state)
       throws UnreadableHistoryException {
@@ -287,7 +295,8 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
   }
 
   /**
-   * Rejects a definition whose steps have changed without a new version. An added, removed or reordered step could otherwise roll back a saga that has passed its point of no return.
+   * Rejects a definition whose steps have changed without a new version. An added, removed or
+   * reordered step could otherwise roll back a saga that has passed its point of no return.
    */
   private void requireSameOutline(SagaDefinition<?> definition) throws UnreadableHistoryException {
     if (ledger.began().outline().equals(definition.shape().outline())) {
@@ -301,7 +310,8 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
       if (was == null) {
         differences.add(now.step() + " is new");
       } else if (!was.equals(now)) {
-        differences.add("%s was %s and is %s".formatted(now.step(), was.describe(), now.describe()));
+        differences.add(
+            "%s was %s and is %s".formatted(now.step(), was.describe(), now.describe()));
       }
     }
     before.keySet().forEach(step -> differences.add(step + " is gone"));

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The durable state of a saga, computed by applying its facts in order. Immutable.
+ *
  * @param began the first fact, with the input and outline of the current version
  * @param version the current version of the definition
  * @param steps the state of each step that has one; all others are {@link StepState#NEW}
@@ -82,9 +83,7 @@ record SagaLedger(
     return undoing == null;
   }
 
-  /**
-   * Returns the steps that have no result, but may have been called under the current version.
-   */
+  /** Returns the steps that have no result, but may have been called under the current version. */
   Set<String> mayBeRunning() {
     Set<String> running = new LinkedHashSet<>();
     for (SagaFact.Outline outline : began.outline()) {

@@ -6,18 +6,14 @@ import io.quorate.core.tx.machine.TxEvent;
 import java.time.Duration;
 import java.time.Instant;
 
-/**
- * Schedules the retries of a step whose semantic lock is held by another saga.
- */
+/** Schedules the retries of a step whose semantic lock is held by another saga. */
 final class SagaLocks {
   private static final Retry BACKOFF =
       Retry.exponential(Duration.ofMillis(10), Duration.ofMillis(500));
 
   private SagaLocks() {}
 
-  /**
-   * Schedules the next attempt to acquire the lock, with exponential backoff.
-   */
+  /** Schedules the next attempt to acquire the lock, with exponential backoff. */
   static <I> void waitFor(
       SagaTransitionBuilder<I> builder, Step<I, ?> step, String lock, TxId holder) {
     SagaState.LockWait earlier = builder.state().lockWaits().get(step.name());
@@ -29,9 +25,7 @@ final class SagaLocks {
     builder.emit(new TxEvent.WaitingForLock(builder.tx(), lock, holder));
   }
 
-  /**
-   * Returns whether the step's lock timeout has expired.
-   */
+  /** Returns whether the step's lock timeout has expired. */
   static <I> boolean hasTimedOut(SagaTransitionBuilder<I> builder, Step<I, ?> step) {
     SagaState.LockWait wait = builder.state().lockWaits().get(step.name());
     return wait == null

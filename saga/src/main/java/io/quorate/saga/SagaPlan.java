@@ -15,9 +15,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a saga does next. The decision depends only on the state and the time, not on the input that led to them, so a recovered saga continues in the same way as a running one.
- * 
- * <p>Going forward, a step starts when all of its prerequisites are done. In a rollback, a step is compensated only when no step that depends on it has an effect left or a call in flight. Compensations therefore run in reverse dependency order, and never remove an effect that a later step still relies on.
+ * Decides what a saga does next. The decision depends only on the state and the time, not on the
+ * input that led to them, so a recovered saga continues in the same way as a running one.
+ *
+ * <p>Going forward, a step starts when all of its prerequisites are done. In a rollback, a step is
+ * compensated only when no step that depends on it has an effect left or a call in flight.
+ * Compensations therefore run in reverse dependency order, and never remove an effect that a later
+ * step still relies on.
  */
 final class SagaPlan<I> {
   private final SagaTransitionBuilder<I> builder;
@@ -26,7 +30,9 @@ final class SagaPlan<I> {
 
   /**
    * Creates the planner for one transition.
-   * @param busyLocks the locks that the log has just denied, with their holders; they are not requested again in this transition
+   *
+   * @param busyLocks the locks that the log has just denied, with their holders; they are not
+   *     requested again in this transition
    * @param probes see {@link SagaWaits#advance}
    */
   SagaPlan(SagaTransitionBuilder<I> builder, Map<String, TxId> busyLocks, boolean probes) {
@@ -77,9 +83,7 @@ final class SagaPlan<I> {
         && !state.pastNoReturn();
   }
 
-  /**
-   * Records that a step has failed without effect, and starts the rollback unless it has begun.
-   */
+  /** Records that a step has failed without effect, and starts the rollback unless it has begun. */
   void refuse(Step<I, ?> step, String reason) {
     builder.note(new SagaFact.Refused(step.name(), reason));
     if (builder.state().ledger().forward()) {
@@ -104,7 +108,8 @@ final class SagaPlan<I> {
         return false;
       }
       boolean isNext =
-          builder.state().step(name).is(StepState.Status.IDLE) && builder.state().prerequisitesDone(name);
+          builder.state().step(name).is(StepState.Status.IDLE)
+              && builder.state().prerequisitesDone(name);
       if (isNext && lists.needsItems(step)) {
         lists.compute(step.list().orElseThrow());
         return goForward();
@@ -145,7 +150,8 @@ final class SagaPlan<I> {
 
   /** Returns whether the step waits for neither a call nor a time. */
   boolean isReady(String step) {
-    return !builder.state().inFlight().containsKey(step) && !isLater(builder.state().notBefore(step));
+    return !builder.state().inFlight().containsKey(step)
+        && !isLater(builder.state().notBefore(step));
   }
 
   private void callOrExpire(Step<I, ?> step, Phase phase) {
@@ -260,9 +266,7 @@ final class SagaPlan<I> {
     return true;
   }
 
-  /**
-   * Returns whether the step needs a compensation, and all steps that depend on it are undone.
-   */
+  /** Returns whether the step needs a compensation, and all steps that depend on it are undone. */
   static boolean isNextToUndo(SagaState<?> state, String step) {
     SagaShape<?> shape = state.definition().shape();
     Set<String> later = state.retired().containsKey(step) ? shape.names() : shape.before(step);
@@ -339,9 +343,7 @@ final class SagaPlan<I> {
     return needsOperator;
   }
 
-  /**
-   * Returns the steps that a pending saga is waiting for, as reported to callers.
-   */
+  /** Returns the steps that a pending saga is waiting for, as reported to callers. */
   static List<String> waitingFor(SagaState<?> state) {
     Set<String> steps = new LinkedHashSet<>(state.inFlight().keySet());
     steps.addAll(state.polls().keySet());

@@ -46,7 +46,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of one saga definition. Each transition first converts its input into {@link SagaFact}s, and then lets {@link SagaPlan} decide what happens next.
+ * The state machine of one saga definition. Each transition first converts its input into {@link
+ * SagaFact}s, and then lets {@link SagaPlan} decide what happens next.
+ *
  * @param <I> the saga's input type
  */
 final class SagaProtocol<I>
@@ -107,7 +109,8 @@ final class SagaProtocol<I>
     return plan(builder, busyLocks).advance();
   }
 
-  private SagaTransitionBuilder<I> firstTransition(TxId tx, byte[] input, Epoch epoch, Instant now) {
+  private SagaTransitionBuilder<I> firstTransition(
+      TxId tx, byte[] input, Epoch epoch, Instant now) {
     Start<I> start = start(tx, input, now);
     SagaFact.Began began = start.began();
     SagaState<I> state =
@@ -137,7 +140,8 @@ final class SagaProtocol<I>
       SagaDefinition<I> definition, I input, SagaFact.Began began, List<SagaFact.Items> items) {}
 
   /**
-   * Prepares a start. It validates the ID, lists and lock names now, before any step has had an effect.
+   * Prepares a start. It validates the ID, lists and lock names now, before any step has had an
+   * effect.
    */
   private Start<I> start(TxId tx, byte[] input, Instant now) {
     TxId unusedKey = KeyNamespace.qualify(definition.namespace(), tx);
@@ -472,7 +476,10 @@ final class SagaProtocol<I>
   }
 
   /**
-   * Validates a result before it is logged. A response that cannot be decoded, such as a proxy's error page, becomes an unknown outcome; if it were logged, later steps and the compensation would fail on it forever. A result that is too large, or that the step's own codec cannot read back, is reported as unstorable, because retrying cannot help.
+   * Validates a result before it is logged. A response that cannot be decoded, such as a proxy's
+   * error page, becomes an unknown outcome; if it were logged, later steps and the compensation
+   * would fail on it forever. A result that is too large, or that the step's own codec cannot read
+   * back, is reported as unstorable, because retrying cannot help.
    */
   static Verdict checked(Step<?, ?> step, Verdict verdict) {
     if (!(verdict instanceof Verdict.Ok(byte[] result))) {

@@ -24,14 +24,17 @@ import java.time.Duration;
  * </pre>
  *
  * <p>A call that was not sent, or finds an earlier one in progress, is a {@link Deferral}. An
- * action whose result cannot be stored is parked immediately. An action that returns during a rollback is compensated if it succeeded or its outcome is unknown. A compensation is retried while its outcome is unknown, and then parked; a refused one is parked immediately.
+ * action whose result cannot be stored is parked immediately. An action that returns during a
+ * rollback is compensated if it succeeded or its outcome is unknown. A compensation is retried
+ * while its outcome is unknown, and then parked; a refused one is parked immediately.
  */
 final class SagaReply<I> {
   private static final Duration POLL_MIN = Duration.ofMillis(10);
   private static final Duration POLL_MAX = Duration.ofDays(1);
 
   /**
-   * Polls up to this delay are scheduled only in memory, so that a participant that works for hours does not fill the log. A longer delay is recorded, so that the saga can be evicted.
+   * Polls up to this delay are scheduled only in memory, so that a participant that works for hours
+   * does not fill the log. A longer delay is recorded, so that the saga can be evicted.
    */
   private static final Duration POLL_UNWRITTEN_MAX = Duration.ofSeconds(10);
 
@@ -39,7 +42,8 @@ final class SagaReply<I> {
   private final SagaPlan<I> plan;
 
   /**
-   * Whether the verdict is a reply to a message. Such a refusal is final even after a lost attempt: a broker may duplicate any request, so the participant must store its refusals.
+   * Whether the verdict is a reply to a message. Such a refusal is final even after a lost attempt:
+   * a broker may duplicate any request, so the participant must store its refusals.
    */
   private boolean isMessage;
 
@@ -127,7 +131,10 @@ final class SagaReply<I> {
   }
 
   /**
-   * Returns whether a compensatable step has an earlier attempt with an unknown outcome. That attempt may be delayed, and take effect after the participant has refused a later one. The step is therefore compensated despite the refusal, which is harmless if nothing happened. A pivot cannot be compensated, so its participant must store its refusals instead.
+   * Returns whether a compensatable step has an earlier attempt with an unknown outcome. That
+   * attempt may be delayed, and take effect after the participant has refused a later one. The step
+   * is therefore compensated despite the refusal, which is harmless if nothing happened. A pivot
+   * cannot be compensated, so its participant must store its refusals instead.
    */
   private boolean hasEarlierAttemptInDoubt(Step<I, ?> step) {
     StepState known = builder.state().step(step.name());
@@ -142,9 +149,7 @@ final class SagaReply<I> {
     }
   }
 
-  /**
-   * Applies the verdict of an action that returns after the rollback has begun.
-   */
+  /** Applies the verdict of an action that returns after the rollback has begun. */
   private void applyDuringRollback(Step<I, ?> step, Verdict verdict) {
     switch (verdict) {
       case Verdict.Ok(byte[] result) -> builder.note(new SagaFact.Done(step.name(), result));

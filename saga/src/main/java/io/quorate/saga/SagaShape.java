@@ -27,9 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SagaShape<I> {
 
-  /**
-   * The maximum number of steps in a saga, which bounds the size of its records.
-   */
+  /** The maximum number of steps in a saga, which bounds the size of its records. */
   static final int STEPS_MAX = 1_000;
 
   private final Map<String, Step<I, ?>> steps;
@@ -67,6 +65,7 @@ final class SagaShape<I> {
 
   /**
    * Builds and validates a graph.
+   *
    * @param steps the steps in definition order
    * @param after the names of each step's prerequisites
    */
@@ -298,9 +297,7 @@ final class SagaShape<I> {
     return found;
   }
 
-  /**
-   * Returns all steps in topological order.
-   */
+  /** Returns all steps in topological order. */
   List<Step<I, ?>> steps() {
     return ordered;
   }

@@ -38,7 +38,8 @@ final class SagaStanding {
   }
 
   /**
-   * Describes an ended saga from its records, because its definition may have changed or been removed.
+   * Describes an ended saga from its records, because its definition may have changed or been
+   * removed.
    */
   private static Standing ofEnded(SagaState<?> state) {
     Map<String, Standing.Branch> branches = new LinkedHashMap<>();
@@ -104,9 +105,7 @@ final class SagaStanding {
     return state.isCommitted() ? Outcome.Direction.FORWARD : Outcome.Direction.UNDECIDED;
   }
 
-  /**
-   * Returns the outcome to report to callers in this state.
-   */
+  /** Returns the outcome to report to callers in this state. */
   static <I> Outcome<byte[]> outcome(SagaState<I> state) {
     SagaLedger ledger = state.ledger();
     SagaFact.Abandoned abandoned = ledger.abandoned();

@@ -14,9 +14,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a saga in memory: its durable {@link SagaLedger}, plus the calls and waits that exist only in this coordinator. Immutable.
+ * The state of a saga in memory: its durable {@link SagaLedger}, plus the calls and waits that
+ * exist only in this coordinator. Immutable.
+ *
  * @param seq the sequence number of the last record
- * @param input the decoded input of the current version; {@code null} for a saga that was loaded after its end, whose input this release may be unable to decode
+ * @param input the decoded input of the current version; {@code null} for a saga that was loaded
+ *     after its end, whose input this release may be unable to decode
  * @param retired steps of older versions, which can be compensated but are never started
  * @param inFlight the calls in flight, by step
  * @param lockWaits the waits for semantic locks, by step
@@ -50,9 +53,7 @@ record SagaState<I>(
         definition, tx, epoch, seq, ledger, input, retired, calls, waits, nextPolls, parked);
   }
 
-  /**
-   * Returns a copy with the sequence number and parked flag that result from a transition.
-   */
+  /** Returns a copy with the sequence number and parked flag that result from a transition. */
   SagaState<I> at(int lastSeq, boolean stuck) {
     return new SagaState<>(
         definition, tx, epoch, lastSeq, ledger, input, retired, inFlight, lockWaits, polls, stuck);
@@ -77,7 +78,8 @@ record SagaState<I>(
   }
 
   /**
-   * Returns whether the saga is repeating steps after a crash, when its caller may already have received a successful outcome; see {@link SagaFact.Resumed}.
+   * Returns whether the saga is repeating steps after a crash, when its caller may already have
+   * received a successful outcome; see {@link SagaFact.Resumed}.
    */
   boolean replaying() {
     return ledger.resumed() && ledger.forward();
@@ -160,9 +162,7 @@ record SagaState<I>(
     return true;
   }
 
-  /**
-   * Returns whether the step has no result yet, but has been or may have been called.
-   */
+  /** Returns whether the step has no result yet, but has been or may have been called. */
   boolean mayRun(String name) {
     StepState state = step(name);
     if (!state.is(StepState.Status.IDLE) || isGated(name)) {
@@ -182,9 +182,7 @@ record SagaState<I>(
         && (state.locked() || !definition.shape().step(name).locks());
   }
 
-  /**
-   * Returns the steps in doubt, which a rollback must compensate although they have no result.
-   */
+  /** Returns the steps in doubt, which a rollback must compensate although they have no result. */
   Set<String> doubtful() {
     Set<String> doubtful = new LinkedHashSet<>();
     for (Step<I, ?> step : definition.steps()) {
@@ -205,7 +203,8 @@ record SagaState<I>(
   }
 
   /**
-   * Returns whether a step that cannot be compensated has run or may have run. A deadline or cancellation must then be ignored, because a rollback would leave that step's effect in place.
+   * Returns whether a step that cannot be compensated has run or may have run. A deadline or
+   * cancellation must then be ignored, because a rollback would leave that step's effect in place.
    */
   boolean pastNoReturn() {
     if (ledger.isEnding()) {
@@ -222,7 +221,9 @@ record SagaState<I>(
   }
 
   /**
-   * Returns whether the saga can no longer roll back, because its pivot has succeeded or a retriable step may have run. A pivot that is only in flight does not count, since it may still be refused.
+   * Returns whether the saga can no longer roll back, because its pivot has succeeded or a
+   * retriable step may have run. A pivot that is only in flight does not count, since it may still
+   * be refused.
    */
   boolean isCommitted() {
     if (ledger.isEnding()) {

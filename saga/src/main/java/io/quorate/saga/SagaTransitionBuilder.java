@@ -56,30 +56,25 @@ final class SagaTransitionBuilder<I> {
     return state.tx();
   }
 
-  /**
-   * Adds a fact to the record without applying it, because the state already reflects it.
-   */
+  /** Adds a fact to the record without applying it, because the state already reflects it. */
   void write(SagaFact fact) {
     facts.add(fact);
   }
 
   /**
-   * Forces a record, even an empty one, before the first call of an enlisted saga. Recovery can then distinguish a saga that has never run from one whose calls are in doubt.
+   * Forces a record, even an empty one, before the first call of an enlisted saga. Recovery can
+   * then distinguish a saga that has never run from one whose calls are in doubt.
    */
   void markFirstStart() {
     isFirstStart = true;
   }
 
-  /**
-   * Makes this transition record each call before it is made; see {@link CrashCount}.
-   */
+  /** Makes this transition record each call before it is made; see {@link CrashCount}. */
   void markSuspect() {
     isSuspect = !isFirstStart;
   }
 
-  /**
-   * Changes a step's state in memory, without writing a fact.
-   */
+  /** Changes a step's state in memory, without writing a fact. */
   void update(String step, StepState known) {
     state = state.with(state.ledger().with(step, known));
   }
@@ -106,9 +101,7 @@ final class SagaTransitionBuilder<I> {
     note(new SagaFact.Tried(step, phase, state.step(step).attempts(), at, cause));
   }
 
-  /**
-   * Adds a fact to the record and applies it to the state.
-   */
+  /** Adds a fact to the record and applies it to the state. */
   void note(SagaFact fact) {
     facts.add(fact);
     state = state.with(state.ledger().apply(fact));
@@ -143,9 +136,7 @@ final class SagaTransitionBuilder<I> {
     }
   }
 
-  /**
-   * Starts a call to the participant, and marks the step as in flight.
-   */
+  /** Starts a call to the participant, and marks the step as in flight. */
   private void start(String step, Phase phase, Duration timeout) {
     Call call = new Call(state.nextCall(step, phase), timeout);
     emit(new TxEvent.Called(state.tx(), call.ref()));
@@ -165,9 +156,7 @@ final class SagaTransitionBuilder<I> {
     effects.add(new Effect.Start(call));
   }
 
-  /**
-   * Removes the step's call from those in flight.
-   */
+  /** Removes the step's call from those in flight. */
   void finishCall(String step) {
     state = state.with(without(state.inFlight(), step), state.lockWaits(), state.polls());
   }
@@ -178,9 +167,7 @@ final class SagaTransitionBuilder<I> {
     state = state.with(state.inFlight(), state.lockWaits(), without(state.polls(), step));
   }
 
-  /**
-   * Schedules a repetition of the same attempt, in memory only.
-   */
+  /** Schedules a repetition of the same attempt, in memory only. */
   void pollAt(String step, Instant at) {
     state = state.with(state.inFlight(), state.lockWaits(), with(state.polls(), step, at));
   }
@@ -209,9 +196,7 @@ final class SagaTransitionBuilder<I> {
     return copy;
   }
 
-  /**
-   * Cancels all lock waits and polls, at the start of a rollback.
-   */
+  /** Cancels all lock waits and polls, at the start of a rollback. */
   void cancelWaits() {
     state = state.with(state.inFlight(), Map.of(), Map.of());
   }
@@ -302,9 +287,7 @@ final class SagaTransitionBuilder<I> {
     return decides ? LogRecord.Kind.DECIDE : LogRecord.Kind.STEP;
   }
 
-  /**
-   * Returns whether a fact must be fsynced before the transition's effects may run.
-   */
+  /** Returns whether a fact must be fsynced before the transition's effects may run. */
   private boolean forced(SagaFact fact) {
     boolean everyStep = state.ledger().began().durability() == Durability.EVERY_STEP;
     return switch (fact) {

@@ -54,7 +54,9 @@ final class SagaWaits<I> {
     WaitEnd.Expiry expiry;
     Instant until;
     try {
-      expiry = step.expiry(builder.state().contextOf(name), builder.state().requireInput(), builder.now());
+      expiry =
+          step.expiry(
+              builder.state().contextOf(name), builder.state().requireInput(), builder.now());
       until = requireInRange("time", expiry.at(), builder.now());
     } catch (Throwable failed) {
       builder.park(name, Phase.TRY, 0, NO_END_TIME + CallbackFailures.printable(failed));
@@ -112,7 +114,8 @@ final class SagaWaits<I> {
    */
   void dropRetired() {
     for (Step<I, ?> step : builder.state().retired().values()) {
-      if (!step.role().hasEffect() && builder.state().step(step.name()).is(StepState.Status.PARKED)) {
+      if (!step.role().hasEffect()
+          && builder.state().step(step.name()).is(StepState.Status.PARKED)) {
         builder.note(new SagaFact.Selected(step.name(), false));
       }
     }

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one step. Immutable.
+ *
  * @param status the step's last established status
  * @param attempts the number of attempts of the current phase that had an unknown outcome
  * @param retryAt the earliest time of the next attempt, or {@code null} if there is no backoff
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param detail a human-readable description of the last result or error
  * @param locked whether the step holds its semantic lock
  * @param mayHaveRun whether an attempt had an unknown outcome
- * @param wasCalled whether the participant may have seen the action's idempotency key; false for an enlisted saga that is loaded for the first time
+ * @param wasCalled whether the participant may have seen the action's idempotency key; false for an
+ *     enlisted saga that is loaded for the first time
  * @param deferral the calls that did not count as attempts; kept in memory only
  * @param crashes the calls during which the process stopped
  */
@@ -33,16 +35,12 @@ record StepState(
   static final StepState NEW = new StepState(Status.IDLE, 0, null, "", false, false, false);
 
   enum Status {
-    /**
-     * The action has no result yet. {@link SagaState} tracks whether a call is in flight.
-     */
+    /** The action has no result yet. {@link SagaState} tracks whether a call is in flight. */
     IDLE,
     DONE,
     /** Refused: no effect. */
     REFUSED,
-    /**
-     * The action's outcome was unknown when the rollback began, so it must be compensated.
-     */
+    /** The action's outcome was unknown when the rollback began, so it must be compensated. */
     DOUBTFUL,
     UNDONE,
     /** The action waits for an operator. */
@@ -53,9 +51,7 @@ record StepState(
     CONFLICT
   }
 
-  /**
-   * Creates a state without a backoff, deferral or crash count.
-   */
+  /** Creates a state without a backoff, deferral or crash count. */
   StepState(
       Status status,
       int attempts,
@@ -86,22 +82,19 @@ record StepState(
     return status == expected;
   }
 
-  /**
-   * Returns whether the step has, or may have, an effect to compensate.
-   */
+  /** Returns whether the step has, or may have, an effect to compensate. */
   boolean needsUndo() {
     return status == Status.DONE || status == Status.DOUBTFUL;
   }
 
-  /**
-   * Returns whether the step is waiting for an operator's decision.
-   */
+  /** Returns whether the step is waiting for an operator's decision. */
   boolean needsPerson() {
     return status == Status.PARKED || status == Status.PARKED_UNDO || status == Status.CONFLICT;
   }
 
   /**
-   * Returns whether the action has been or may have been called, and was not refused or compensated.
+   * Returns whether the action has been or may have been called, and was not refused or
+   * compensated.
    */
   boolean wasAskedForward() {
     return switch (status) {
@@ -111,9 +104,7 @@ record StepState(
     };
   }
 
-  /**
-   * Returns whether the step has nothing to compensate.
-   */
+  /** Returns whether the step has nothing to compensate. */
   boolean hasNoEffect() {
     return status == Status.IDLE || status == Status.REFUSED || status == Status.UNDONE;
   }
@@ -144,9 +135,7 @@ record StepState(
     return new StepState(status, attempts, result, "waiting until " + until, locked, true, true);
   }
 
-  /**
-   * Returns a copy in which the action may have run.
-   */
+  /** Returns a copy in which the action may have run. */
   StepState inDoubt(boolean isFirstStart) {
     return new StepState(
         status,

@@ -28,7 +28,8 @@ class CompensationTest {
     saga.perform("~hold");
     assertThat(shop.did)
         .containsExactly("hold apple", "authorize 500", "void 500", "release shelf of apple");
-    assertThat(saga.reported()).isEqualTo(new Outcome.Undone<byte[]>(SagaDriver.TX, "capture refused: no"));
+    assertThat(saga.reported())
+        .isEqualTo(new Outcome.Undone<byte[]>(SagaDriver.TX, "capture refused: no"));
   }
 
   @Test
@@ -38,7 +39,8 @@ class CompensationTest {
     declined.perform("authorize");
     assertThat(declined.calls()).containsExactly("~hold");
 
-    SagaDriver<Shop.Order> soldOut = SagaDriver.begin(shop.inLine(), new Shop.Order("o", "none", 5));
+    SagaDriver<Shop.Order> soldOut =
+        SagaDriver.begin(shop.inLine(), new Shop.Order("o", "none", 5));
     soldOut.perform("hold");
     assertThat(soldOut.reported())
         .isEqualTo(new Outcome.Undone<byte[]>(SagaDriver.TX, "hold refused: out of stock"));
@@ -181,7 +183,8 @@ class CompensationTest {
     SagaDriver<Shop.Order> done = parkedPivot().resolve("capture", Resolution.Action.TAKE_AS_DONE);
     assertThat(done.calls()).containsExactly("ship");
 
-    SagaDriver<Shop.Order> undone = parkedPivot().resolve("capture", Resolution.Action.TAKE_AS_UNDONE);
+    SagaDriver<Shop.Order> undone =
+        parkedPivot().resolve("capture", Resolution.Action.TAKE_AS_UNDONE);
     assertThat(undone.calls()).containsExactly("~authorize");
 
     assertThatThrownBy(() -> parkedPivot().resolve("capture", Resolution.Action.UNDO))
@@ -198,7 +201,8 @@ class CompensationTest {
     assertThatThrownBy(() -> parked().resolve("typo", Resolution.Action.RETRY))
         .isInstanceOf(ResolutionRefusedException.class)
         .hasMessageContaining("\"typo\" (expected: one of [hold, authorize, capture, ship])");
-    SagaDriver<Shop.Order> shipping = parkedPivot().resolve("capture", Resolution.Action.TAKE_AS_DONE);
+    SagaDriver<Shop.Order> shipping =
+        parkedPivot().resolve("capture", Resolution.Action.TAKE_AS_DONE);
     shipping.reply("ship", LOST).wait("r").reply("ship", LOST).wait("r").reply("ship", LOST);
     assertThatThrownBy(() -> shipping.resolve("ship", Resolution.Action.TAKE_AS_UNDONE))
         .hasMessageContaining("past its point of no return");

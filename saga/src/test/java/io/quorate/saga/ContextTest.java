@@ -30,9 +30,7 @@ class ContextTest extends Running {
     seen.add(call + " as " + tenant.get());
   }
 
-  /**
-   * Returns a saga whose step always responds with {@code Ongoing}.
-   */
+  /** Returns a saga whose step always responds with {@code Ongoing}. */
   private SagaDefinition<String> polled(Duration poll) {
     return saga(
         1,

@@ -8,9 +8,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import javax.sql.DataSource;
 
-/**
- * A data source proxy for one instance, whose statements a test can observe, delay or fail.
- */
+/** A data source proxy for one instance, whose statements a test can observe, delay or fail. */
 final class DatabaseLink {
   /** Runs before each statement is sent, and again before its response is delivered. */
   interface Hook {

@@ -22,9 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Tests starting a saga within the caller's local transaction (transactional outbox).
- */
+/** Tests starting a saga within the caller's local transaction (transactional outbox). */
 @Timeout(300)
 @Tag("repeat")
 class EnlistTest {

@@ -98,7 +98,8 @@ class ForwardTest {
     saga.reply("capture", LOST).wait("retry").reply("capture", LOST);
     assertThat(saga.calls()).isEmpty();
     assertThat(saga.written()).containsExactly("PARK");
-    assertThat(saga.reported()).isEqualTo(new Outcome.Parked<byte[]>(SagaDriver.TX, "capture", "lost", 2));
+    assertThat(saga.reported())
+        .isEqualTo(new Outcome.Parked<byte[]>(SagaDriver.TX, "capture", "lost", 2));
     saga.pass(ofHours(1_000));
     assertThat(saga.calls()).isEmpty();
   }
@@ -152,7 +153,8 @@ class ForwardTest {
     SagaDriver<Shop.Order> before = SagaDriver.begin(shop.inLine(), ORDER).ok("hold").cancel();
     assertThat(before.standing().direction()).isEqualTo(Outcome.Direction.BACKWARD);
 
-    SagaDriver<Shop.Order> during = SagaDriver.begin(shop.inLine(), ORDER).ok("hold").ok("authorize");
+    SagaDriver<Shop.Order> during =
+        SagaDriver.begin(shop.inLine(), ORDER).ok("hold").ok("authorize");
     int records = during.history().size();
     during.cancel();
     assertThat(during.history()).hasSize(records);
@@ -209,7 +211,8 @@ class ForwardTest {
     Step<Shop.Order, Void> chatty =
         shop.steps.pivotCall(
             "chatty", Codec.of(Void.class), (c, o) -> new Verdict.Ok(new byte[] {'{', '}'}));
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.named("chatty").then(chatty).build(), ORDER);
+    SagaDriver<Shop.Order> saga =
+        SagaDriver.begin(shop.named("chatty").then(chatty).build(), ORDER);
     saga.perform("chatty");
     assertThat(saga.reported()).isInstanceOf(Outcome.Done.class);
   }
@@ -233,7 +236,8 @@ class ForwardTest {
 
   @Test
   void a_poll_delay_replaces_the_expired_backoff_of_an_earlier_attempt() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER).reply("hold", LOST).wait("retry");
+    SagaDriver<Shop.Order> saga =
+        SagaDriver.begin(shop.inLine(), ORDER).reply("hold", LOST).wait("retry");
     saga.reply("hold", new Verdict.Ongoing(Duration.ofSeconds(5)));
     assertThat(saga.wakeAt()).isEqualTo(saga.now().plusSeconds(5));
   }
@@ -262,7 +266,8 @@ class ForwardTest {
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("step authorize: lock: ");
       assertThatThrownBy(
-              () -> saga.protocol().enlist(SagaDriver.TX, saga.input().encode(ORDER), Instant.EPOCH))
+              () ->
+                  saga.protocol().enlist(SagaDriver.TX, saga.input().encode(ORDER), Instant.EPOCH))
           .isInstanceOf(IllegalArgumentException.class);
     }
   }
@@ -288,7 +293,8 @@ class ForwardTest {
     }
     assertThat(saga.reported())
         .isEqualTo(
-            new Outcome.Undone<byte[]>(SagaDriver.TX, "hold refused: lock sku:apple is held by other"));
+            new Outcome.Undone<byte[]>(
+                SagaDriver.TX, "hold refused: lock sku:apple is held by other"));
     assertThat(waits).as("asked further and further apart").isLessThan(30);
   }
 

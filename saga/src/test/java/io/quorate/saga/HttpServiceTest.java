@@ -35,15 +35,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests sagas against an HTTP service that follows the IETF Idempotency-Key draft.
- */
+/** Tests sagas against an HTTP service that follows the IETF Idempotency-Key draft. */
 @Tag("repeat")
 class HttpServiceTest extends Running {
 
-  /**
-   * The status codes that the service returns in order. After these, it always returns 409.
-   */
+  /** The status codes that the service returns in order. After these, it always returns 409. */
   private final Queue<Integer> responses = new ConcurrentLinkedQueue<>();
 
   private final Map<String, String> headers = new ConcurrentHashMap<>();

@@ -82,11 +82,10 @@ class LoadTest extends Running {
     return new WeakReference<>(answer);
   }
 
-  /**
-   * The first call holds its slot for longer than the timeout of the call that waits for it.
-   */
+  /** The first call holds its slot for longer than the timeout of the call that waits for it. */
   @Test
-  void at_most_limits_concurrent_calls_and_queueing_does_not_count_toward_the_timeout() throws Exception {
+  void at_most_limits_concurrent_calls_and_queueing_does_not_count_toward_the_timeout()
+      throws Exception {
     Semaphore proceed = new Semaphore(0);
     var saga =
         saga(

@@ -135,7 +135,8 @@ class MigrationTest {
             .then(shop.ship)
             .migrate(Migration.<Shop.Order>from(1).keep("hold", "capture").add("ship"))
             .build();
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(withoutMoney(), ORDER).perform("hold").crash(true, v2);
+    SagaDriver<Shop.Order> saga =
+        SagaDriver.begin(withoutMoney(), ORDER).perform("hold").crash(true, v2);
     saga.cancel();
     assertThat(saga.standing().direction())
         .as("not turned back")
@@ -177,7 +178,8 @@ class MigrationTest {
                     .retire(shop.capture)
                     .retire(shop.ship))
             .build();
-    SagaDriver<Shop.Order> decided = SagaDriver.begin(v1WithShipping(), ORDER).ok("hold").ok("capture");
+    SagaDriver<Shop.Order> decided =
+        SagaDriver.begin(v1WithShipping(), ORDER).ok("hold").ok("capture");
     assertThatThrownBy(() -> decided.crash(true, otherPivot))
         .hasMessageContaining("charge (pivot)");
     SagaDriver<Shop.Order> turning = SagaDriver.begin(withoutMoney(), ORDER).ok("hold");

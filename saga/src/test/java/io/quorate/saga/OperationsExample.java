@@ -12,9 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.concurrent.Executors;
 
-/**
- * The operations examples that the documentation quotes.
- */
+/** The operations examples that the documentation quotes. */
 final class OperationsExample {
   private OperationsExample() {}
 

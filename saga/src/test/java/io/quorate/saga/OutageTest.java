@@ -18,9 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/**
- * Tests the log messages and operator actions after a participant's outage.
- */
+/** Tests the log messages and operator actions after a participant's outage. */
 @Isolated
 class OutageTest extends Running {
   record Receipt(int number) {}
@@ -51,7 +49,8 @@ class OutageTest extends Running {
   }
 
   @Test
-  void a_failure_cause_is_logged_once_and_each_parked_saga_is_logged_with_instructions() throws Exception {
+  void a_failure_cause_is_logged_once_and_each_parked_saga_is_logged_with_instructions()
+      throws Exception {
     ByteArrayOutputStream log = new ByteArrayOutputStream();
     PrintStream before = System.err;
     System.setErr(new PrintStream(log, true, UTF_8));

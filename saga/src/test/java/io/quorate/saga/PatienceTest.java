@@ -29,9 +29,7 @@ class PatienceTest {
     private static final long serialVersionUID = 1;
   }
 
-  /**
-   * Returns this verdict to each repetition of the first attempt, and returns the elapsed time.
-   */
+  /** Returns this verdict to each repetition of the first attempt, and returns the elapsed time. */
   private static Duration repeat(SagaDriver<?> saga, String call, Verdict verdict) {
     Instant began = saga.now();
     int records = saga.records().size();

@@ -29,9 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Tests failover between coordinators on PostgreSQL.
- */
+/** Tests failover between coordinators on PostgreSQL. */
 @Timeout(300)
 class PostgresCoordinatorTest {
   private static final Duration LEASE = Duration.ofHours(1);
@@ -74,9 +72,7 @@ class PostgresCoordinatorTest {
             .build());
   }
 
-  /**
-   * Returns a log that ignores {@code release}, as if its coordinator had crashed.
-   */
+  /** Returns a log that ignores {@code release}, as if its coordinator had crashed. */
   private static JoinableLog neverReleased(JdbcTransactionLog log) {
     return (JoinableLog)
         Proxy.newProxyInstance(
@@ -96,8 +92,7 @@ class PostgresCoordinatorTest {
 
   @Test
   @Tag("trap-49")
-  void an_enlisted_saga_is_finished_by_the_next_owner_after_the_lease_expires()
-      throws Exception {
+  void an_enlisted_saga_is_finished_by_the_next_owner_after_the_lease_expires() throws Exception {
     execute("create table orders(id varchar primary key)");
     try (var firstLog = log();
         var secondLog = log()) {

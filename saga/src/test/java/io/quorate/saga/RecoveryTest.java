@@ -180,7 +180,8 @@ class RecoveryTest {
 
   @Test
   void a_step_refused_after_a_crash_is_compensated_because_its_earlier_call_may_be_delayed() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER).crash(true).reply("hold", NO);
+    SagaDriver<Shop.Order> saga =
+        SagaDriver.begin(shop.inLine(), ORDER).crash(true).reply("hold", NO);
     assertThat(saga.calls()).containsExactly("~hold");
     saga.perform("~hold");
     assertThat(shop.did).containsExactly("release nothing");
@@ -199,7 +200,8 @@ class RecoveryTest {
   void start_durable_parks_instead_of_rolling_back_after_a_crash() {
     SagaDriver<Shop.Order> saga = SagaDriver.begin(startDurable(), ORDER).crash(false);
     saga.reply("hold", LOST).wait("r").reply("hold", LOST).wait("r").reply("hold", LOST);
-    assertThat(saga.reported()).isEqualTo(new Outcome.Parked<byte[]>(SagaDriver.TX, "hold", "lost", 3));
+    assertThat(saga.reported())
+        .isEqualTo(new Outcome.Parked<byte[]>(SagaDriver.TX, "hold", "lost", 3));
     saga.resolve("hold", Resolution.Action.UNDO);
     assertThat(saga.calls()).containsExactly("~hold");
   }

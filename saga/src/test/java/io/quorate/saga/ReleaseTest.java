@@ -84,7 +84,8 @@ class ReleaseTest extends Running {
   }
 
   @Test
-  void a_new_instance_accepts_starts_immediately_and_takes_over_when_the_old_one_stops() throws Exception {
+  void a_new_instance_accepts_starts_immediately_and_takes_over_when_the_old_one_stops()
+      throws Exception {
     var saga = saga(1, hold, pay);
     SagaCoordinator old = open(saga);
     for (int release = 0; release < 3; release++) {

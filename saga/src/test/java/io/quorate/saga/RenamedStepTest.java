@@ -31,7 +31,8 @@ class RenamedStepTest {
   }
 
   /**
-   * Removes the kept keys from the stored migration, as early releases wrote it, and recovers the saga.
+   * Removes the kept keys from the stored migration, as early releases wrote it, and recovers the
+   * saga.
    */
   private static void removeMark(SagaDriver<String> saga) throws UnreadableHistoryException {
     for (LogRecord old : List.copyOf(saga.records().subList(1, saga.records().size()))) {
@@ -159,7 +160,12 @@ class RenamedStepTest {
             .build();
     var saga = SagaDriver.begin(lazy, "lamp").ok("check").perform("hold").crash(false, retiring);
 
-    saga.ok("check").crash(true).reply("pay", SagaDriver.NO).crash(true).ok("~check").perform("~hold");
+    saga.ok("check")
+        .crash(true)
+        .reply("pay", SagaDriver.NO)
+        .crash(true)
+        .ok("~check")
+        .perform("~hold");
 
     assertThat(keys).containsExactly("tx/1#hold/TRY", "tx/1#hold/CANCEL");
   }

@@ -450,9 +450,7 @@ abstract class ReplicaScenarios {
   enum Fault {
     /** Nothing reaches the database or the participant any more. */
     KILL,
-    /**
-     * The replica pauses, and resumes after the takeover.
-     */
+    /** The replica pauses, and resumes after the takeover. */
     FREEZE,
     /** Its statements and their responses are delayed, but it still reaches the participant. */
     SILENCE

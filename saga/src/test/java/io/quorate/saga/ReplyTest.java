@@ -84,7 +84,8 @@ class ReplyTest extends LongRunning {
 
   @ParameterizedTest
   @EnumSource
-  void a_request_that_times_out_is_compensated_and_its_late_reply_is_ignored(Setup setup) throws Exception {
+  void a_request_that_times_out_is_compensated_and_its_late_reply_is_ignored(Setup setup)
+      throws Exception {
     start(setup, saga(1, hold, charge.retry(THRICE.attempts(1)), pay));
     awaitWaiting(ID);
     advance(Duration.ofHours(1));

@@ -11,7 +11,8 @@ import java.util.List;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
- * Finishes the sagas in a log. It runs on earlier releases, so it uses only the first release's API.
+ * Finishes the sagas in a log. It runs on earlier releases, so it uses only the first release's
+ * API.
  */
 final class RolledBackProcess {
   private RolledBackProcess() {}

@@ -30,9 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests the coordinator's public API on a file log.
- */
+/** Tests the coordinator's public API on a file log. */
 @Timeout(300)
 @Tag("repeat")
 class SagaCoordinatorTest {
@@ -268,8 +266,7 @@ class SagaCoordinatorTest {
   }
 
   @Test
-  void invalid_definitions_and_use_after_close_are_rejected_with_a_reason()
-      throws Exception {
+  void invalid_definitions_and_use_after_close_are_rejected_with_a_reason() throws Exception {
     SagaDefinition<Shop.Order> saga = shop.placeOrder();
     try (var log = FileTransactionLog.open(directory)) {
       var sagas = SagaCoordinator.open(log, QUICK, saga);
@@ -311,9 +308,7 @@ class SagaCoordinatorTest {
     }
   }
 
-  /**
-   * Returns a connection that fails the test if it is used.
-   */
+  /** Returns a connection that fails the test if it is used. */
   private static Connection noConnection() {
     return (Connection)
         Proxy.newProxyInstance(

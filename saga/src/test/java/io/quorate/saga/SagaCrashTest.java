@@ -10,9 +10,7 @@ import io.quorate.testkit.crash.Verifies;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Injects crashes at every append and message of a saga, and checks the transaction invariants.
- */
+/** Injects crashes at every append and message of a saga, and checks the transaction invariants. */
 @Verifies({
   "INV-tx-A",
   "INV-tx-B",
@@ -107,9 +105,7 @@ class SagaCrashTest {
     return shop.steps.compensatable(name, (c, o) -> {}, (c, o) -> {});
   }
 
-  /**
-   * Uses three attempts, because the default of thirty would only make the runs longer.
-   */
+  /** Uses three attempts, because the default of thirty would only make the runs longer. */
   private Step<Shop.Order, Void> ship() {
     return shop.steps.retriable("ship", (c, o) -> {}).retry(Retry.forever().attempts(3));
   }

@@ -26,7 +26,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives one saga through its state machine, without a log or threads and with a simulated clock. Calls are named {@code step} for an action and {@code ~step} for a compensation.
+ * Drives one saga through its state machine, without a log or threads and with a simulated clock.
+ * Calls are named {@code step} for an action and {@code ~step} for a compensation.
  */
 final class SagaDriver<I> {
   static final TxId TX = new TxId("tx/1");
@@ -71,9 +72,7 @@ final class SagaDriver<I> {
     return new Epoch("me", epoch);
   }
 
-  /**
-   * Returns the names of the calls in flight.
-   */
+  /** Returns the names of the calls in flight. */
   Set<String> calls() {
     return inFlight.keySet();
   }
@@ -84,9 +83,7 @@ final class SagaDriver<I> {
     return java.util.Objects.requireNonNull(call);
   }
 
-  /**
-   * Completes a call in flight with this verdict, without running the step's code.
-   */
+  /** Completes a call in flight with this verdict, without running the step's code. */
   SagaDriver<I> reply(String name, Verdict verdict) {
     Call call = call(name);
     inFlight.remove(name);
@@ -97,9 +94,7 @@ final class SagaDriver<I> {
     return reply(name, OK);
   }
 
-  /**
-   * Runs the step's action or compensation, and delivers its verdict.
-   */
+  /** Runs the step's action or compensation, and delivers its verdict. */
   SagaDriver<I> perform(String name) {
     return reply(name, protocol.perform(state, call(name)));
   }
@@ -117,9 +112,7 @@ final class SagaDriver<I> {
     return take(new Input.Resolve(new Resolution(step, action, "ann", "ticket 88"), now));
   }
 
-  /**
-   * Advances the clock, and fires the saga's timer if it is due.
-   */
+  /** Advances the clock, and fires the saga's timer if it is due. */
   SagaDriver<I> pass(Duration duration) {
     now = now.plus(duration);
     if (wakeAt != null && !wakeAt.isAfter(now)) {
@@ -129,17 +122,13 @@ final class SagaDriver<I> {
     return this;
   }
 
-  /**
-   * Advances the clock without firing the saga's timer.
-   */
+  /** Advances the clock without firing the saga's timer. */
   SagaDriver<I> passWithoutTick(Duration duration) {
     now = now.plus(duration);
     return this;
   }
 
-  /**
-   * Advances the clock to the saga's timer, and fires it.
-   */
+  /** Advances the clock to the saga's timer, and fires it. */
   SagaDriver<I> wait(String why) {
     assertThat(wakeAt).as(why).isNotNull();
     return pass(Duration.between(now, wakeAt));
@@ -151,7 +140,8 @@ final class SagaDriver<I> {
   }
 
   /**
-   * Simulates a crash and recovery. Trailing {@code LAZY} records are lost unless {@code lazySurvive}.
+   * Simulates a crash and recovery. Trailing {@code LAZY} records are lost unless {@code
+   * lazySurvive}.
    */
   SagaDriver<I> crash(boolean lazySurvive) {
     return crash(lazySurvive, protocol);
@@ -183,9 +173,7 @@ final class SagaDriver<I> {
     return this;
   }
 
-  /**
-   * Evicts the saga and reloads it under the same epoch.
-   */
+  /** Evicts the saga and reloads it under the same epoch. */
   SagaDriver<I> reload() {
     assertThat(inFlight).as("nothing is out").isEmpty();
     wakeAt = null;
@@ -208,9 +196,7 @@ final class SagaDriver<I> {
     return new Recovery(history, epoch(), now, lastEpoch != epoch);
   }
 
-  /**
-   * Returns the standing that is derived from the records alone.
-   */
+  /** Returns the standing that is derived from the records alone. */
   Standing read() {
     try {
       return protocol.standing(recovery());
@@ -243,7 +229,8 @@ final class SagaDriver<I> {
   }
 
   /**
-   * Returns the kinds of the last transition's records, with {@code ?} appended to {@code LAZY} ones.
+   * Returns the kinds of the last transition's records, with {@code ?} appended to {@code LAZY}
+   * ones.
    */
   List<String> written() {
     return written.stream().map(SagaDriver::kind).toList();
@@ -269,17 +256,13 @@ final class SagaDriver<I> {
     return history.stream().filter(r -> r.force() == LogRecord.Force.FORCED).count();
   }
 
-  /**
-   * Returns the only outcome reported since the last crash, or {@code null} if there is none.
-   */
+  /** Returns the only outcome reported since the last crash, or {@code null} if there is none. */
   @Nullable Outcome<byte[]> reported() {
     assertThat(reported.size()).as("told %s", reported).isLessThanOrEqualTo(1);
     return reported.isEmpty() ? null : reported.getFirst();
   }
 
-  /**
-   * Returns the reported outcome, and asserts its type.
-   */
+  /** Returns the reported outcome, and asserts its type. */
   <T> T reported(Class<T> kind) {
     Outcome<byte[]> outcome = reported();
     assertThat(outcome).isInstanceOf(kind);

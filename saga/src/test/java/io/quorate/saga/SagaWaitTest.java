@@ -19,9 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests the timeout and interruption of a caller that waits for an outcome.
- */
+/** Tests the timeout and interruption of a caller that waits for an outcome. */
 @Timeout(300)
 class SagaWaitTest {
   private static final TxId ID = new TxId("order/1");

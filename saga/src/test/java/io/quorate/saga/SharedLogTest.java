@@ -79,7 +79,8 @@ class SharedLogTest extends Running {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void each_coordinator_recovers_its_own_transactions_after_one_or_both_restart(boolean both) throws Exception {
+  void each_coordinator_recovers_its_own_transactions_after_one_or_both_restart(boolean both)
+      throws Exception {
     TransactionLog log = log();
     SagaCoordinator first = opened(SagaCoordinator.open(log, QUICK, saga));
     TransactionRuntime before = reservations(log);

@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/**
- * A test fixture with the steps of an order saga. Each step records its calls in {@link #did}.
- */
+/** A test fixture with the steps of an order saga. Each step records its calls in {@link #did}. */
 final class Shop {
   record Order(String id, String sku, long cents) {}
 

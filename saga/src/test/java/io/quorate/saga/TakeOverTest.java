@@ -22,9 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Tests two coordinators that compete for the same log.
- */
+/** Tests two coordinators that compete for the same log. */
 @Timeout(300)
 @Tag("repeat")
 class TakeOverTest {
@@ -40,9 +38,7 @@ class TakeOverTest {
     return JdbcTransactionLog.open(JdbcLogConfig.builder(database).createTables(true).build());
   }
 
-  /**
-   * Returns the default owner name of another JVM with the same host name and process ID.
-   */
+  /** Returns the default owner name of another JVM with the same host name and process ID. */
   private static String ownerInAnotherJvm() throws Exception {
     URL core = RuntimeConfig.class.getProtectionDomain().getCodeSource().getLocation();
     try (var other = new URLClassLoader(new URL[] {core}, ClassLoader.getPlatformClassLoader())) {

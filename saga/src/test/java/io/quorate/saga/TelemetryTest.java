@@ -51,9 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests the traces of sagas with the OpenTelemetry SDK.
- */
+/** Tests the traces of sagas with the OpenTelemetry SDK. */
 @Timeout(300)
 @Tag("repeat")
 class TelemetryTest {
@@ -93,9 +91,7 @@ class TelemetryTest {
     }
   }
 
-  /**
-   * Runs a saga inside a caller's span, and returns that span.
-   */
+  /** Runs a saga inside a caller's span, and returns that span. */
   private SpanData callerOf(SagaCoordinator sagas, SagaDefinition<Shop.Order> saga)
       throws Exception {
     Span caller = tracer.spanBuilder("POST /orders").startSpan();

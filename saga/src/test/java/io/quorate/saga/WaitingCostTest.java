@@ -32,7 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Prints the cost of backlogs and replies on PostgreSQL, with default settings. The runs of compared configurations are interleaved.
+ * Prints the cost of backlogs and replies on PostgreSQL, with default settings. The runs of
+ * compared configurations are interleaved.
  */
 @Tag("long")
 @Timeout(900)

@@ -12,9 +12,7 @@ import java.sql.SQLException;
 import java.util.List;
 import javax.sql.DataSource;
 
-/**
- * A {@link MeteredLog} that also delegates the methods of {@link JoinableLog}.
- */
+/** A {@link MeteredLog} that also delegates the methods of {@link JoinableLog}. */
 final class MeteredJoinableLog extends MeteredLog implements JoinableLog {
   private final JoinableLog log;
 

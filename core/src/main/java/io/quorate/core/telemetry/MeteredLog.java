@@ -18,9 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A log decorator that records the duration of each append.
- */
+/** A log decorator that records the duration of each append. */
 sealed class MeteredLog implements TransactionLog permits MeteredJoinableLog {
   private final TransactionLog log;
   private final TxMetrics metrics;

@@ -12,9 +12,7 @@ import java.util.Objects;
 public final class ScopeVersion {
   private ScopeVersion() {}
 
-  /**
-   * Returns the version of the jar that contains a class, or {@code unknown} if there is none.
-   */
+  /** Returns the version of the jar that contains a class, or {@code unknown} if there is none. */
   public static String of(Class<?> type) {
     return Objects.requireNonNullElse(type.getPackage().getImplementationVersion(), "unknown");
   }

@@ -19,9 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransactionSpan {
 
-  /**
-   * A call in flight, with its span.
-   */
+  /** A call in flight, with its span. */
   record OpenCall(BranchRef ref, Span span, Context context, long startedNanos) {}
 
   private record Slot(String branch, Phase phase) {}
@@ -31,9 +29,7 @@ final class TransactionSpan {
   private final Span span;
   private final Context context;
 
-  /**
-   * When the transaction began, or {@code null} if it was recovered from the log.
-   */
+  /** When the transaction began, or {@code null} if it was recovered from the log. */
   private final @Nullable Long beganNanos;
 
   private final Map<Slot, OpenCall> calls = new HashMap<>();
@@ -46,6 +42,7 @@ final class TransactionSpan {
 
   /**
    * Wraps a span that has been started.
+   *
    * @param context a context whose current span is {@code span}
    */
   TransactionSpan(
@@ -86,7 +83,8 @@ final class TransactionSpan {
   }
 
   /**
-   * Registers a call, and ends the span of an earlier call of the same branch and phase as abandoned.
+   * Registers a call, and ends the span of an earlier call of the same branch and phase as
+   * abandoned.
    */
   void open(OpenCall call) {
     lock.lock();
@@ -104,9 +102,7 @@ final class TransactionSpan {
     }
   }
 
-  /**
-   * Removes and returns an open call, or returns {@code null} if that call is not open.
-   */
+  /** Removes and returns an open call, or returns {@code null} if that call is not open. */
   @Nullable OpenCall close(BranchRef ref) {
     lock.lock();
     try {
@@ -153,9 +149,7 @@ final class TransactionSpan {
     }
   }
 
-  /**
-   * Ends the span and the spans of its open calls. Idempotent.
-   */
+  /** Ends the span and the spans of its open calls. Idempotent. */
   void end(String outcome) {
     lock.lock();
     try {

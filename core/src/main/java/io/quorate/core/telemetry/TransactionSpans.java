@@ -9,7 +9,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bounded map from each unfinished transaction to its latest {@link TransactionSpan}. When it is full, the oldest span is ended and evicted. The span of a parked transaction stays in the map after it has ended, so that the next span can link to it. Thread-safe.
+ * A bounded map from each unfinished transaction to its latest {@link TransactionSpan}. When it is
+ * full, the oldest span is ended and evicted. The span of a parked transaction stays in the map
+ * after it has ended, so that the next span can link to it. Thread-safe.
  */
 final class TransactionSpans {
   private final ReentrantLock lock = new ReentrantLock();
@@ -60,9 +62,7 @@ final class TransactionSpans {
     }
   }
 
-  /**
-   * Ends and removes all spans.
-   */
+  /** Ends and removes all spans. */
   void clear() {
     List<TransactionSpan> evicted;
     lock.lock();

@@ -12,22 +12,19 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the metrics that are listed in the package description. Durations are given in nanoseconds.
+ * Records the metrics that are listed in the package description. Durations are given in
+ * nanoseconds.
  */
 final class TxMetrics {
   /** The buckets that the semantic conventions advise for requests. */
   private static final List<Double> CALL_SECONDS =
       List.of(0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1.0, 2.5, 5.0, 7.5, 10.0);
 
-  /**
-   * These buckets extend to an hour, because a transaction may wait for retries or timers.
-   */
+  /** These buckets extend to an hour, because a transaction may wait for retries or timers. */
   private static final List<Double> TRANSACTION_SECONDS =
       List.of(0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 30.0, 60.0, 300.0, 3600.0);
 
-  /**
-   * These buckets start at 50 microseconds, which is about the fastest fsync.
-   */
+  /** These buckets start at 50 microseconds, which is about the fastest fsync. */
   private static final List<Double> APPEND_SECONDS =
       List.of(0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.1, 0.5, 2.5);
 
@@ -84,6 +81,7 @@ final class TxMetrics {
 
   /**
    * Records the end of a transaction.
+   *
    * @param nanos its duration, or a negative value if its start time is unknown
    */
   void ended(@Nullable ProtocolId protocol, String outcome, long nanos) {

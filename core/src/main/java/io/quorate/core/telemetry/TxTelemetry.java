@@ -243,7 +243,8 @@ public final class TxTelemetry implements CallScope, HandoverObserver, AutoClose
   }
 
   /**
-   * Returns the {@code error.type}. The cause of an unknown verdict may begin with an exception class.
+   * Returns the {@code error.type}. The cause of an unknown verdict may begin with an exception
+   * class.
    */
   private static @Nullable String errorType(Verdict verdict) {
     if (verdict instanceof Verdict.Unknown(String cause)) {

@@ -2,9 +2,7 @@ package io.quorate.core.tx;
 
 import static java.util.Objects.requireNonNull;
 
-/**
- * Validates transaction IDs, branch names and owner names.
- */
+/** Validates transaction IDs, branch names and owner names. */
 final class Names {
   private Names() {}
 

@@ -7,9 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the conversion of a nested transaction's outcome into a participant's verdict.
- */
+/** Tests the conversion of a nested transaction's outcome into a participant's verdict. */
 class OutcomeTest {
   private static final TxId TX = new TxId("inner/1");
 

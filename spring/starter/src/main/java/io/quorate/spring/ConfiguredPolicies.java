@@ -23,7 +23,8 @@ final class ConfiguredPolicies implements Policies {
   private static final int IMPLICIT_MAX = 1_000;
 
   /**
-   * The policy of a service without properties. Its timeout is effectively unlimited, so that only the step's own timeout applies.
+   * The policy of a service without properties. Its timeout is effectively unlimited, so that only
+   * the step's own timeout applies.
    */
   private static final PolicyConfig IMPLICIT =
       PolicyConfig.builder().timeout(Duration.ofDays(1)).build();

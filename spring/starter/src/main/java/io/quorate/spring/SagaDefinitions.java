@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 record SagaDefinitions(List<SagaDefinition<?>> all, QuorateProperties properties) {
 
   /**
-   * Returns the definitions to register, after checking that none can exceed the barrier's retention.
+   * Returns the definitions to register, after checking that none can exceed the barrier's
+   * retention.
    */
   SagaDefinition<?>[] configured() {
     List<SagaDefinition<?>> configured = new ArrayList<>();

@@ -23,9 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/**
- * Tests that the responses of a {@link Bank} always agree with its barrier.
- */
+/** Tests that the responses of a {@link Bank} always agree with its barrier. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(300)
 class BranchResponseTest {

@@ -29,9 +29,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * Tests the Actuator endpoints, the console and rate limits behind Spring Security.
- */
+/** Tests the Actuator endpoints, the console and rate limits behind Spring Security. */
 @Timeout(300)
 class OperationsTest {
   private static final Map<String, String> ADMIN = Map.of("Authorization", Applications.ADMIN);

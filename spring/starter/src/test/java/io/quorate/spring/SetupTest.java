@@ -37,9 +37,7 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 
-/**
- * Tests that setup mistakes fail the application's start with an explanation.
- */
+/** Tests that setup mistakes fail the application's start with an explanation. */
 @Timeout(300)
 class SetupTest {
   private final Applications applications = new Applications();

@@ -1,7 +1,8 @@
 package io.quorate.core.internal.tx;
 
 /**
- * Makes exceptions from application code safe to log. Their {@code getMessage} and {@code toString} methods are application code too, and may throw.
+ * Makes exceptions from application code safe to log. Their {@code getMessage} and {@code toString}
+ * methods are application code too, and may throw.
  */
 public final class CallbackFailures {
   private static final int CAUSES_MAX = 16;

@@ -5,8 +5,14 @@ import java.time.Duration;
 
 /**
  * Detects a poison call: one that crashes the process every time it is made.
- * 
- * <p>Once a transaction has outlived two coordinators without progress, each of its calls is recorded before it is made. A recorded call that never returns is repeated after a random backoff, which separates it from harmless calls that happened to be in flight during the same crash. If the crashes continue, the transaction is parked. The count is stored as ordinary retry records, with the causes below and an unchanged number of attempts, so that earlier releases can read them.
+ *
+ * <p>Once a transaction has outlived two coordinators without progress, each of its calls is
+ * recorded before it is made. A recorded call that never returns is repeated after a random
+ * backoff, which separates it from harmless calls that happened to be in flight during the same
+ * crash. If the crashes continue, the transaction is parked. The count is stored as ordinary retry
+ * records, with the causes below and an unchanged number of attempts, so that earlier releases can
+ * read them.
+ *
  * @param calls the number of consecutive recorded calls that did not return
  * @param hasBackedOff whether the backoff after the last of them was scheduled
  */

@@ -7,15 +7,17 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A series of calls that were {@linkplain Verdict.Unknown#notSent not sent} or found an earlier one {@linkplain Verdict.Unknown#inProgress in progress}. Such calls do not count as attempts during a retry window, which the API calls <i>patience</i>. The series is kept only in memory, so that an overloaded participant causes no writes to the log.
+ * A series of calls that were {@linkplain Verdict.Unknown#notSent not sent} or found an earlier one
+ * {@linkplain Verdict.Unknown#inProgress in progress}. Such calls do not count as attempts during a
+ * retry window, which the API calls <i>patience</i>. The series is kept only in memory, so that an
+ * overloaded participant causes no writes to the log.
+ *
  * @param since when the series began; {@code null} if there is none
  * @param repeats the number of calls in it
  * @param wasSent whether a call may have reached the participant
  */
 public record Deferral(@Nullable Instant since, int repeats, boolean wasSent) {
-  /**
-   * The default retry window of a step or participant.
-   */
+  /** The default retry window of a step or participant. */
   public static final Duration PATIENCE = Duration.ofMinutes(1);
 
   /** Before the first response. */
@@ -30,9 +32,7 @@ public record Deferral(@Nullable Instant since, int repeats, boolean wasSent) {
   private static final Retry BACKOFF =
       Retry.exponential(Duration.ofMillis(50), Duration.ofSeconds(2));
 
-  /**
-   * Validates a retry window that the application has set.
-   */
+  /** Validates a retry window that the application has set. */
   public static Duration requirePatience(String owner, Duration patience) {
     if (patience.isNegative() || patience.compareTo(PATIENCE_MAX) > 0) {
       throw new IllegalArgumentException(
@@ -46,16 +46,12 @@ public record Deferral(@Nullable Instant since, int repeats, boolean wasSent) {
     return verdict.isNotSent() || verdict.isInProgress();
   }
 
-  /**
-   * Converts a verdict into an ordinary failed attempt, once the retry window has expired.
-   */
+  /** Converts a verdict into an ordinary failed attempt, once the retry window has expired. */
   public static Verdict.Unknown exhausted(Verdict.Unknown verdict) {
     return new Verdict.Unknown(GAVE_UP + verdict.cause());
   }
 
-  /**
-   * Returns the state after a failed attempt. An expired retry window does not start again.
-   */
+  /** Returns the state after a failed attempt. An expired retry window does not start again. */
   public static Deferral afterAttempt(String cause) {
     return cause.startsWith(GAVE_UP) ? EXHAUSTED : SENT;
   }
@@ -70,9 +66,7 @@ public record Deferral(@Nullable Instant since, int repeats, boolean wasSent) {
     return since != null && !wasSent;
   }
 
-  /**
-   * Returns the backoff before the next call, or {@code null} if the retry window has expired.
-   */
+  /** Returns the backoff before the next call, or {@code null} if the retry window has expired. */
   public @Nullable Duration backoff(
       Verdict.Unknown verdict, Instant now, Duration patience, long seed) {
     if (since == null || !now.isBefore(since.plus(patience))) {

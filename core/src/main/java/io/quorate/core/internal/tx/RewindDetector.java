@@ -31,7 +31,8 @@ import org.slf4j.Logger;
  */
 public final class RewindDetector {
   /**
-   * How far a repair raises the counter. The gap skips lost fencing tokens that were issued to other processes, which must never be issued again.
+   * How far a repair raises the counter. The gap skips lost fencing tokens that were issued to
+   * other processes, which must never be issued again.
    */
   public static final long TOKEN_GAP = 1_000_000;
 
@@ -55,7 +56,8 @@ public final class RewindDetector {
   }
 
   /**
-   * The detector's state before a query. Responses can arrive out of order, so comparing a reading with one that arrived while its query was in flight could report a false rewind.
+   * The detector's state before a query. Responses can arrive out of order, so comparing a reading
+   * with one that arrived while its query was in flight could report a false rewind.
    */
   public record Baseline(Reading highest, int audits) {}
 
@@ -92,6 +94,7 @@ public final class RewindDetector {
 
   /**
    * Creates a detector without any readings.
+   *
    * @param retention the time after which a finished transaction may have been purged
    */
   public RewindDetector(

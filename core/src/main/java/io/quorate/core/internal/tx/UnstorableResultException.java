@@ -10,23 +10,17 @@ public final class UnstorableResultException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
   private static final String PREFIX = "the result cannot be stored: ";
 
-  /**
-   * Creates the exception with the message of its cause, which names the exceeded limit.
-   */
+  /** Creates the exception with the message of its cause, which names the exceeded limit. */
   public UnstorableResultException(RuntimeException cause) {
     super(cause.getMessage(), cause);
   }
 
-  /**
-   * Creates the exception with a message that names the exceeded limit.
-   */
+  /** Creates the exception with a message that names the exceeded limit. */
   public UnstorableResultException(String message) {
     super(message);
   }
 
-  /**
-   * Returns the verdict for a call that has taken effect, but whose result cannot be recorded.
-   */
+  /** Returns the verdict for a call that has taken effect, but whose result cannot be recorded. */
   public Verdict.Unknown toVerdict() {
     return new Verdict.Unknown(PREFIX + getMessage());
   }

@@ -6,7 +6,9 @@ import java.net.UnknownHostException;
 import java.security.SecureRandom;
 
 /**
- * Builds the default owner name: {@code pid@host#} followed by eight random hexadecimal digits. The process ID and host help an operator to find the process. The digits distinguish containers that have the same process ID and host name, which would otherwise fence each other.
+ * Builds the default owner name: {@code pid@host#} followed by eight random hexadecimal digits. The
+ * process ID and host help an operator to find the process. The digits distinguish containers that
+ * have the same process ID and host name, which would otherwise fence each other.
  */
 final class DefaultOwner {
   private static final int DIGITS = 8;
@@ -17,9 +19,7 @@ final class DefaultOwner {
     return of(ProcessHandle.current().pid(), host(), new SecureRandom().nextInt());
   }
 
-  /**
-   * Formats the name. The host name is converted to printable ASCII and truncated to fit.
-   */
+  /** Formats the name. The host name is converted to printable ASCII and truncated to fit. */
   static String of(long pid, String host, int random) {
     String process = pid + "@";
     String digits = String.format("#%0" + DIGITS + "x", random);

@@ -26,7 +26,8 @@ public final class OutcomeFutures {
   private OutcomeFutures() {}
 
   /**
-   * Works like {@code thenApply}, and abandons {@code source} if the result is cancelled or times out.
+   * Works like {@code thenApply}, and abandons {@code source} if the result is cancelled or times
+   * out.
    */
   public static <A, B> CompletableFuture<B> mapped(
       CompletableFuture<A> source, Function<A, B> map) {
@@ -112,9 +113,7 @@ public final class OutcomeFutures {
     }
   }
 
-  /**
-   * Marks an abandoned future. It has no stack trace, because callers that poll create many.
-   */
+  /** Marks an abandoned future. It has no stack trace, because callers that poll create many. */
   private static final class Abandoned extends CompletionException {
     private static final long serialVersionUID = 1;
 

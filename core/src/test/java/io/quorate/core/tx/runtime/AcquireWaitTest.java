@@ -16,9 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests how opening a runtime waits for another owner's lease to expire.
- */
+/** Tests how opening a runtime waits for another owner's lease to expire. */
 class AcquireWaitTest {
   private final AtomicInteger attempts = new AtomicInteger();
   private Rig rig;

@@ -17,9 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests context propagation around participant calls, and the isolation of failing scopes.
- */
+/** Tests context propagation around participant calls, and the isolation of failing scopes. */
 @Timeout(300)
 class CallScopeTest {
   @TempDir Path directory;
@@ -44,9 +42,7 @@ class CallScopeTest {
         });
   }
 
-  /**
-   * Records when its scopes are entered and closed.
-   */
+  /** Records when its scopes are entered and closed. */
   private final class RecordingScope implements CallScope {
     private final String name;
 
@@ -81,7 +77,8 @@ class CallScopeTest {
 
   @Test
   void scopes_nest_around_the_begin_and_around_each_call() throws Exception {
-    RuntimeConfig config = Rig.QUICK.observedBy(new RecordingScope("a")).observedBy(new RecordingScope("b"));
+    RuntimeConfig config =
+        Rig.QUICK.observedBy(new RecordingScope("a")).observedBy(new RecordingScope("b"));
     try (TransactionRuntime runtime = rig.open(config, relay())) {
       assertThat(get(start(runtime, "t", "1"))).isInstanceOf(Outcome.Done.class);
     }
@@ -90,9 +87,7 @@ class CallScopeTest {
         .containsSubsequence("a around leg-0", "b around leg-0", "works", "b closes", "a closes");
   }
 
-  /**
-   * Throws when it captures a context, opens a scope or closes one.
-   */
+  /** Throws when it captures a context, opens a scope or closes one. */
   private static final class FailingScope implements CallScope {
     @Override
     public void on(TxEvent event) {}
@@ -117,7 +112,10 @@ class CallScopeTest {
   void a_failing_scope_affects_neither_the_transaction_nor_other_scopes() throws Exception {
     List<TxEvent> events = new CopyOnWriteArrayList<>();
     RuntimeConfig config =
-        Rig.QUICK.observedBy(new FailingScope()).observedBy(new RecordingScope("b")).observedBy(events::add);
+        Rig.QUICK
+            .observedBy(new FailingScope())
+            .observedBy(new RecordingScope("b"))
+            .observedBy(events::add);
     try (TransactionRuntime runtime = rig.open(config, relay())) {
       assertThat(get(start(runtime, "t", "2"))).isInstanceOf(Outcome.Done.class);
     }

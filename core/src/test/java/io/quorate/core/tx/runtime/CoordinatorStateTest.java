@@ -21,9 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests the coordinator's state and the notifications that its listeners receive.
- */
+/** Tests the coordinator's state and the notifications that its listeners receive. */
 @Timeout(300)
 @Tag("repeat")
 class CoordinatorStateTest {
@@ -63,8 +61,7 @@ class CoordinatorStateTest {
   }
 
   @Test
-  void an_outage_causes_two_notifications_however_many_polls_fail()
-      throws Exception {
+  void an_outage_causes_two_notifications_however_many_polls_fail() throws Exception {
     try (TransactionRuntime runtime = running()) {
       assertThat(runtime.state()).isEqualTo(new CoordinatorState(RUNNING, ""));
       rig.log.unavailable(true);
@@ -75,7 +72,9 @@ class CoordinatorStateTest {
       rig.log.unavailable(false);
       awaitStatus(runtime, RUNNING);
       awaitMorePolls();
-      assertThat(notifications).extracting(CoordinatorState::status).containsExactly(LOG_AWAY, RUNNING);
+      assertThat(notifications)
+          .extracting(CoordinatorState::status)
+          .containsExactly(LOG_AWAY, RUNNING);
       assertThat(get(start(runtime, "a", "1"))).isInstanceOf(Outcome.Done.class);
     }
   }
@@ -97,7 +96,9 @@ class CoordinatorStateTest {
           .isEqualTo(LOG_AWAY);
       rig.log.renewalsFail(() -> null);
       rig.advanceUntil(Duration.ofSeconds(3), () -> notifications.size() >= 2);
-      assertThat(notifications).extracting(CoordinatorState::status).containsExactly(LOG_AWAY, RUNNING);
+      assertThat(notifications)
+          .extracting(CoordinatorState::status)
+          .containsExactly(LOG_AWAY, RUNNING);
       assertThat(notifications.getFirst().why()).contains("odd");
     }
   }
@@ -134,6 +135,8 @@ class CoordinatorStateTest {
     rig.log.unavailable(true);
     awaitStatus(runtime, LOG_AWAY);
     runtime.close();
-    assertThat(notifications).extracting(CoordinatorState::status).containsExactly(LOG_AWAY, STOPPED);
+    assertThat(notifications)
+        .extracting(CoordinatorState::status)
+        .containsExactly(LOG_AWAY, STOPPED);
   }
 }

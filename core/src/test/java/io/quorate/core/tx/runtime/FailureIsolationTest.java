@@ -62,9 +62,7 @@ class FailureIsolationTest {
     rig.close();
   }
 
-  /**
-   * The failures that are injected into the read of a transaction.
-   */
+  /** The failures that are injected into the read of a transaction. */
   enum Failure {
     BROKEN_CODE(() -> new IllegalStateException("a bad cell")),
     NO_ANSWER(() -> new LogUnavailableException("statement timed out")),

@@ -24,37 +24,25 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A log decorator that injects faults and counts calls.
- */
+/** A log decorator that injects faults and counts calls. */
 final class FaultyLog implements TransactionLog {
 
-  /**
-   * The faults that can be injected into an append.
-   */
+  /** The faults that can be injected into an append. */
   enum Fault {
     NONE,
-    /**
-     * The records are written, but the response is lost.
-     */
+    /** The records are written, but the response is lost. */
     LOST_ANSWER,
-    /**
-     * The request is lost: nothing is written, and the result is reported as indeterminate.
-     */
+    /** The request is lost: nothing is written, and the result is reported as indeterminate. */
     LOST_RECORDS,
     /** Nothing is written. */
     UNAVAILABLE,
     /** Another coordinator has taken over. */
     FENCED,
-    /**
-     * The disk is full.
-     */
+    /** The disk is full. */
     FULL
   }
 
-  /**
-   * Chooses the fault for each append.
-   */
+  /** Chooses the fault for each append. */
   interface Plan {
     Fault faultAt(List<LogRecord> records);
   }
@@ -82,16 +70,12 @@ final class FaultyLog implements TransactionLog {
     this.plan = plan;
   }
 
-  /**
-   * Starts or ends an outage, during which reads, appends and renewals fail.
-   */
+  /** Starts or ends an outage, during which reads, appends and renewals fail. */
   void unavailable(boolean unavailable) {
     this.unavailable = unavailable;
   }
 
-  /**
-   * Makes reads of this transaction fail until {@link #heal} is called.
-   */
+  /** Makes reads of this transaction fail until {@link #heal} is called. */
   void unreadable(TxId tx, Supplier<? extends Throwable> failure) {
     unreadable.put(tx, failure);
   }
@@ -100,9 +84,7 @@ final class FaultyLog implements TransactionLog {
     unreadable.remove(tx);
   }
 
-  /**
-   * Makes each renewal throw the supplied failure, unless that is {@code null}.
-   */
+  /** Makes each renewal throw the supplied failure, unless that is {@code null}. */
   void renewalsFail(Supplier<? extends @Nullable Throwable> failure) {
     renewalFailure = failure;
   }
@@ -123,9 +105,7 @@ final class FaultyLog implements TransactionLog {
     }
   }
 
-  /**
-   * Simulates a takeover by another coordinator, which fences every epoch.
-   */
+  /** Simulates a takeover by another coordinator, which fences every epoch. */
   void fenceAll() {
     fencedElsewhere = true;
   }

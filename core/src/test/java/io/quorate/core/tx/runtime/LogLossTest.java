@@ -35,9 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests the runtime under log outages, indeterminate appends, fencing and shutdown.
- */
+/** Tests the runtime under log outages, indeterminate appends, fencing and shutdown. */
 @Tag("repeat")
 class LogLossTest {
   @TempDir Path directory;
@@ -115,7 +113,8 @@ class LogLossTest {
   }
 
   @Test
-  void a_cancellation_fails_if_the_log_is_unavailable_or_the_coordinator_is_fenced() throws Exception {
+  void a_cancellation_fails_if_the_log_is_unavailable_or_the_coordinator_is_fenced()
+      throws Exception {
     CountDownLatch callStarted = new CountDownLatch(2);
     CountDownLatch go = new CountDownLatch(1);
     Relay relay =

@@ -7,13 +7,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
-/**
- * Timers on a simulated clock that the test advances. Tasks run in order on a separate thread.
- */
+/** Timers on a simulated clock that the test advances. Tasks run in order on a separate thread. */
 public final class ManualTimers implements Timers {
-  /**
-   * A scheduled task. It is not a record, because cancellation compares by identity.
-   */
+  /** A scheduled task. It is not a record, because cancellation compares by identity. */
   private static final class Armed {
     private final long at;
     private final Runnable task;
@@ -53,9 +49,7 @@ public final class ManualTimers implements Timers {
     }
   }
 
-  /**
-   * Returns the number of scheduled tasks.
-   */
+  /** Returns the number of scheduled tasks. */
   public int waiting() {
     lock.lock();
     try {
@@ -65,9 +59,7 @@ public final class ManualTimers implements Timers {
     }
   }
 
-  /**
-   * Advances the clock, and returns when the tasks that became due have run.
-   */
+  /** Advances the clock, and returns when the tasks that became due have run. */
   public void advance(Duration by) throws InterruptedException {
     List<Armed> due = new ArrayList<>();
     lock.lock();

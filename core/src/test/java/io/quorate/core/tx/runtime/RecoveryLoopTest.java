@@ -33,9 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that unfinished and due transactions are loaded from the log and resumed.
- */
+/** Tests that unfinished and due transactions are loaded from the log and resumed. */
 @Tag("repeat")
 class RecoveryLoopTest {
   @TempDir Path directory;
@@ -99,7 +97,8 @@ class RecoveryLoopTest {
   }
 
   @Test
-  void a_large_backlog_is_recovered_with_bounded_concurrency_despite_unreadable_entries() throws Exception {
+  void a_large_backlog_is_recovered_with_bounded_concurrency_despite_unreadable_entries()
+      throws Exception {
     int open = 10_000;
     int recoveriesMax = 16;
     Epoch before = rig.log.acquire("rig", Duration.ofSeconds(10));

@@ -32,14 +32,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A minimal protocol for testing the runtime. Like a relay race, it runs a number of steps, called legs, in sequence. A leg with an unknown outcome is retried, and is parked after {@code attemptsMax} attempts. The input is the number of legs and an optional lock name, such as {@code "3"} or {@code "3 sku"}.
+ * A minimal protocol for testing the runtime. Like a relay race, it runs a number of steps, called
+ * legs, in sequence. A leg with an unknown outcome is retried, and is parked after {@code
+ * attemptsMax} attempts. The input is the number of legs and an optional lock name, such as {@code
+ * "3"} or {@code "3 sku"}.
  */
 public final class Relay implements TransactionProtocol<Relay.State> {
   static final Duration BACKOFF = Duration.ofSeconds(10);
 
-  /**
-   * The status of a transaction. {@code RESTING} means that it is waiting for a retry.
-   */
+  /** The status of a transaction. {@code RESTING} means that it is waiting for a retry. */
   public enum Status {
     RUNNING,
     RESTING,
@@ -48,9 +49,7 @@ public final class Relay implements TransactionProtocol<Relay.State> {
     UNDONE
   }
 
-  /**
-   * The state of one transaction.
-   */
+  /** The state of one transaction. */
   public record State(
       TxId tx,
       Epoch epoch,
@@ -79,7 +78,8 @@ public final class Relay implements TransactionProtocol<Relay.State> {
   }
 
   /**
-   * Creates a protocol with five attempts, and a call timeout that no test's simulated time reaches.
+   * Creates a protocol with five attempts, and a call timeout that no test's simulated time
+   * reaches.
    */
   static Relay of(Function<BranchRef, Verdict> participant) {
     return new Relay("relay", 5, Duration.ofDays(10_000), participant);

@@ -25,21 +25,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
-/**
- * A test fixture that opens runtimes on a file log, with fault injection and simulated time.
- */
+/** A test fixture that opens runtimes on a file log, with fault injection and simulated time. */
 public final class Rig implements AutoCloseable {
-  /**
-   * The timeout of blocking waits, which only a failing test reaches.
-   */
+  /** The timeout of blocking waits, which only a failing test reaches. */
   public static final long TIMEOUT_SECONDS = 60;
 
   private static final FileLogConfig CONFIG =
       FileLogConfig.defaults().withWal(WalConfig.defaults().segmentBytes(1 << 20).freeBytesMin(0));
 
-  /**
-   * A configuration with the shortest poll interval. Due times follow the simulated clock.
-   */
+  /** A configuration with the shortest poll interval. Due times follow the simulated clock. */
   static final RuntimeConfig QUICK =
       RuntimeConfig.defaults()
           .withOwner("rig")
@@ -91,9 +85,7 @@ public final class Rig implements AutoCloseable {
     return open(QUICK, relays);
   }
 
-  /**
-   * Advances the log's clock and the timers.
-   */
+  /** Advances the log's clock and the timers. */
   void advance(Duration by) throws InterruptedException {
     nanos.addAndGet(by.toNanos());
     timers.advance(by);

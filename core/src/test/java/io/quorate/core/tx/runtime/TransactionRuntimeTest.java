@@ -38,9 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests starting, cancelling and resolving transactions through the runtime's public API.
- */
+/** Tests starting, cancelling and resolving transactions through the runtime's public API. */
 @Tag("repeat")
 class TransactionRuntimeTest {
   @TempDir Path directory;
@@ -345,7 +343,8 @@ class TransactionRuntimeTest {
   }
 
   @Test
-  void a_lock_conflict_is_passed_to_the_protocol_which_recomputes_its_transition() throws Exception {
+  void a_lock_conflict_is_passed_to_the_protocol_which_recomputes_its_transition()
+      throws Exception {
     CountDownLatch go = new CountDownLatch(1);
     Relay slow =
         Relay.of(

@@ -10,9 +10,7 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 
-/**
- * Looks up and inspects the application's data sources.
- */
+/** Looks up and inspects the application's data sources. */
 public final class Databases {
   /** The SQL states of PostgreSQL, H2 and MariaDB. */
   private static final Set<String> NO_TABLE = Set.of("42P01", "42S02", "42S03", "42S04");

@@ -7,7 +7,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 
 /**
- * Releases the connection that open-in-view holds after a request's first query. Requests that wait for their sagas could otherwise hold the whole pool, while the steps wait for a connection.
+ * Releases the connection that open-in-view holds after a request's first query. Requests that wait
+ * for their sagas could otherwise hold the whole pool, while the steps wait for a connection.
  */
 public final class OpenInView {
   private static final boolean HAS_HIBERNATE =

@@ -22,8 +22,11 @@ import org.springframework.transaction.support.TransactionSynchronizationUtils;
 
 /**
  * Determines whether a Spring transaction can still be joined.
- * 
- * <p>Spring's own state is not sufficient: during the callbacks after a commit, the transaction still looks active and its connection is still bound, but no commit follows, so a start that joined it could be lost. A connection can also be bound without a transaction. This class therefore listens to the transaction managers.
+ *
+ * <p>Spring's own state is not sufficient: during the callbacks after a commit, the transaction
+ * still looks active and its connection is still bound, but no commit follows, so a start that
+ * joined it could be lost. A connection can also be bound without a transaction. This class
+ * therefore listens to the transaction managers.
  */
 public final class SpringTransactions implements BeanPostProcessor, PriorityOrdered {
   private static final ThreadLocal<Map<ConnectionHolder, Progress>> OWNERS =
@@ -43,9 +46,7 @@ public final class SpringTransactions implements BeanPostProcessor, PriorityOrde
         }
       };
 
-  /**
-   * Records the end of one transaction before any of the application's callbacks run.
-   */
+  /** Records the end of one transaction before any of the application's callbacks run. */
   private static final class Progress implements TransactionSynchronization, PriorityOrdered {
     final List<TransactionSynchronization> followers = new ArrayList<>();
     boolean hasEnded;

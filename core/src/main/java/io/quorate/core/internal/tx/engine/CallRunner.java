@@ -22,9 +22,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs participant calls, each on its own thread, and delivers exactly one verdict per call: the participant's, or {@code Unknown} after a timeout.
- * 
- * <p>A call that times out is interrupted and then given a grace period to return. A call that responds to the interrupt therefore does not overlap with the next attempt.
+ * Runs participant calls, each on its own thread, and delivers exactly one verdict per call: the
+ * participant's, or {@code Unknown} after a timeout.
+ *
+ * <p>A call that times out is interrupted and then given a grace period to return. A call that
+ * responds to the interrupt therefore does not overlap with the next attempt.
  */
 final class CallRunner {
   private static final Timers.Timer NONE = () -> {};
@@ -72,6 +74,7 @@ final class CallRunner {
 
   /**
    * Makes the call on this thread, without enforcing its timeout.
+   *
    * @return the participant's verdict, or {@code null} if the runner is draining and made no call
    */
   <S> @Nullable Verdict performInline(TransactionProtocol<S> protocol, S state, Call call) {
@@ -89,7 +92,8 @@ final class CallRunner {
   }
 
   /**
-   * Waits for a slot of the concurrency limit, runs {@code onStart}, and holds the slot until the participant's code returns. Returns {@code null} without calling if the runner is draining.
+   * Waits for a slot of the concurrency limit, runs {@code onStart}, and holds the slot until the
+   * participant's code returns. Returns {@code null} without calling if the runner is draining.
    */
   private <S> @Nullable Verdict verdictOf(
       TransactionProtocol<S> protocol,
@@ -144,9 +148,7 @@ final class CallRunner {
     return inFlight.count();
   }
 
-  /**
-   * Waits until no call is in flight or the timeout expires.
-   */
+  /** Waits until no call is in flight or the timeout expires. */
   void awaitNone(Duration timeout) {
     inFlight.awaitNone(timeout);
   }
@@ -156,9 +158,7 @@ final class CallRunner {
     isDraining = true;
   }
 
-  /**
-   * Rejects new calls and interrupts those in flight.
-   */
+  /** Rejects new calls and interrupts those in flight. */
   void stop() {
     drain();
     stopped = true;
@@ -172,7 +172,8 @@ final class CallRunner {
     private final RuntimePort.ReplyHandler handler;
 
     /**
-     * Serializes completion with timeouts and cancellation, so that an interrupt never reaches the code that runs on the same thread after the call.
+     * Serializes completion with timeouts and cancellation, so that an interrupt never reaches the
+     * code that runs on the same thread after the call.
      */
     private final ReentrantLock completionLock = new ReentrantLock();
 
@@ -184,7 +185,8 @@ final class CallRunner {
     private volatile boolean cancelled;
     private volatile @Nullable Throwable thrown;
 
-    RunningCall(TransactionProtocol<S> protocol, S state, Call call, RuntimePort.ReplyHandler handler) {
+    RunningCall(
+        TransactionProtocol<S> protocol, S state, Call call, RuntimePort.ReplyHandler handler) {
       this.protocol = protocol;
       this.call = call;
       this.handler = handler;
@@ -215,9 +217,7 @@ final class CallRunner {
       }
     }
 
-    /**
-     * Starts the timeout, which excludes the time spent waiting for a slot or a processor.
-     */
+    /** Starts the timeout, which excludes the time spent waiting for a slot or a processor. */
     private void startTimeout() {
       timeout = after(call.timeout(), this::interrupt);
     }
@@ -234,9 +234,7 @@ final class CallRunner {
       }
     }
 
-    /**
-     * Interrupts the call on a timeout or at shutdown, and abandons it after the grace period.
-     */
+    /** Interrupts the call on a timeout or at shutdown, and abandons it after the grace period. */
     void interrupt() {
       completionLock.lock();
       try {
@@ -279,7 +277,8 @@ final class CallRunner {
         if (verdict == null) {
           return;
         }
-        Verdict reported = wasInterrupted && verdict instanceof Verdict.Unknown ? timeoutVerdict() : verdict;
+        Verdict reported =
+            wasInterrupted && verdict instanceof Verdict.Unknown ? timeoutVerdict() : verdict;
         if (!cancelled) {
           report(protocol, call, reported, thrown);
         }
@@ -290,7 +289,8 @@ final class CallRunner {
     }
 
     /**
-     * Stops counting the call as in flight. This runs after the handler, so that a thread in {@link CallRunner#awaitNone} also waits for any calls that the handler has started.
+     * Stops counting the call as in flight. This runs after the handler, so that a thread in {@link
+     * CallRunner#awaitNone} also waits for any calls that the handler has started.
      */
     void discard() {
       running.remove(this);

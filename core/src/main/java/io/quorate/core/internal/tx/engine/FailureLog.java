@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Logs failed calls, once per distinct cause, as well as parked transactions and hazards. Thread-safe.
+ * Logs failed calls, once per distinct cause, as well as parked transactions and hazards.
+ * Thread-safe.
  */
 final class FailureLog {
   private static final Pattern NUMBERS = Pattern.compile("(?<!HTTP )\\b[0-9a-f]*\\d\\w*");
@@ -32,9 +33,7 @@ final class FailureLog {
     this.logger = logger;
   }
 
-  /**
-   * Logs a call whose outcome is unknown, unless the same cause was logged recently.
-   */
+  /** Logs a call whose outcome is unknown, unless the same cause was logged recently. */
   void failed(ProtocolId protocol, BranchRef ref, String cause, @Nullable Throwable thrown) {
     String key = protocol + " " + ref.branch() + " " + ref.phase() + " " + kind(cause, thrown);
     long now = ticker.nanos();
@@ -57,7 +56,9 @@ final class FailureLog {
   }
 
   /**
-   * Returns the deduplication key of a failure. Messages often contain IDs and amounts, so exceptions are identified by their class and top stack frame, and numbers are removed from plain text.
+   * Returns the deduplication key of a failure. Messages often contain IDs and amounts, so
+   * exceptions are identified by their class and top stack frame, and numbers are removed from
+   * plain text.
    */
   private static String kind(String cause, @Nullable Throwable thrown) {
     if (thrown == null) {

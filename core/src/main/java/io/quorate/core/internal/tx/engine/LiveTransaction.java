@@ -59,9 +59,7 @@ public final class LiveTransaction<S> {
       LiveTable table,
       Ownership ownership) {}
 
-  /**
-   * A wait of this length ends the transaction's span, because an open span cannot be exported.
-   */
+  /** A wait of this length ends the transaction's span, because an open span cannot be exported. */
   private static final Duration LONG_WAIT = Duration.ofMinutes(1);
 
   private final LogWriter writer;

@@ -22,24 +22,21 @@ import java.util.function.Function;
 
 /**
  * Appends records and resolves indeterminate results.
- * 
- * <p>A transition's effects may run only after its records are in the log; otherwise recovery could contradict a call that was already made. If an append may or may not have succeeded, for example because the connection broke during the commit, this class reads the transaction back and repeats the append only if the records are missing.
+ *
+ * <p>A transition's effects may run only after its records are in the log; otherwise recovery could
+ * contradict a call that was already made. If an append may or may not have succeeded, for example
+ * because the connection broke during the commit, this class reads the transaction back and repeats
+ * the append only if the records are missing.
  */
 public final class LogWriter {
-  /**
-   * The retry policy for reading back an indeterminate append, which lasts about a minute.
-   */
+  /** The retry policy for reading back an indeterminate append, which lasts about a minute. */
   public static final Retry READ_BACK =
       Retry.exponential(Duration.ofMillis(20), Duration.ofSeconds(1)).attempts(60);
 
-  /**
-   * The maximum number of times that one transition is recomputed after lock conflicts.
-   */
+  /** The maximum number of times that one transition is recomputed after lock conflicts. */
   private static final int LOCK_REFUSALS_MAX = 1_000;
 
-  /**
-   * Computes a transition, given the locks that other transactions were found to hold.
-   */
+  /** Computes a transition, given the locks that other transactions were found to hold. */
   interface TransitionFactory<S> {
     Transition<S> make(Map<String, TxId> busyLocks) throws UnreadableHistoryException;
   }
@@ -89,6 +86,7 @@ public final class LogWriter {
 
   /**
    * Appends like {@link TransactionLog#append}, and reads back an indeterminate result.
+   *
    * @throws LogUnavailableException if the log is unavailable; nothing was written
    * @throws IndeterminateException if the result is still unknown after all retries
    */
@@ -129,7 +127,8 @@ public final class LogWriter {
   }
 
   /**
-   * Returns whether the transaction now has a higher epoch. The new owner may have written identical records, in which case it performs their effects and this coordinator must not.
+   * Returns whether the transaction now has a higher epoch. The new owner may have written
+   * identical records, in which case it performs their effects and this coordinator must not.
    */
   private boolean isTakenOver(TxId tx, Epoch epoch, IndeterminateException unknown) {
     return readBack(tx, log::head, unknown)

@@ -18,9 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Notifies all observers of an engine. Their exceptions are logged and do not affect transactions.
  */
 final class Observers {
-  /**
-   * A scope that sets no context.
-   */
+  /** A scope that sets no context. */
   static final CallScope.Scope NO_SCOPE = () -> {};
 
   /** An empty captured context. */
@@ -64,9 +62,7 @@ final class Observers {
     return !scopes.isEmpty();
   }
 
-  /**
-   * Captures this thread's context with {@link CallScope#here()} of every observer.
-   */
+  /** Captures this thread's context with {@link CallScope#here()} of every observer. */
   CallScope.Surroundings here() {
     if (scopes.isEmpty()) {
       return NO_CONTEXT;
@@ -76,9 +72,7 @@ final class Observers {
     return () -> openAll(each.stream().<Supplier<CallScope.Scope>>map(s -> s::enter).toList());
   }
 
-  /**
-   * Opens the {@link CallScope#around} scope of every observer.
-   */
+  /** Opens the {@link CallScope#around} scope of every observer. */
   CallScope.Scope around(BranchRef ref) {
     if (scopes.isEmpty()) {
       return NO_SCOPE;

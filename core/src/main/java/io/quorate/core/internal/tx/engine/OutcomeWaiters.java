@@ -126,9 +126,7 @@ public final class OutcomeWaiters {
     port.execute(Context.DETACHED, () -> caller.completeExceptionally(why));
   }
 
-  /**
-   * Removes a caller that has stopped waiting.
-   */
+  /** Removes a caller that has stopped waiting. */
   @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
   void remove(TxId tx, OutcomeFuture caller) {
     waiting.computeIfPresent(

@@ -13,13 +13,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks transactions that are skipped because they could not be loaded, and retries each with exponential backoff. An entry outlives a successful load, so that the backoff keeps growing for a transaction that loads and then fails again. Thread-safe.
+ * Tracks transactions that are skipped because they could not be loaded, and retries each with
+ * exponential backoff. An entry outlives a successful load, so that the backoff keeps growing for a
+ * transaction that loads and then fails again. Thread-safe.
  */
 public final class Quarantine {
 
-  /**
-   * The backoff between attempts to load one transaction.
-   */
+  /** The backoff between attempts to load one transaction. */
   public static final Retry RETRY = Retry.exponential(Duration.ofSeconds(1), Duration.ofMinutes(5));
 
   /** Schedules a task; see {@link RuntimePort#after}. */
@@ -31,19 +31,13 @@ public final class Quarantine {
     private String why = "";
     private int failures;
 
-    /**
-     * False after a successful load, when the entry only preserves the failure count.
-     */
+    /** False after a successful load, when the entry only preserves the failure count. */
     private boolean isSkipped;
 
-    /**
-     * Whether the load failed because the log was unavailable.
-     */
+    /** Whether the load failed because the log was unavailable. */
     private boolean isLogOutage;
 
-    /**
-     * Ensures that at most one retry is scheduled, however many loads fail in the meantime.
-     */
+    /** Ensures that at most one retry is scheduled, however many loads fail in the meantime. */
     private boolean isRetryScheduled;
   }
 
@@ -52,9 +46,7 @@ public final class Quarantine {
   private final Scheduler scheduler;
   private final Consumer<TxId> retry;
 
-  /**
-   * The size of {@link #entries}. It is usually zero, which lets callers skip the lock.
-   */
+  /** The size of {@link #entries}. It is usually zero, which lets callers skip the lock. */
   private volatile int size;
 
   Quarantine(Scheduler scheduler, Consumer<TxId> retry) {
@@ -62,9 +54,7 @@ public final class Quarantine {
     this.retry = retry;
   }
 
-  /**
-   * Quarantines a transaction, and returns whether the reason is new and should be logged.
-   */
+  /** Quarantines a transaction, and returns whether the reason is new and should be logged. */
   public boolean put(TxId tx, String why, boolean isLogOutage) {
     lock.lock();
     try {
@@ -114,9 +104,7 @@ public final class Quarantine {
     retry.accept(tx);
   }
 
-  /**
-   * Immediately retries the transactions that were skipped because of a log outage.
-   */
+  /** Immediately retries the transactions that were skipped because of a log outage. */
   public void onLogAvailable() {
     List<TxId> waited = new ArrayList<>();
     lock.lock();
@@ -133,9 +121,7 @@ public final class Quarantine {
     waited.forEach(retry);
   }
 
-  /**
-   * Records a successful load, and returns whether the transaction has an entry.
-   */
+  /** Records a successful load, and returns whether the transaction has an entry. */
   boolean markResumed(TxId tx) {
     if (size == 0) {
       return false;
@@ -184,7 +170,8 @@ public final class Quarantine {
   }
 
   /**
-   * Returns why a transaction is skipped, or {@code null} if it is not or the cause is a log outage.
+   * Returns why a transaction is skipped, or {@code null} if it is not or the cause is a log
+   * outage.
    */
   public @Nullable String why(TxId tx) {
     if (size == 0) {
@@ -204,9 +191,7 @@ public final class Quarantine {
     return size;
   }
 
-  /**
-   * Returns up to {@code limit} skipped transactions in ID order, starting after {@code after}.
-   */
+  /** Returns up to {@code limit} skipped transactions in ID order, starting after {@code after}. */
   public List<SetAsideTransaction> list(@Nullable TxId after, int limit) {
     List<SetAsideTransaction> found = new ArrayList<>();
     lock.lock();

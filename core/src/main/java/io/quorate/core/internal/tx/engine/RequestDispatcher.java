@@ -14,7 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Delivers requests, such as cancellations and operator decisions, to transactions. If a transaction is evicted before it has processed a request, the request is delivered again.
+ * Delivers requests, such as cancellations and operator decisions, to transactions. If a
+ * transaction is evicted before it has processed a request, the request is delivered again.
  */
 public final class RequestDispatcher {
   private final LiveTable live;
@@ -31,7 +32,9 @@ public final class RequestDispatcher {
 
   /**
    * Delivers an input to a transaction, loading it or forwarding to its owner if necessary.
-   * @return its standing after the input; fails with {@link IllegalArgumentException} if the ID is unknown
+   *
+   * @return its standing after the input; fails with {@link IllegalArgumentException} if the ID is
+   *     unknown
    * @throws CoordinatorStoppedException if this coordinator is closing or has stopped
    */
   CompletableFuture<Standing> dispatch(TxId tx, Function<Instant, Input> input) {

@@ -8,12 +8,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A caller's request to begin a transaction.
+ *
  * @param input the encoded input
  * @param caller receives the outcome
  * @param from the context that was captured on the caller's thread
  * @param begun runs if this request has created the transaction, but not if the ID already existed
  * @param isInline whether calls are made on the caller's thread
- * @param writtenAt when the caller wrote the first record itself, or {@code null} if the engine must write it
+ * @param writtenAt when the caller wrote the first record itself, or {@code null} if the engine
+ *     must write it
  */
 record Start(
     TransactionProtocol<?> protocol,
@@ -41,7 +43,8 @@ record Start(
   }
 
   /**
-   * Returns a copy that runs in the background, has no captured context and writes its first record.
+   * Returns a copy that runs in the background, has no captured context and writes its first
+   * record.
    */
   Start forRetry() {
     return new Start(protocol, tx, input, caller, Observers.NO_CONTEXT, begun, false, null);

@@ -54,7 +54,9 @@ public final class Views {
 
   /**
    * Returns the outcome to report to a caller.
-   * @param isLive whether the transaction was in memory before this call, in which case its {@code LAZY} first record may not be readable yet
+   *
+   * @param isLive whether the transaction was in memory before this call, in which case its {@code
+   *     LAZY} first record may not be readable yet
    * @param isOfAnotherKind whether a protocol belongs to another kind of coordinator on this log
    */
   public Optional<Outcome<byte[]>> outcome(
@@ -145,7 +147,8 @@ public final class Views {
   }
 
   /**
-   * Describes how a start differs from the stored transaction, or returns {@code null} if they match.
+   * Describes how a start differs from the stored transaction, or returns {@code null} if they
+   * match.
    */
   static @Nullable String difference(
       TransactionProtocol<?> protocol, List<LogRecord> history, byte[] input) {

@@ -3,9 +3,7 @@ package io.quorate.core.internal.tx.host;
 import io.quorate.core.internal.tx.ownership.Tenure;
 import io.quorate.core.tx.log.EpochHeldException;
 
-/**
- * A strategy for obtaining a {@link Tenure}, which is the right to write to a log.
- */
+/** A strategy for obtaining a {@link Tenure}, which is the right to write to a log. */
 interface Acquisition {
   /**
    * Returns a tenure whose background work has not started.

@@ -32,9 +32,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The {@link Ownership} of a coordinator that holds the whole log. It polls for due transactions and resumes them: those that a previous process left unfinished, those whose backoff or timer has expired, and those that other processes have added. It pauses while {@link RuntimeConfig#liveMax} transactions are in memory.
- * 
- * <p>A transaction that cannot be loaded, for example because its definition is not registered or its records are corrupt, is put in {@link Quarantine} so that it does not block the others. The loop survives all failures, and ends only when it is fenced or stopped.
+ * The {@link Ownership} of a coordinator that holds the whole log. It polls for due transactions
+ * and resumes them: those that a previous process left unfinished, those whose backoff or timer has
+ * expired, and those that other processes have added. It pauses while {@link RuntimeConfig#liveMax}
+ * transactions are in memory.
+ *
+ * <p>A transaction that cannot be loaded, for example because its definition is not registered or
+ * its records are corrupt, is put in {@link Quarantine} so that it does not block the others. The
+ * loop survives all failures, and ends only when it is fenced or stopped.
  */
 public final class RecoveryLoop implements Ownership {
   private static final int PAGE_SIZE = 10_000;

@@ -9,9 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Enforces {@link RuntimeConfig#recoveriesMax}. Thread-safe. */
 final class RecoverySlots {
-  /**
-   * The longest time that a transaction holds a slot, so that slow calls cannot stall recovery.
-   */
+  /** The longest time that a transaction holds a slot, so that slow calls cannot stall recovery. */
   static final Duration SLOT_MAX = Duration.ofMillis(500);
 
   private final RuntimePort port;

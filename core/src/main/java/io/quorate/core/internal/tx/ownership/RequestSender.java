@@ -135,7 +135,8 @@ final class RequestSender {
     }
 
     /**
-     * Queues the undelivered requests for the inbox. This can race with {@link #deliverTo}; whichever removes a request from the queue handles it, so no request takes both routes.
+     * Queues the undelivered requests for the inbox. This can race with {@link #deliverTo};
+     * whichever removes a request from the queue handles it, so no request takes both routes.
      */
     void forwardRest() {
       byTransaction.values().stream()

@@ -56,7 +56,9 @@ public final class SharedEpoch {
 
   /**
    * Adds an engine to the epoch that this JVM holds on the log, or tries once to acquire the log.
-   * @throws InUseException if that would fence a running coordinator of the same family, and the configuration has no explicit owner name
+   *
+   * @throws InUseException if that would fence a running coordinator of the same family, and the
+   *     configuration has no explicit owner name
    */
   static Tenure join(Tenure.Setup setup, Function<SharedEpoch, Tenure> make)
       throws EpochHeldException {
@@ -107,7 +109,8 @@ public final class SharedEpoch {
   }
 
   /**
-   * Returns whether the holder is a coordinator of this JVM with a default owner name, in which case waiting for its lease to expire is pointless.
+   * Returns whether the holder is a coordinator of this JVM with a default owner name, in which
+   * case waiting for its lease to expire is pointless.
    */
   public static boolean isHeldHere(EpochHeldException held, RuntimeConfig config) {
     return EpochRegistry.hasDefaultOwner(config)
@@ -122,9 +125,7 @@ public final class SharedEpoch {
         .anyMatch(each -> families.stream().allMatch(family -> each.of(family).isEmpty()));
   }
 
-  /**
-   * Acquires or renews the epoch for a joining engine. Returns false if a new epoch is needed.
-   */
+  /** Acquires or renews the epoch for a joining engine. Returns false if a new epoch is needed. */
   private boolean admits(TransactionLog log, Set<String> wanted, RuntimeConfig config)
       throws EpochHeldException {
     if (isSuperseded) {
@@ -173,9 +174,7 @@ public final class SharedEpoch {
     return lease;
   }
 
-  /**
-   * Returns whether an earlier engine has run one of these families under this epoch.
-   */
+  /** Returns whether an earlier engine has run one of these families under this epoch. */
   boolean hasServed(Set<String> wanted) {
     return !Collections.disjoint(families, wanted);
   }

@@ -16,9 +16,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The FIFO queue of appends that wait to be committed. It is bounded in bytes. Thread-safe.
- */
+/** The FIFO queue of appends that wait to be committed. It is bounded in bytes. Thread-safe. */
 final class AppendQueue {
   private final long bytesMax;
   private final int batchRecordsMax;
@@ -42,9 +40,7 @@ final class AppendQueue {
   private CompletableFuture<Void> lastLazy = CompletableFuture.completedFuture(null);
   private CompletableFuture<Void> flushed = lastLazy;
 
-  /**
-   * When the writer's current wait times out.
-   */
+  /** When the writer's current wait times out. */
   private long wakeNanos;
 
   private boolean closing;
@@ -102,7 +98,8 @@ final class AppendQueue {
   }
 
   /**
-   * Records that an ID is new, so that its {@code LAZY} first record need not wait. This is ignored after a failed write, so that no transaction starts while its decision could not be recorded.
+   * Records that an ID is new, so that its {@code LAZY} first record need not wait. This is ignored
+   * after a failed write, so that no transaction starts while its decision could not be recorded.
    */
   void assumeUnused(TxId tx) {
     lock.lock();
@@ -116,7 +113,8 @@ final class AppendQueue {
   }
 
   /**
-   * Flushes the queue if it holds the transaction's first record, which a read would otherwise miss.
+   * Flushes the queue if it holds the transaction's first record, which a read would otherwise
+   * miss.
    */
   void flushBeginOf(TxId tx) {
     if (unwritten.contains(tx)) {
@@ -160,7 +158,10 @@ final class AppendQueue {
     lock.lock();
     try {
       session.giveBack(failed, isUsable);
-      if (failed != null || closing || !queue.isEmpty() || wakeNanos - session.lastUseNanos() <= 0) {
+      if (failed != null
+          || closing
+          || !queue.isEmpty()
+          || wakeNanos - session.lastUseNanos() <= 0) {
         hasWork.signal();
       }
     } finally {
@@ -189,10 +190,13 @@ final class AppendQueue {
   }
 
   /**
-   * Waits for the next batch. A batch is ready immediately if a caller is waiting for one of its appends, and otherwise when the oldest {@code LAZY} append has reached the flush delay.
+   * Waits for the next batch. A batch is ready immediately if a caller is waiting for one of its
+   * appends, and otherwise when the oldest {@code LAZY} append has reached the flush delay.
+   *
    * @param idleNanos how long to wait if the queue is empty
    * @param lendsSession whether callers may use the session in the meantime
-   * @return an empty batch after the idle timeout, or {@code null} if the queue is closed and drained
+   * @return an empty batch after the idle timeout, or {@code null} if the queue is closed and
+   *     drained
    */
   @Nullable Batch take(long idleNanos, boolean lendsSession) {
     lock.lock();
@@ -214,7 +218,8 @@ final class AppendQueue {
           return null;
         }
         @Nullable PendingAppend oldest = queue.peekFirst();
-        wakeNanos = oldest == null ? session.lastUseNanos() + idleNanos : oldest.queuedNanos + lazyNanos;
+        wakeNanos =
+            oldest == null ? session.lastUseNanos() + idleNanos : oldest.queuedNanos + lazyNanos;
         long wait = wakeNanos - Database.nanos();
         if (wait <= 0) {
           return drain();
@@ -288,7 +293,8 @@ final class AppendQueue {
   }
 
   /**
-   * Clears the cached heads after an epoch was acquired, since another writer may have changed them.
+   * Clears the cached heads after an epoch was acquired, since another writer may have changed
+   * them.
    */
   void forgetHeads() {
     lock.lock();
@@ -299,9 +305,7 @@ final class AppendQueue {
     }
   }
 
-  /**
-   * Rejects further appends. The writer still receives those that are queued.
-   */
+  /** Rejects further appends. The writer still receives those that are queued. */
   void close() {
     lock.lock();
     try {
@@ -322,9 +326,7 @@ final class AppendQueue {
     }
   }
 
-  /**
-   * Rejects all further appends after the writer has died, and returns the queued ones.
-   */
+  /** Rejects all further appends after the writer has died, and returns the queued ones. */
   List<PendingAppend> abort(Throwable cause) {
     lock.lock();
     try {

@@ -21,15 +21,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which appends of a batch are written and which are rejected. It performs no I/O: its input is a snapshot of the tables, and its output is the rows to write.
- * 
- * <p>Appends are validated in order, each against the snapshot and the appends accepted before it, so a batch has the same result as committing its appends one by one. A rejected append changes nothing, and therefore does not affect the other transactions in the batch.
+ * Decides which appends of a batch are written and which are rejected. It performs no I/O: its
+ * input is a snapshot of the tables, and its output is the rows to write.
+ *
+ * <p>Appends are validated in order, each against the snapshot and the appends accepted before it,
+ * so a batch has the same result as committing its appends one by one. A rejected append changes
+ * nothing, and therefore does not affect the other transactions in the batch.
  */
 final class BatchPlan {
   private static final int OPEN = Columns.code(TxHead.Status.OPEN);
 
   /**
    * The contents of the tables, as read or as assumed.
+   *
    * @param epoch the newest epoch's number
    * @param members the replicas of the batch that are still members
    * @param heads the transactions of the batch that exist
@@ -43,13 +47,16 @@ final class BatchPlan {
       Map<String, String> locks) {}
 
   /**
-   * A stored head row. Its values are validated only when an append needs them, so that a corrupt row fails only the appends of its own transaction.
+   * A stored head row. Its values are validated only when an append needs them, so that a corrupt
+   * row fails only the appends of its own transaction.
+   *
    * @param status a code of {@link Columns#status}
    */
   record Stored(int seq, int status, long held, long epoch) {}
 
   /**
    * A head to write.
+   *
    * @param was the sequence number that the stored head must have, or -1 if it must not exist
    */
   record Head(int was, LogRecord last, long epoch, @Nullable Member member) {
@@ -289,18 +296,14 @@ final class BatchPlan {
     return refused;
   }
 
-  /**
-   * Returns the IDs of the transactions in a batch.
-   */
+  /** Returns the IDs of the transactions in a batch. */
   static Set<TxId> transactions(List<PendingAppend> batch) {
     Set<TxId> all = new HashSet<>();
     batch.forEach(append -> all.add(append.tx()));
     return all;
   }
 
-  /**
-   * Returns the names of the locks that a batch requests.
-   */
+  /** Returns the names of the locks that a batch requests. */
   static Set<String> locks(List<PendingAppend> batch) {
     Set<String> all = new HashSet<>();
     batch.forEach(append -> append.records.forEach(record -> all.addAll(record.locks())));
@@ -308,7 +311,8 @@ final class BatchPlan {
   }
 
   /**
-   * Returns the {@code held} column: the number of the owning replica, or the epoch of the single coordinator that is working on the transaction, or 0 if it only waits for its due time.
+   * Returns the {@code held} column: the number of the owning replica, or the epoch of the single
+   * coordinator that is working on the transaction, or 0 if it only waits for its due time.
    */
   static long held(Head head) {
     if (head.member() != null) {

@@ -17,25 +17,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Performs group commit: writes the appends that were queued during the previous COMMIT in one database transaction, and reports each result to its caller. A platform thread that finds the writer idle makes the first attempt itself; everything else runs on the writer's thread.
- * 
- * <p>Database failures are retried for a bounded time, after which the waiting callers get an exception. {@code LAZY} appends that have already returned go back to the front of the queue instead. Dropping them would break the guarantee that a {@code FORCED} append makes all earlier appends durable.
+ * Performs group commit: writes the appends that were queued during the previous COMMIT in one
+ * database transaction, and reports each result to its caller. A platform thread that finds the
+ * writer idle makes the first attempt itself; everything else runs on the writer's thread.
+ *
+ * <p>Database failures are retried for a bounded time, after which the waiting callers get an
+ * exception. {@code LAZY} appends that have already returned go back to the front of the queue
+ * instead. Dropping them would break the guarantee that a {@code FORCED} append makes all earlier
+ * appends durable.
  */
 final class BatchWriter implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
 
-  /**
-   * The number of retries without backoff after a conflict with another database transaction.
-   */
+  /** The number of retries without backoff after a conflict with another database transaction. */
   private static final int IMMEDIATE_RETRIES_MAX = 3;
 
   /**
-   * The maximum attempts that fail with a duplicate key. A retry normally reads the conflicting row.
+   * The maximum attempts that fail with a duplicate key. A retry normally reads the conflicting
+   * row.
    */
   private static final int DUPLICATES_MAX = 4;
 
   /**
-   * The maximum consecutive lock timeouts that no slow commit explains. One is tolerated, because the blocking commit may have ended just before the check.
+   * The maximum consecutive lock timeouts that no slow commit explains. One is tolerated, because
+   * the blocking commit may have ended just before the check.
    */
   private static final int BLOCKED_MAX = 2;
 
@@ -45,9 +50,7 @@ final class BatchWriter implements Runnable {
   private final WriterSession session;
   private final Thread thread;
 
-  /**
-   * The number of consecutive failed batches, which determines the backoff before the next one.
-   */
+  /** The number of consecutive failed batches, which determines the backoff before the next one. */
   private int failures;
 
   /**
@@ -55,9 +58,7 @@ final class BatchWriter implements Runnable {
    */
   private int lost;
 
-  /**
-   * The exception that killed the thread, if any. Read after the thread has ended.
-   */
+  /** The exception that killed the thread, if any. Read after the thread has ended. */
   private @Nullable Throwable fatalError;
 
   BatchWriter(JdbcLogConfig config, Database database, AppendQueue queue, WriterSession session) {
@@ -104,6 +105,7 @@ final class BatchWriter implements Runnable {
 
   /**
    * Writes the queued appends and waits for the thread to end.
+   *
    * @return the number of {@code LAZY} appends that could not be written
    */
   int close() {
@@ -229,7 +231,8 @@ final class BatchWriter implements Runnable {
   }
 
   /**
-   * Checks whether a persistent duplicate key is caused by a head that does not match its records. If so, rejects the append, so that it does not block the queue, and returns true.
+   * Checks whether a persistent duplicate key is caused by a head that does not match its records.
+   * If so, rejects the append, so that it does not block the queue, and returns true.
    */
   private boolean isRefusedAsDamaged(PendingAppend append, SQLException failure) {
     if (SqlFailures.of(failure) != SqlFailures.DUPLICATE) {
@@ -241,7 +244,9 @@ final class BatchWriter implements Runnable {
   }
 
   /**
-   * Commits a batch, with retries. Connection failures are retried with backoff. Conflicts with other sessions are retried immediately at first, and then with backoff.
+   * Commits a batch, with retries. Connection failures are retried with backoff. Conflicts with
+   * other sessions are retried immediately at first, and then with backoff.
+   *
    * @return the final failure, or {@code null} if every append was either written or rejected
    */
   private @Nullable SQLException tryCommit(Batch batch) {
@@ -300,9 +305,7 @@ final class BatchWriter implements Runnable {
     queue.decided(append, refusal);
   }
 
-  /**
-   * Fails the appends that callers wait for, and requeues the others unless the log is closing.
-   */
+  /** Fails the appends that callers wait for, and requeues the others unless the log is closing. */
   private void giveUp(List<PendingAppend> batch, SQLException cause) {
     failures++;
     boolean unknown = cause instanceof CommitUnanswered;

@@ -4,16 +4,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 
-/**
- * A connection from the data source, whose original settings are restored when it is closed.
- */
+/** A connection from the data source, whose original settings are restored when it is closed. */
 final class BorrowedConnection implements AutoCloseable {
 
   /** How a connection is used. */
   enum Use {
-    /**
-     * Autocommit mode.
-     */
+    /** Autocommit mode. */
     STATEMENTS,
     /** Transactions at READ COMMITTED, whatever the data source's default. */
     TRANSACTIONS
@@ -66,9 +62,7 @@ final class BorrowedConnection implements AutoCloseable {
     return connection;
   }
 
-  /**
-   * Rolls back, restores the settings and returns the connection. SQL failures are ignored.
-   */
+  /** Rolls back, restores the settings and returns the connection. SQL failures are ignored. */
   @Override
   public void close() {
     try (connection) {
@@ -88,9 +82,7 @@ final class BorrowedConnection implements AutoCloseable {
     }
   }
 
-  /**
-   * Sets the network timeout if the driver supports one, and returns the previous value.
-   */
+  /** Sets the network timeout if the driver supports one, and returns the previous value. */
   private static int swapNetworkTimeout(Connection connection, int millis) throws SQLException {
     try {
       int before = connection.getNetworkTimeout();

@@ -13,7 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts values to and from their column representation. The codes are stored, and must not change.
+ * Converts values to and from their column representation. The codes are stored, and must not
+ * change.
  */
 final class Columns {
   private static final int NANO_DIGITS = 9;
@@ -22,7 +23,8 @@ final class Columns {
   private Columns() {}
 
   /**
-   * Returns decimal seconds since 1970. Unlike SQL timestamps, they hold every {@link Instant} exactly.
+   * Returns decimal seconds since 1970. Unlike SQL timestamps, they hold every {@link Instant}
+   * exactly.
    */
   static BigDecimal seconds(Instant time) {
     return BigDecimal.valueOf(time.getEpochSecond())
@@ -84,9 +86,7 @@ final class Columns {
     };
   }
 
-  /**
-   * Encodes lock names as sorted lines, or as {@code null} if there are none.
-   */
+  /** Encodes lock names as sorted lines, or as {@code null} if there are none. */
   static @Nullable String locks(Collection<String> names) {
     return names.isEmpty()
         ? null
@@ -103,7 +103,8 @@ final class Columns {
   }
 
   /**
-   * Escapes a lock name so that every database stores it unchanged. Control characters, unpaired surrogates and the backslash become <code>&#92;uXXXX</code>.
+   * Escapes a lock name so that every database stores it unchanged. Control characters, unpaired
+   * surrogates and the backslash become <code>&#92;uXXXX</code>.
    */
   static String escaped(String name) {
     StringBuilder text = new StringBuilder(name.length() + 16);

@@ -23,8 +23,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs work on borrowed connections, and retries it while the database is unavailable. Thread-safe.
- * 
- * <p>Work runs on dedicated threads, because interrupting a caller would close the socket that a virtual thread reads from, or H2's files. They are platform threads, so that steps which occupy all carrier threads cannot delay a lease renewal. They inherit no thread-locals, which a routing data source would use to select the caller's database instead of the log's.
+ *
+ * <p>Work runs on dedicated threads, because interrupting a caller would close the socket that a
+ * virtual thread reads from, or H2's files. They are platform threads, so that steps which occupy
+ * all carrier threads cannot delay a lease renewal. They inherit no thread-locals, which a routing
+ * data source would use to select the caller's database instead of the log's.
  */
 final class Database implements AutoCloseable {
 
@@ -39,9 +42,7 @@ final class Database implements AutoCloseable {
   private static final Retry RETRY =
       Retry.exponential(Duration.ofMillis(10), Duration.ofSeconds(1));
 
-  /**
-   * Database retries use real time, even if the log is configured with a simulated ticker.
-   */
+  /** Database retries use real time, even if the log is configured with a simulated ticker. */
   private static final Ticker REAL = Ticker.system();
 
   private static final int CALLERS_MAX = 32;
@@ -58,19 +59,16 @@ final class Database implements AutoCloseable {
       Executors.newThreadPerTaskExecutor(
           DetachedThreads.of(Thread.ofPlatform().daemon().name("quorate-jdbc-clock")));
 
-  /**
-   * Limits concurrent work for callers. Lease renewals and clock updates bypass this limit.
-   */
+  /** Limits concurrent work for callers. Lease renewals and clock updates bypass this limit. */
   private final Semaphore callers = new Semaphore(CALLERS_MAX, true);
 
   /**
-   * The work that settles an unanswered COMMIT; see {@link #commitUnanswered}. At most one is pending, because the writer runs it before it commits again.
+   * The work that settles an unanswered COMMIT; see {@link #commitUnanswered}. At most one is
+   * pending, because the writer runs it before it commits again.
    */
   private final AtomicReference<@Nullable Work<?>> settlement = new AtomicReference<>();
 
-  /**
-   * The last connection failure that exhausted its retries, at {@link #failedNanos}.
-   */
+  /** The last connection failure that exhausted its retries, at {@link #failedNanos}. */
   private volatile @Nullable SQLException lastFailure;
 
   private volatile long failedNanos;
@@ -87,9 +85,7 @@ final class Database implements AutoCloseable {
     this.pool = new PoolWait(config);
   }
 
-  /**
-   * Runs statements in autocommit mode. The data that they have read is durable on return.
-   */
+  /** Runs statements in autocommit mode. The data that they have read is durable on return. */
   <T> T query(String operation, Work<T> work) {
     Work<T> durable =
         connection -> {
@@ -103,9 +99,7 @@ final class Database implements AutoCloseable {
     return forCaller(operation, () -> once(BorrowedConnection.Use.STATEMENTS, durable));
   }
 
-  /**
-   * Works like {@link #transact}, but is subject to the concurrency limit for callers.
-   */
+  /** Works like {@link #transact}, but is subject to the concurrency limit for callers. */
   <T> T submit(String operation, Work<T> work) {
     return forCaller(operation, () -> once(BorrowedConnection.Use.TRANSACTIONS, committed(work)));
   }
@@ -126,7 +120,8 @@ final class Database implements AutoCloseable {
 
   /** Runs statements that each commit by themselves, and repeats them after a failure. */
   <T> T autocommit(String operation, Work<T> work) {
-    return onOwnThread(() -> withRetries(operation, () -> once(BorrowedConnection.Use.STATEMENTS, work)));
+    return onOwnThread(
+        () -> withRetries(operation, () -> once(BorrowedConnection.Use.STATEMENTS, work)));
   }
 
   /**
@@ -149,12 +144,12 @@ final class Database implements AutoCloseable {
   /** Runs one transaction; what it wrote is durable on return. */
   <T> T transact(String operation, Work<T> work) {
     return onOwnThread(
-        () -> withRetries(operation, () -> once(BorrowedConnection.Use.TRANSACTIONS, committed(work))));
+        () ->
+            withRetries(
+                operation, () -> once(BorrowedConnection.Use.TRANSACTIONS, committed(work))));
   }
 
-  /**
-   * Wraps work so that it is followed by a durable COMMIT.
-   */
+  /** Wraps work so that it is followed by a durable COMMIT. */
   private <T> Work<T> committed(Work<T> work) {
     return connection -> {
       tables.durably(connection);
@@ -165,9 +160,7 @@ final class Database implements AutoCloseable {
     };
   }
 
-  /**
-   * Runs a {@link LogTables#update} asynchronously and without retries.
-   */
+  /** Runs a {@link LogTables#update} asynchronously and without retries. */
   CompletableFuture<Void> update(Work<?> work) {
     CompletableFuture<Void> result = new CompletableFuture<>();
     Runnable run =
@@ -187,9 +180,7 @@ final class Database implements AutoCloseable {
     return result;
   }
 
-  /**
-   * Runs work on the calling thread, without retries.
-   */
+  /** Runs work on the calling thread, without retries. */
   private <T> T once(BorrowedConnection.Use use, Work<T> work) throws SQLException {
     try (BorrowedConnection borrowed = borrow(use)) {
       try {
@@ -226,12 +217,14 @@ final class Database implements AutoCloseable {
     return onOwnThread(
         () -> {
           terminateSilentSessions();
-          return withRetries(operation, () -> once(BorrowedConnection.Use.TRANSACTIONS, committed(work)));
+          return withRetries(
+              operation, () -> once(BorrowedConnection.Use.TRANSACTIONS, committed(work)));
         });
   }
 
   /**
-   * Terminates lock holders whose client is unresponsive. Call it only on a platform thread that is never interrupted.
+   * Terminates lock holders whose client is unresponsive. Call it only on a platform thread that is
+   * never interrupted.
    */
   void terminateSilentSessions() {
     try (BorrowedConnection borrowed = connect(BorrowedConnection.Use.STATEMENTS)) {
@@ -272,7 +265,8 @@ final class Database implements AutoCloseable {
   }
 
   /**
-   * Returns the backoff after a failure. It grows slowly for read-only errors, because after a failover each stale connection in the pool fails once before it is evicted.
+   * Returns the backoff after a failure. It grows slowly for read-only errors, because after a
+   * failover each stale connection in the pool fails once before it is evicted.
    */
   long backoffNanos(int attempt, long startNanos, SQLException failure) {
     return backoffNanos(SqlFailures.isReadOnly(failure) ? 1 + attempt / 16 : attempt, startNanos);

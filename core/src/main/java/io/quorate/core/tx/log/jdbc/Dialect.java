@@ -122,9 +122,7 @@ interface Dialect {
     return true;
   }
 
-  /**
-   * Returns the shard's identity, generating one if necessary; empty if it cannot be stored.
-   */
+  /** Returns the shard's identity, generating one if necessary; empty if it cannot be stored. */
   String identity(Connection connection, String shard, TableNames names) throws SQLException;
 
   /**

@@ -14,9 +14,7 @@ import org.slf4j.LoggerFactory;
 final class ExclusiveEpochs {
   private static final Logger LOG = LoggerFactory.getLogger(JdbcTransactionLog.class);
 
-  /**
-   * Longer leases are capped, so that their expiry time cannot overflow.
-   */
+  /** Longer leases are capped, so that their expiry time cannot overflow. */
   private static final Duration LEASE_MAX = Duration.ofDays(3650);
 
   private final String shard;

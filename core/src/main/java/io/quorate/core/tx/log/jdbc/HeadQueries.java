@@ -22,7 +22,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and purges transactions. A transaction's <i>head</i> is the row that holds its last sequence number, status, due time and owner.
+ * Reads and purges transactions. A transaction's <i>head</i> is the row that holds its last
+ * sequence number, status, due time and owner.
  */
 final class HeadQueries {
   private final String shard;
@@ -68,6 +69,7 @@ final class HeadQueries {
 
   /**
    * Returns the records of a transaction in order.
+   *
    * @throws LogDamagedException if a record is missing or invalid
    */
   List<LogRecord> read(Connection connection, TxId tx) throws SQLException {
@@ -136,6 +138,7 @@ final class HeadQueries {
 
   /**
    * Returns the head of a transaction, or empty if the ID is unknown.
+   *
    * @throws LogDamagedException if the row contains an invalid value
    */
   Optional<TxHead> head(Connection connection, TxId tx) throws SQLException {
@@ -148,9 +151,7 @@ final class HeadQueries {
     }
   }
 
-  /**
-   * Returns the due transactions. Corrupt rows are logged and skipped.
-   */
+  /** Returns the due transactions. Corrupt rows are logged and skipped. */
   List<TxHead> due(Connection connection, long epoch, Instant now, int limit) throws SQLException {
     try (PreparedStatement select = connection.prepareStatement(due)) {
       select.setString(1, shard);
@@ -194,10 +195,9 @@ final class HeadQueries {
     }
   }
 
-  /**
-   * Returns an exception if the head's sequence number differs from that of the last record.
-   */
-  Optional<LogDamagedException> findInconsistency(Connection connection, TxId tx) throws SQLException {
+  /** Returns an exception if the head's sequence number differs from that of the last record. */
+  Optional<LogDamagedException> findInconsistency(Connection connection, TxId tx)
+      throws SQLException {
     try (PreparedStatement select = connection.prepareStatement(lastSequences)) {
       select.setString(1, shard);
       select.setString(2, tx.value());
@@ -219,9 +219,7 @@ final class HeadQueries {
     return row.wasNull() ? -1 : seq;
   }
 
-  /**
-   * Deletes at most {@code limit} transactions that ended before {@code before}.
-   */
+  /** Deletes at most {@code limit} transactions that ended before {@code before}. */
   int purge(Connection connection, Instant before, int limit) throws SQLException {
     List<String> expired = new ArrayList<>();
     try (PreparedStatement select = connection.prepareStatement(ended)) {

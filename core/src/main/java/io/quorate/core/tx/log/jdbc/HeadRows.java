@@ -15,19 +15,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maps rows to {@link TxHead}s. Listings skip corrupt rows and log each once, so that one corrupt row does not hide all other transactions.
+ * Maps rows to {@link TxHead}s. Listings skip corrupt rows and log each once, so that one corrupt
+ * row does not hide all other transactions.
  */
 final class HeadRows {
   private static final Logger LOG = LoggerFactory.getLogger(HeadRows.class);
 
-  /**
-   * The columns that {@link #head} expects, in order.
-   */
+  /** The columns that {@link #head} expects, in order. */
   static final String COLUMNS = "tx, seq, status, due, held, epoch, started, changed";
 
-  /**
-   * The maximum number of corrupt rows whose log messages are deduplicated.
-   */
+  /** The maximum number of corrupt rows whose log messages are deduplicated. */
   private static final int REPORTED_MAX = 1000;
 
   private final String shard;
@@ -60,6 +57,7 @@ final class HeadRows {
 
   /**
    * Returns the first {@code limit} valid heads; fewer only if there are no more.
+   *
    * @param limitIndex the index of the statement's row limit parameter
    */
   List<TxHead> readable(PreparedStatement select, int limitIndex, int limit) throws SQLException {

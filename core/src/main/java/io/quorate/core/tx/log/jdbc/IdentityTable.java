@@ -7,9 +7,7 @@ import java.util.UUID;
 
 /** Stores the random identity of a shard on PostgreSQL, if the table exists and is accessible. */
 record IdentityTable(String shard, TableNames names) {
-  /**
-   * Returns the shard's identity, generating one if necessary; empty if it cannot be stored.
-   */
+  /** Returns the shard's identity, generating one if necessary; empty if it cannot be stored. */
   String readOrCreate(Connection connection) throws SQLException {
     if (!isAllowed(connection, "select")) {
       return "";

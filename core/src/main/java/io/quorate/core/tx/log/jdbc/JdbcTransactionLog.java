@@ -86,7 +86,8 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   private static final Logger LOG = LoggerFactory.getLogger(JdbcTransactionLog.class);
 
   /**
-   * How long {@link #close} waits for an unresponsive database. Closing then continues in the background.
+   * How long {@link #close} waits for an unresponsive database. Closing then continues in the
+   * background.
    */
   private static final Duration CLOSE_MAX = Duration.ofSeconds(12);
 

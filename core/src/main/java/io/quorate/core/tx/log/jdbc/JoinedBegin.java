@@ -37,9 +37,7 @@ final class JoinedBegin {
             + " (shard, tx, seq, kind, forced, due, epoch, body) values (?, ?, 0, ?, ?, ?, ?, ?)";
   }
 
-  /**
-   * Checks that the record is a {@code BEGIN} with a due time and without locks.
-   */
+  /** Checks that the record is a {@code BEGIN} with a due time and without locks. */
   static void requireJoinable(LogRecord begin) {
     if (begin.kind() != LogRecord.Kind.BEGIN) {
       throw new IllegalArgumentException(
@@ -108,9 +106,7 @@ final class JoinedBegin {
     throw SequenceConflictException.begun(begin.tx());
   }
 
-  /**
-   * Works like {@link #insert}, but returns false if the ID is in use.
-   */
+  /** Works like {@link #insert}, but returns false if the ID is in use. */
   boolean tryInsert(Connection connection, LogRecord begin, Instant now) throws SQLException {
     try {
       insert(connection, begin, 0, now);

@@ -9,10 +9,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An LRU cache of the last sequence number of recently written transactions. It lets a {@code LAZY} append be validated, and return, without a database round trip.
- * 
- * <p>Only a transaction's current owner can append to it, and all of its appends pass through this cache. An entry is therefore stale only if that owner has been replaced. The database then rejects the record when it is written, which is equivalent to losing it in a crash.
- * 
+ * An LRU cache of the last sequence number of recently written transactions. It lets a {@code LAZY}
+ * append be validated, and return, without a database round trip.
+ *
+ * <p>Only a transaction's current owner can append to it, and all of its appends pass through this
+ * cache. An entry is therefore stale only if that owner has been replaced. The database then
+ * rejects the record when it is written, which is equivalent to losing it in a crash.
+ *
  * <p>Guarded by the queue's lock. At most {@value #ENTRIES_MAX} entries, about 3 MiB.
  */
 final class KnownHeads {
@@ -36,7 +39,8 @@ final class KnownHeads {
       };
 
   /**
-   * Accepts a {@code LAZY} append if the cache proves it valid. Otherwise the database must check it.
+   * Accepts a {@code LAZY} append if the cache proves it valid. Otherwise the database must check
+   * it.
    */
   boolean accepts(PendingAppend append) {
     TxId tx = append.tx();
@@ -56,16 +60,12 @@ final class KnownHeads {
     return true;
   }
 
-  /**
-   * Records that an append is in flight, which disables the cache for its transaction.
-   */
+  /** Records that an append is in flight, which disables the cache for its transaction. */
   void awaited(PendingAppend append) {
     inFlight.merge(append.tx(), 1, Integer::sum);
   }
 
-  /**
-   * Records the result of an append that was passed to {@link #awaited}.
-   */
+  /** Records the result of an append that was passed to {@link #awaited}. */
   void decided(PendingAppend append, boolean written) {
     inFlight.computeIfPresent(append.tx(), (tx, count) -> count == 1 ? null : count - 1);
     if (written) {

@@ -13,16 +13,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Issues epochs and manages their leases.
- * 
- * <p>Acquiring an epoch locks the shard's epoch row exclusively, and every batch holds a conflicting lock until it commits (on MySQL, on its row in the fence table). A new epoch is therefore issued only when no append of an older one can still become durable, so the new coordinator never recovers from a history that its predecessor extends afterwards.
- * 
- * <p>A lease expires by the database's clock, or when this process has seen no renewal for the lease's whole duration on its own monotonic clock. Setting the database's clock back therefore delays a takeover by at most one lease. Safety depends on neither clock.
+ *
+ * <p>Acquiring an epoch locks the shard's epoch row exclusively, and every batch holds a
+ * conflicting lock until it commits (on MySQL, on its row in the fence table). A new epoch is
+ * therefore issued only when no append of an older one can still become durable, so the new
+ * coordinator never recovers from a history that its predecessor extends afterwards.
+ *
+ * <p>A lease expires by the database's clock, or when this process has seen no renewal for the
+ * lease's whole duration on its own monotonic clock. Setting the database's clock back therefore
+ * delays a takeover by at most one lease. Safety depends on neither clock.
  */
 final class Leases {
 
-  /**
-   * The last observed state of a lease, and when this process first saw that state.
-   */
+  /** The last observed state of a lease, and when this process first saw that state. */
   private record Observation(long number, long renewals, long sinceNanos) {}
 
   private final String shard;
@@ -90,21 +93,18 @@ final class Leases {
   /** The state of the lease for an instance that asks for it. */
   sealed interface Status {}
 
-  /**
-   * Another owner holds the lease.
-   */
+  /** Another owner holds the lease. */
   record Held(String holder, Duration remaining) implements Status {}
 
   /**
    * The lease can be acquired.
+   *
    * @param newest the number of the last epoch
    * @param wasReleased whether its holder released it cleanly, and so left no open session
    */
   record Free(long newest, boolean wasReleased, Instant databaseTime) implements Status {}
 
-  /**
-   * The caller has acquired the lease.
-   */
+  /** The caller has acquired the lease. */
   record Acquired(Epoch epoch, LogClock.Reading time) implements Status {}
 
   /** Reads the lease without a lock, so that a standby cannot block the holder. */
@@ -179,9 +179,7 @@ final class Leases {
     return byDatabase.compareTo(byLocalClock) < 0 ? byDatabase : byLocalClock;
   }
 
-  /**
-   * Extends the lease, or returns false if the epoch has been superseded.
-   */
+  /** Extends the lease, or returns false if the epoch has been superseded. */
   boolean renew(Connection connection, Epoch epoch) throws SQLException {
     if (epoch.number() == Epoch.NONE.number()) {
       return false;
@@ -196,7 +194,8 @@ final class Leases {
   }
 
   /**
-   * Releases the lease, and lowers the clock's ceiling so that the next holder need not wait for it.
+   * Releases the lease, and lowers the clock's ceiling so that the next holder need not wait for
+   * it.
    */
   void release(Connection connection, Epoch epoch, Instant lastTime) throws SQLException {
     try (PreparedStatement update = connection.prepareStatement(release)) {

@@ -18,18 +18,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log's clock. It starts from the database's clock and advances with the monotonic ticker, so wall-clock jumps do not affect it. Each reading of the database's time slews it towards that time by at most a tenth of the interval since the last reading. An equal replica that is more than {@link #SLACK} behind steps forward instead, because the other replicas would otherwise fire its timers early.
- * 
- * <p>The clock must not go backwards across a restart. The holder of the epoch therefore stores an upper bound, the <i>ceiling</i>, and never returns a later time before it has durably raised that bound. The next holder's time stays at the ceiling until its own clock has caught up, which takes at most {@link #AHEAD}, so repeated restarts accumulate no drift. Other instances use the ceiling in this way only if the database's clock is behind the log's.
- * 
- * <p>The ceiling is raised outside the lock, and callers wait for that for at most {@link #RAISE_TIMEOUT}. After that, the clock stops at the old ceiling, so that an unavailable database or an exhausted pool does not block callers that only need the time.
+ * The log's clock. It starts from the database's clock and advances with the monotonic ticker, so
+ * wall-clock jumps do not affect it. Each reading of the database's time slews it towards that time
+ * by at most a tenth of the interval since the last reading. An equal replica that is more than
+ * {@link #SLACK} behind steps forward instead, because the other replicas would otherwise fire its
+ * timers early.
+ *
+ * <p>The clock must not go backwards across a restart. The holder of the epoch therefore stores an
+ * upper bound, the <i>ceiling</i>, and never returns a later time before it has durably raised that
+ * bound. The next holder's time stays at the ceiling until its own clock has caught up, which takes
+ * at most {@link #AHEAD}, so repeated restarts accumulate no drift. Other instances use the ceiling
+ * in this way only if the database's clock is behind the log's.
+ *
+ * <p>The ceiling is raised outside the lock, and callers wait for that for at most {@link
+ * #RAISE_TIMEOUT}. After that, the clock stops at the old ceiling, so that an unavailable database
+ * or an exhausted pool does not block callers that only need the time.
  */
 final class LogClock {
   private static final Logger LOG = LoggerFactory.getLogger(LogClock.class);
   private static final Duration AHEAD = Duration.ofSeconds(2);
 
   /**
-   * The tolerated skew between the log's clock and the database's. It is also how far below the ceiling a clock starts after the database's was set back, and how far ahead a standby raises it.
+   * The tolerated skew between the log's clock and the database's. It is also how far below the
+   * ceiling a clock starts after the database's was set back, and how far ahead a standby raises
+   * it.
    */
   private static final Duration SLACK = Duration.ofSeconds(1);
 
@@ -43,14 +55,10 @@ final class LogClock {
    */
   private static final Duration RAISE_LEAD_TIME = Duration.ofMillis(500);
 
-  /**
-   * How long callers wait for a raise, from its start. They do not wait if the last one failed.
-   */
+  /** How long callers wait for a raise, from its start. They do not wait if the last one failed. */
   private static final Duration RAISE_TIMEOUT = Duration.ofSeconds(2);
 
-  /**
-   * The delay before a failed raise is retried.
-   */
+  /** The delay before a failed raise is retried. */
   private static final long RETRY_NANOS = Duration.ofMillis(200).toNanos();
 
   private final Ticker ticker;
@@ -75,6 +83,7 @@ final class LogClock {
 
   /**
    * An update of the ceiling that is in flight.
+   *
    * @param next the new ceiling
    * @param finished completes normally when the update has succeeded or failed
    */
@@ -167,7 +176,8 @@ final class LogClock {
   }
 
   /**
-   * Reads the database's clock and slews towards it. The result may go backwards, which is acceptable for leases because they affect only liveness.
+   * Reads the database's clock and slews towards it. The result may go backwards, which is
+   * acceptable for leases because they affect only liveness.
    */
   Instant databaseTime(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement();
@@ -223,7 +233,10 @@ final class LogClock {
       startNanos = ticker.nanos();
       long slewNanosMax = Math.min(SLEW_NANOS_MAX, (startNanos - observedNanos) / SLEW_DIVISOR);
       observedNanos = startNanos;
-      start = later(uncapped.minusNanos(slewNanosMax), earlier(database, uncapped.plusNanos(slewNanosMax)));
+      start =
+          later(
+              uncapped.minusNanos(slewNanosMax),
+              earlier(database, uncapped.plusNanos(slewNanosMax)));
       // A reading is always in the past, so a step cannot overtake the database.
       if (isReplica && database.isAfter(start.plus(SLACK))) {
         stepTo(database);
@@ -236,6 +249,7 @@ final class LogClock {
 
   /**
    * Returns the log's time.
+   *
    * @param raise stores a new ceiling; while it fails or is slow, the clock stops at the old one
    */
   Instant now(Raise raise) {
@@ -245,7 +259,8 @@ final class LogClock {
     lock.lock();
     try {
       now = nowWithoutRaise();
-      if (now.isPresent() && (failing || !isBounded() || uncapped().plus(RAISE_LEAD_TIME).isBefore(ceiling))) {
+      if (now.isPresent()
+          && (failing || !isBounded() || uncapped().plus(RAISE_LEAD_TIME).isBefore(ceiling))) {
         return now.get();
       }
       @Nullable PendingRaise inFlight = pendingRaise;
@@ -302,7 +317,8 @@ final class LogClock {
       finished(current, closed);
       throw closed;
     }
-    CompletableFuture<?> unused = update.whenComplete((done, failure) -> finished(current, failure));
+    CompletableFuture<?> unused =
+        update.whenComplete((done, failure) -> finished(current, failure));
   }
 
   private void finished(PendingRaise current, @Nullable Throwable failure) {
@@ -351,9 +367,7 @@ final class LogClock {
     }
   }
 
-  /**
-   * Returns the time, or empty if the ceiling should be raised first.
-   */
+  /** Returns the time, or empty if the ceiling should be raised first. */
   private Optional<Instant> nowWithoutRaise() {
     boolean isBackingOff = failing && ticker.nanos() - failedNanos < RETRY_NANOS;
     return isBackingOff || !isBounded() || !uncapped().isAfter(ceiling)
@@ -361,9 +375,7 @@ final class LogClock {
         : Optional.empty();
   }
 
-  /**
-   * Returns the time after an attempt to raise the ceiling, capped at the ceiling.
-   */
+  /** Returns the time after an attempt to raise the ceiling, capped at the ceiling. */
   private Instant cappedNow() {
     lock.lock();
     try {

@@ -37,9 +37,7 @@ public final class LogDamagedException extends RuntimeException {
         null);
   }
 
-  /**
-   * Wraps this exception in one that has the calling thread's stack trace.
-   */
+  /** Wraps this exception in one that has the calling thread's stack trace. */
   LogDamagedException withCallerStack() {
     return new LogDamagedException(String.valueOf(getMessage()), this);
   }

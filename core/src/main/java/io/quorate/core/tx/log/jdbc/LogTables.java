@@ -78,19 +78,16 @@ interface LogTables {
   /** Refuses to read from a server that cannot write: it may lack the latest records. */
   default void requirePrimary(Connection connection) throws SQLException {}
 
-  /**
-   * Fsyncs committed data, on databases whose COMMIT does not.
-   */
+  /** Fsyncs committed data, on databases whose COMMIT does not. */
   default void force(Connection connection) throws SQLException {}
 
   /**
-   * Returns whether an epoch is current. If so, a lock prevents a takeover until the caller's transaction ends, and that transaction's COMMIT is made synchronous if the database allows it.
+   * Returns whether an epoch is current. If so, a lock prevents a takeover until the caller's
+   * transaction ends, and that transaction's COMMIT is made synchronous if the database allows it.
    */
   boolean holds(Connection callers, Epoch epoch) throws SQLException;
 
-  /**
-   * Works like {@link #holds(Connection, Epoch)}, for a replica's membership.
-   */
+  /** Works like {@link #holds(Connection, Epoch)}, for a replica's membership. */
   default boolean holds(Connection callers, Member member) throws SQLException {
     return false;
   }

@@ -9,9 +9,12 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 
 /**
- * Sets and restores the session variables of a borrowed MySQL connection. MySQL has no transaction-scoped settings, so the previous values are saved in user variables.
- * 
- * <p>The timeouts make the server close a session whose client stalls between statements, while sending one, or while reading a result. A frozen instance therefore loses its locks before it loses its lease.
+ * Sets and restores the session variables of a borrowed MySQL connection. MySQL has no
+ * transaction-scoped settings, so the previous values are saved in user variables.
+ *
+ * <p>The timeouts make the server close a session whose client stalls between statements, while
+ * sending one, or while reading a result. A frozen instance therefore loses its locks before it
+ * loses its lease.
  */
 final class MySqlSession {
   private static final String SILENCE = "{silence}";

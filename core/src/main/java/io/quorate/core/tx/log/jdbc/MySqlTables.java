@@ -29,7 +29,8 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class MySqlTables implements LogTables {
   /**
-   * Locks are polled with NOWAIT, because InnoDB's shortest lock timeout of 1 s would stall the writer for too long behind an application's uncommitted start.
+   * Locks are polled with NOWAIT, because InnoDB's shortest lock timeout of 1 s would stall the
+   * writer for too long behind an application's uncommitted start.
    */
   private static final int NOWAIT_ATTEMPTS = 10;
 

@@ -14,9 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An append that is queued or being committed.
- */
+/** An append that is queued or being committed. */
 final class PendingAppend {
   final Epoch epoch;
 
@@ -30,13 +28,13 @@ final class PendingAppend {
   final long queuedNanos;
 
   /**
-   * Whether the caller waits for the result. False for a {@code LAZY} append that has already returned, which must stay queued through outages because a later {@code FORCED} append implies that it is durable.
+   * Whether the caller waits for the result. False for a {@code LAZY} append that has already
+   * returned, which must stay queued through outages because a later {@code FORCED} append implies
+   * that it is durable.
    */
   final boolean awaited;
 
-  /**
-   * Completes when the append is durable, or exceptionally if it failed or is indeterminate.
-   */
+  /** Completes when the append is durable, or exceptionally if it failed or is indeterminate. */
   final CompletableFuture<Void> done = new CompletableFuture<>();
 
   /**

@@ -9,7 +9,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import javax.sql.DataSource;
 
 /**
- * Borrows connections with a timeout. This breaks a deadlock in which the application's threads hold all connections of a shared pool while they wait for the log.
+ * Borrows connections with a timeout. This breaks a deadlock in which the application's threads
+ * hold all connections of a shared pool while they wait for the log.
  */
 final class PoolWait implements AutoCloseable {
   private static final Duration TIMEOUT_MIN = Duration.ofSeconds(2);
@@ -38,7 +39,8 @@ final class PoolWait implements AutoCloseable {
   }
 
   /**
-   * Borrows a connection. The timeout uses an interrupt, so only the log's own threads may call this.
+   * Borrows a connection. The timeout uses an interrupt, so only the log's own threads may call
+   * this.
    */
   Connection connection() throws SQLException {
     Waiter waiter = new Waiter();
@@ -63,7 +65,8 @@ final class PoolWait implements AutoCloseable {
     private boolean isInterrupted;
 
     /**
-     * Interrupts the thread if it is waiting. A running driver is spared, since H2 would close its files.
+     * Interrupts the thread if it is waiting. A running driver is spared, since H2 would close its
+     * files.
      */
     void interrupt() {
       lock.lock();
@@ -77,9 +80,7 @@ final class PoolWait implements AutoCloseable {
       }
     }
 
-    /**
-     * Ends the wait, clears the interrupt status, and returns whether the wait had timed out.
-     */
+    /** Ends the wait, clears the interrupt status, and returns whether the wait had timed out. */
     boolean end() {
       lock.lock();
       try {

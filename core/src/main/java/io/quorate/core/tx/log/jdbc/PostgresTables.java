@@ -17,9 +17,7 @@ import java.util.Set;
 /** Commits a batch with one {@link AppendStatement}, and reads only to explain a rejection. */
 final class PostgresTables implements LogTables {
 
-  /**
-   * Enables synchronous commit, in case the role or database defaults to a weaker setting.
-   */
+  /** Enables synchronous commit, in case the role or database defaults to a weaker setting. */
   static final String SYNCHRONOUS =
       """
       case when current_setting('synchronous_commit') in ('off', 'local')
@@ -30,12 +28,15 @@ final class PostgresTables implements LogTables {
   static final String IDLE_TIMEOUT = "set_config('idle_in_transaction_session_timeout', ?, true)";
 
   /**
-   * Applies to one transaction, because behind a pooler a session setting would leak to other clients.
+   * Applies to one transaction, because behind a pooler a session setting would leak to other
+   * clients.
    */
   private static final String READ_COMMITTED = "set transaction isolation level read committed;";
 
   /**
-   * Caches one generic plan per connection, because planning these statements costs more than running them. Sequential scans are disabled: they would be chosen while the tables are nearly empty, and the cached plan would be kept as they grow.
+   * Caches one generic plan per connection, because planning these statements costs more than
+   * running them. Sequential scans are disabled: they would be chosen while the tables are nearly
+   * empty, and the cached plan would be kept as they grow.
    */
   static final String PLANS =
       "set_config('plan_cache_mode', 'force_generic_plan', true)"

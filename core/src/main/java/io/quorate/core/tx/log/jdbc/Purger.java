@@ -9,19 +9,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically deletes expired transactions on a background thread. Each batch is one database transaction with at most {@value #BATCH_MAX} deletions. After a full batch, the purger waits three times as long as that batch took, so that it clears a backlog without starving appends. A failed batch, for example after a statement timeout, is retried at half the size.
+ * Periodically deletes expired transactions on a background thread. Each batch is one database
+ * transaction with at most {@value #BATCH_MAX} deletions. After a full batch, the purger waits
+ * three times as long as that batch took, so that it clears a backlog without starving appends. A
+ * failed batch, for example after a statement timeout, is retried at half the size.
  */
 final class Purger {
   private static final Logger LOG = LoggerFactory.getLogger(Purger.class);
 
-  /**
-   * The maximum number of transactions that one batch deletes.
-   */
+  /** The maximum number of transactions that one batch deletes. */
   static final int BATCH_MAX = 500;
 
-  /**
-   * A reduced batch size is doubled after this many full batches without a failure.
-   */
+  /** A reduced batch size is doubled after this many full batches without a failure. */
   private static final int GROW_AFTER = 16;
 
   private static final Duration CLOSE_WAIT = Duration.ofMinutes(1);
@@ -38,6 +37,7 @@ final class Purger {
 
   /**
    * Creates a purger.
+   *
    * @param purge deletes at most the given number of transactions, and returns how many it deleted
    */
   Purger(JdbcLogConfig config, IntUnaryOperator purge) {
@@ -60,9 +60,7 @@ final class Purger {
     }
   }
 
-  /**
-   * Stops the thread, and waits for the batch in progress.
-   */
+  /** Stops the thread, and waits for the batch in progress. */
   void close() {
     loop.close();
     scheduler.awaitStopped(loop, CLOSE_WAIT);
@@ -75,9 +73,7 @@ final class Purger {
     failing = true;
   }
 
-  /**
-   * Deletes one batch, and returns the delay before the next one in nanoseconds.
-   */
+  /** Deletes one batch, and returns the delay before the next one in nanoseconds. */
   private long purgeBatch() {
     long startNanos = Database.nanos();
     try {

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects a {@link RewindDetector}, which detects lost commits, to the shard's epoch row. It supplies the readings and performs the repair. Thread-safe.
+ * Connects a {@link RewindDetector}, which detects lost commits, to the shard's epoch row. It
+ * supplies the readings and performs the repair. Thread-safe.
  */
 final class RewindGuard implements RewindDetector.Storage {
 

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies a row, so that an exception can report where an invalid value was found.
+ *
  * @param row a human-readable description of the row
  */
 record RowLocation(String shard, String row) {
@@ -19,6 +20,7 @@ record RowLocation(String shard, String row) {
 
   /**
    * Decodes a column's value.
+   *
    * @throws LogDamagedException if {@code decoder} rejects the value
    */
   <V extends @Nullable Object, T> T read(

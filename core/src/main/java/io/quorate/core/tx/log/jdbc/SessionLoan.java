@@ -39,7 +39,9 @@ final class SessionLoan {
     return true;
   }
 
-  /** Ends the loan. After a failure, no caller can borrow until the writer has retried the batch. */
+  /**
+   * Ends the loan. After a failure, no caller can borrow until the writer has retried the batch.
+   */
   void giveBack(@Nullable Batch failed, boolean isUsable) {
     isLent = false;
     isFree = failed == null && isUsable;

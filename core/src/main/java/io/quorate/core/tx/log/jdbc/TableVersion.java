@@ -7,24 +7,24 @@ import java.sql.Statement;
 import java.util.Set;
 
 /**
- * Checks the schema version, which all shards in the tables share. The check runs before tables are created, when a log is opened, and whenever an epoch is acquired. A migration to a newer version must acquire the shards first: an older release that is still running is then fenced, and fails this check when it tries to take over again.
+ * Checks the schema version, which all shards in the tables share. The check runs before tables are
+ * created, when a log is opened, and whenever an epoch is acquired. A migration to a newer version
+ * must acquire the shards first: an older release that is still running is then fenced, and fails
+ * this check when it tries to take over again.
  */
 final class TableVersion {
 
-  /**
-   * The schema version of this release. It must match the SQL scripts in this package.
-   */
+  /** The schema version of this release. It must match the SQL scripts in this package. */
   static final int SUPPORTED = 1;
 
-  /**
-   * The SQL states for a missing table. The first is PostgreSQL's; MySQL and H2 use the others.
-   */
+  /** The SQL states for a missing table. The first is PostgreSQL's; MySQL and H2 use the others. */
   static final Set<String> NO_TABLE = Set.of("42P01", "42S02", "42S03", "42S04");
 
   private TableVersion() {}
 
   /**
    * Rejects tables of a newer release.
+   *
    * @return false if no version is stored yet
    * @throws TableVersionException if a newer release wrote the tables
    */
@@ -51,9 +51,7 @@ final class TableVersion {
     return false;
   }
 
-  /**
-   * Works like {@link #check}, but also fails if no version is stored.
-   */
+  /** Works like {@link #check}, but also fails if no version is stored. */
   static void require(Connection connection, TableNames names) throws SQLException {
     if (!check(connection, names)) {
       throw new SQLException("the table " + names.format() + " or its row is missing");

@@ -20,9 +20,7 @@ public final class TableVersionException extends RuntimeException {
         null);
   }
 
-  /**
-   * Wraps this exception in one that has the calling thread's stack trace.
-   */
+  /** Wraps this exception in one that has the calling thread's stack trace. */
   TableVersionException withCallerStack() {
     return new TableVersionException(String.valueOf(getMessage()), this);
   }

@@ -37,7 +37,8 @@ final class WriterSession implements AutoCloseable {
   }
 
   /**
-   * Returns whether a caller's thread may commit on this session, which requires a pipelined dialect.
+   * Returns whether a caller's thread may commit on this session, which requires a pipelined
+   * dialect.
    */
   boolean isUsableByCallers() {
     return isOpen() && tables.isPipelined();
@@ -156,9 +157,7 @@ final class WriterSession implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns an exception if the transaction's rows can be read and are inconsistent.
-   */
+  /** Returns an exception if the transaction's rows can be read and are inconsistent. */
   Optional<LogDamagedException> damageOf(TxId tx) {
     try {
       Connection connection = connection();
@@ -190,9 +189,7 @@ final class WriterSession implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the connection to the pool. The next batch borrows another.
-   */
+  /** Returns the connection to the pool. The next batch borrows another. */
   @Override
   public void close() {
     BorrowedConnection current = borrowed;

@@ -136,8 +136,7 @@ class CallRunnerTest {
   }
 
   @Test
-  void a_call_that_ignores_its_interrupt_is_unknown_after_the_grace_period()
-      throws Exception {
+  void a_call_that_ignores_its_interrupt_is_unknown_after_the_grace_period() throws Exception {
     CountDownLatch callStarted = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     CountDownLatch ended = new CountDownLatch(1);

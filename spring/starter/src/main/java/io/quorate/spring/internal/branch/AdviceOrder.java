@@ -74,7 +74,8 @@ final class AdviceOrder {
   }
 
   /**
-   * Rethrows a failure that an aspect outside the barrier has swallowed. A step that calls the method directly has no HTTP response to check, and would otherwise count as successful.
+   * Rethrows a failure that an aspect outside the barrier has swallowed. A step that calls the
+   * method directly has no HTTP response to check, and would otherwise count as successful.
    */
   private static @Nullable Object requireDecided(MethodInvocation call) throws Throwable {
     Object result = call.proceed();
@@ -87,7 +88,9 @@ final class AdviceOrder {
 
   /**
    * Begins an attempt.
-   * @param failure if not {@code null}, it is thrown instead of running the method, after all aspects have been entered
+   *
+   * @param failure if not {@code null}, it is thrown instead of running the method, after all
+   *     aspects have been entered
    */
   static void begin(MethodInvocation call, @Nullable Exception failure) {
     ((ProxyMethodInvocation) call).setUserAttribute(ENDING, null);
@@ -104,7 +107,8 @@ final class AdviceOrder {
   }
 
   /**
-   * Rethrows a failure that an aspect inside the barrier has turned into a return value, so that the method's partial work is rolled back instead of committed.
+   * Rethrows a failure that an aspect inside the barrier has turned into a return value, so that
+   * the method's partial work is rolled back instead of committed.
    */
   private static @Nullable Object requireReturned(MethodInvocation call, BranchMethods methods)
       throws Throwable {

@@ -17,8 +17,11 @@ import org.springframework.web.method.HandlerMethod;
 
 /**
  * The state of one HTTP request, and the check that its response agrees with the barrier.
- * 
- * <p>A coordinator interprets 2xx as a commit and a try's 409 as a final refusal, and some clients follow a redirect and report the target's status. Filters, exception handlers and error pages can produce all three responses without the barrier. This class replaces such responses, because the coordinator would otherwise record an outcome that the participant's database does not have.
+ *
+ * <p>A coordinator interprets 2xx as a commit and a try's 409 as a final refusal, and some clients
+ * follow a redirect and report the target's status. Filters, exception handlers and error pages can
+ * produce all three responses without the barrier. This class replaces such responses, because the
+ * coordinator would otherwise record an outcome that the participant's database does not have.
  */
 final class BranchExchange {
   private static final Logger LOG = LoggerFactory.getLogger(Branch.class);

@@ -15,7 +15,10 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 
-/** Identifies the call to a {@link io.quorate.spring.Branch} method, and reports the barrier's decision. */
+/**
+ * Identifies the call to a {@link io.quorate.spring.Branch} method, and reports the barrier's
+ * decision.
+ */
 record BranchInterceptor(
     BranchMethods methods, Supplier<BranchRunners> runners, Supplier<Request> request)
     implements MethodInterceptor {
@@ -33,7 +36,8 @@ record BranchInterceptor(
     default void track(BranchCall call) {}
 
     /**
-     * Registers the response to send if this exception leaves the handler, and returns the exception.
+     * Registers the response to send if this exception leaves the handler, and returns the
+     * exception.
      */
     default RuntimeException reject(RuntimeException reason, HttpVerdicts.Response response) {
       return reason;

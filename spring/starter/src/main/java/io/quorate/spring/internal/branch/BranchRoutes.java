@@ -27,16 +27,15 @@ import org.springframework.web.servlet.HandlerMapping;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
 import org.springframework.web.util.ServletRequestPathUtils;
 
-/**
- * Determines whether a request is for a {@link Branch} method. Thread-safe.
- */
+/** Determines whether a request is for a {@link Branch} method. Thread-safe. */
 final class BranchRoutes {
   /** How a route is related to the barrier. */
   enum Kind {
     /** The controller's method has the annotation. */
     BRANCH,
     /**
-     * A modifying request from a step, whose controller is missing or depends on a bean with a {@link Branch} method.
+     * A modifying request from a step, whose controller is missing or depends on a bean with a
+     * {@link Branch} method.
      */
     INDIRECT,
     OTHER
@@ -60,7 +59,8 @@ final class BranchRoutes {
   }
 
   /**
-   * Returns whether a request may need the check. A request from a step always may, because with lazy initialization its bean has not necessarily been inspected yet.
+   * Returns whether a request may need the check. A request from a step always may, because with
+   * lazy initialization its bean has not necessarily been inspected yet.
    */
   boolean mayConcern(HttpServletRequest request) {
     return !methods.isEmpty() || isFromStep(request);

@@ -30,9 +30,7 @@ record BranchRunner(
     PlatformTransactionManager manager,
     StoredResults results) {
 
-  /**
-   * Carries the method's failure through the barrier, so that the whole transaction rolls back.
-   */
+  /** Carries the method's failure through the barrier, so that the whole transaction rolls back. */
   private static final class Rollback extends RuntimeException {
     private static final long serialVersionUID = 1;
 

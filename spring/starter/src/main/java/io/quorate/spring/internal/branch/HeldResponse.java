@@ -35,7 +35,8 @@ final class HeldResponse extends HttpServletResponseWrapper {
   private @Nullable String errorMessage;
 
   /**
-   * Wraps a response. It is buffered if {@code needsCheck} accepts its status before anything is sent.
+   * Wraps a response. It is buffered if {@code needsCheck} accepts its status before anything is
+   * sent.
    */
   HeldResponse(HttpServletResponse target, IntPredicate needsCheck) {
     super(target);

@@ -56,9 +56,7 @@ final class StoredResults {
     return status(result) / 100 == 2;
   }
 
-  /**
-   * Converts a result with status 409 to a refusal, and returns {@code null} for any other.
-   */
+  /** Converts a result with status 409 to a refusal, and returns {@code null} for any other. */
   static @Nullable Refusal refusal(Object result) {
     if (status(result) != 409) {
       return null;
@@ -75,9 +73,7 @@ final class StoredResults {
     return HAS_WEB && result instanceof ProblemDetail problem ? problem.getStatus() : 200;
   }
 
-  /**
-   * The stored form of one return type. An empty array represents {@code null}.
-   */
+  /** The stored form of one return type. An empty array represents {@code null}. */
   class Form {
     private final Class<?> type;
     private final Supplier<Codec<Object>> codec;

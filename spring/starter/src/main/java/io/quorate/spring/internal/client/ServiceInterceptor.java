@@ -31,9 +31,7 @@ public record ServiceInterceptor(Supplier<Locator> locator, Supplier<Guard> guar
 
   /** Finds the instances of a service. */
   public interface Locator {
-    /**
-     * Resolves no service name.
-     */
+    /** Resolves no service name. */
     Locator NONE = url -> List.of();
 
     /** Returns the URLs to try, in order, or none if the host is not a known service. */
