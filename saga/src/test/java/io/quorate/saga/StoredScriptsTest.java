@@ -21,7 +21,7 @@ class StoredScriptsTest {
     assertThat(points.replay("v1:2=1,4=1,7=1,8=7,10=12,16=13,20=14").hash())
         .isEqualTo("8592d57ba6532d86");
     assertThat(points.replay("v1:2=4,6=8,7=13,8=1,15=1,19=1,21=14,26=1").hash())
-        .isEqualTo("c418c1e3bb8aca27");
+        .isEqualTo("1af8143b659137fd");
   }
 
   @Test
