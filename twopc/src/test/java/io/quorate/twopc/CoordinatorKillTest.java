@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.core.tx.log.file.FileTransactionLog;
 import io.quorate.harness.ChildProcess;
 import io.quorate.harness.Command;
+import io.quorate.harness.MySql;
 import io.quorate.harness.Postgres;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,10 +13,10 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.postgresql.ds.PGSimpleDataSource;
 
 /**
  * Kills coordinator processes with SIGKILL during transfers. {@code -Dquorate.kills=N} sets the
@@ -35,13 +36,33 @@ class CoordinatorKillTest {
 
   @Test
   void money_is_conserved_when_coordinators_are_killed(@TempDir Path directory) throws Exception {
-    PGSimpleDataSource a = Postgres.shared().newDatabase();
-    PGSimpleDataSource b = Postgres.shared().newDatabase();
+    transfer(
+        directory,
+        Postgres.shared().newDatabase().getURL(),
+        Postgres.shared().newDatabase().getURL(),
+        KILLS);
+  }
+
+  @Test
+  void money_is_conserved_on_mysql_when_coordinators_are_killed(@TempDir Path directory)
+      throws Exception {
+    try (MySql server = MySql.start(MySql.Product.MYSQL, directory.resolve("data"))) {
+      transfer(
+          directory.resolve("log"),
+          server.newDatabase(),
+          server.newDatabase(),
+          Math.ceilDiv(KILLS, 2));
+    }
+  }
+
+  private void transfer(Path directory, String urlA, String urlB, int kills) throws Exception {
+    DataSource a = Transfers.connect(urlA);
+    DataSource b = Transfers.connect(urlB);
     Transfers.prepare(a);
     Transfers.prepare(b);
-    for (int round = 0; round < KILLS; round++) {
+    for (int round = 0; round < kills; round++) {
       String early = Boolean.toString(round % 2 == 1);
-      runAndKill(List.of(directory.toString(), a.getURL(), b.getURL(), early), 5 + round * 7 % 31);
+      runAndKill(List.of(directory.toString(), urlA, urlB, early), 5 + round * 7 % 31);
     }
     AtomicLong nanos = new AtomicLong();
     try (var log = FileTransactionLog.open(directory);
@@ -50,13 +71,13 @@ class CoordinatorKillTest {
                 log,
                 Transfers.CONFIG,
                 nanos::get,
-                Participant.postgres("a", a),
-                Participant.postgres("b", b))) {
+                Transfers.participant("a", a),
+                Transfers.participant("b", b))) {
       Transfers.settle(coordinator, nanos);
     }
     Transfers.check(a, b, done, undone);
-    System.out.printf("%d kills, %d transfers done%n", KILLS, done.size());
-    assertThat(done).hasSizeGreaterThanOrEqualTo(KILLS * 5);
+    System.out.printf("%d kills, %d transfers done%n", kills, done.size());
+    assertThat(done).hasSizeGreaterThanOrEqualTo(kills * 5);
   }
 
   private void runAndKill(List<String> arguments, int transfers) throws Exception {

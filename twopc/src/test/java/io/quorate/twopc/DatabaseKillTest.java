@@ -4,6 +4,7 @@ import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.file.FileTransactionLog;
 import io.quorate.harness.Containers;
+import io.quorate.harness.MySql;
 import io.quorate.harness.Postgres;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -45,6 +46,14 @@ class DatabaseKillTest {
   }
 
   @Test
+  @Tag("long")
+  void money_is_conserved_when_mysql_is_killed(@TempDir Path directory) throws Exception {
+    try (MySql server = MySql.start(MySql.Product.MYSQL, directory.resolve("data"))) {
+      transfer(directory, MySql.dataSource(server.newDatabase()), KILLS, server::crashAndRestart);
+    }
+  }
+
+  @Test
   @Tag("containers")
   void prepared_transactions_are_finished_after_their_container_is_killed(@TempDir Path directory)
       throws Exception {
@@ -75,7 +84,7 @@ class DatabaseKillTest {
       Transfers.prepare(a);
       Transfers.prepare(b);
       Participant atA = Participant.postgres("a", a);
-      Participant atB = Participant.postgres("b", b);
+      Participant atB = Transfers.participant("b", b);
       try (var coordinator =
           TwoPhaseCoordinator.open(log, Transfers.CONFIG, nanos::get, atA, atB)) {
         Transfers transfers = new Transfers(coordinator, atA, atB);

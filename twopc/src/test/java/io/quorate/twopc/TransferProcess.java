@@ -17,8 +17,8 @@ final class TransferProcess {
 
   /** Starts the transfer threads, which never stop. */
   public static void main(String[] args) throws Exception {
-    Participant a = Participant.postgres("a", Pools.of(args[1]));
-    Participant b = Participant.postgres("b", Pools.of(args[2]));
+    Participant a = Transfers.participant("a", Transfers.connect(args[1]));
+    Participant b = Transfers.participant("b", Transfers.connect(args[2]));
     TwoPhaseConfig config = Transfers.CONFIG.withAnswerEarly(Boolean.parseBoolean(args[3]));
     var coordinator =
         TwoPhaseCoordinator.open(FileTransactionLog.open(Path.of(args[0])), config, a, b);

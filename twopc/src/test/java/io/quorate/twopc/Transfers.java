@@ -6,15 +6,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.runtime.RuntimeConfig;
+import io.quorate.harness.MySql;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import javax.sql.DataSource;
+import javax.sql.XADataSource;
 
 /** The workload and invariants of the crash tests: random transfers between two databases. */
 final class Transfers {
@@ -35,11 +40,24 @@ final class Transfers {
     this.b = b;
   }
 
+  /** Connects to PostgreSQL through a pool, or to MySQL through the driver's XA data source. */
+  static DataSource connect(String url) {
+    return url.startsWith("jdbc:mysql:") ? MySql.dataSource(url) : Pools.of(url);
+  }
+
+  static Participant participant(String name, DataSource bank) {
+    return bank instanceof XADataSource xa
+        ? Participant.xa(name, xa)
+        : Participant.postgres(name, bank);
+  }
+
   static void prepare(DataSource bank) throws SQLException {
     Sql.execute(
         bank,
         "create table account (id int primary key, cents bigint)",
-        "insert into account select id, 1000 from generate_series(1, " + ACCOUNTS + ") as id",
+        IntStream.rangeClosed(1, ACCOUNTS)
+            .mapToObj(id -> "(" + id + ", 1000)")
+            .collect(Collectors.joining(", ", "insert into account values ", "")),
         "create table moved (tx varchar(64) primary key)");
   }
 
@@ -93,7 +111,12 @@ final class Transfers {
     assertThat(Sql.number(a, sum) + Sql.number(b, sum)).isEqualTo(2L * ACCOUNTS * 1000);
     assertThat(moved).as("reported as done").containsAll(done);
     assertThat(Collections.disjoint(moved, undone)).as("reported as undone").isTrue();
-    String prepared = "select count(*) from pg_prepared_xacts where database = current_database()";
-    assertThat(Sql.number(a, prepared) + Sql.number(b, prepared)).isZero();
+    for (DataSource bank : List.of(a, b)) {
+      String prepared =
+          bank instanceof XADataSource
+              ? "xa recover"
+              : "select gid from pg_prepared_xacts where database = current_database()";
+      assertThat(Sql.texts(bank, prepared)).as("prepared branches").isEmpty();
+    }
   }
 }
