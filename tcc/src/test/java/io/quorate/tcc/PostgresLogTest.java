@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,20 +21,23 @@ import org.junit.jupiter.api.Test;
 /**
  * Runs the recovery scenarios on the PostgreSQL log, and tests a takeover from a live coordinator.
  */
-final class PostgresLogTest extends LogScenarios {
+class PostgresLogTest extends LogScenarios {
   private static final Duration LONG = Duration.ofMinutes(5);
 
-  private Bank storage;
+  private DataSource storage;
 
   @BeforeEach
   void create() throws SQLException {
-    storage = PostgresBanks.open("log");
+    storage = newLogDatabase();
+  }
+
+  DataSource newLogDatabase() throws SQLException {
+    return PostgresBanks.open("log").dataSource();
   }
 
   @Override
   TransactionLog openLog() {
-    return JdbcTransactionLog.open(
-        JdbcLogConfig.builder(storage.dataSource()).createTables(true).build());
+    return JdbcTransactionLog.open(JdbcLogConfig.builder(storage).createTables(true).build());
   }
 
   @Test

@@ -21,6 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** TCC coordinators as equal replicas on PostgreSQL. */
 @Timeout(300)
-final class TccReplicasTest {
+class TccReplicasTest {
   private static final Duration LONG = Duration.ofMinutes(5);
   private static final TxId ID = new TxId("trip/1");
   private static final TccConfig CONFIG =
@@ -40,13 +41,22 @@ final class TccReplicasTest {
                   .withCloseWait(Duration.ZERO));
 
   private final FakeResource hotel = FakeResource.named("hotel", 80);
-  private final DataSource storage = PostgresBanks.open("log").dataSource();
-  private final JdbcTransactionLog log =
-      JdbcTransactionLog.open(JdbcLogConfig.builder(storage).createTables(true).build());
-  private final TccCoordinator first = TccCoordinator.share(log, CONFIG, hotel.participant());
-  private final TccCoordinator second = TccCoordinator.share(log, CONFIG, hotel.participant());
+  private DataSource storage;
+  private JdbcTransactionLog log;
+  private TccCoordinator first;
+  private TccCoordinator second;
 
-  TccReplicasTest() throws SQLException {}
+  DataSource newLogDatabase() throws SQLException {
+    return PostgresBanks.open("log").dataSource();
+  }
+
+  @BeforeEach
+  void open() throws SQLException {
+    storage = newLogDatabase();
+    log = JdbcTransactionLog.open(JdbcLogConfig.builder(storage).createTables(true).build());
+    first = TccCoordinator.share(log, CONFIG, hotel.participant());
+    second = TccCoordinator.share(log, CONFIG, hotel.participant());
+  }
 
   @AfterEach
   void close() {

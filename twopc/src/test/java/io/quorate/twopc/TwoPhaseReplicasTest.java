@@ -12,6 +12,7 @@ import io.quorate.core.tx.runtime.CoordinatorState;
 import io.quorate.core.tx.runtime.Operator;
 import io.quorate.harness.Postgres;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two-phase coordinators as equal replicas on PostgreSQL. */
 @Timeout(300)
@@ -50,15 +53,26 @@ class TwoPhaseReplicasTest {
     banks =
         opened.add(
             new Banks(directory, CONFIG, Postgres.shared().newDatabase(), second.dataSource()));
-    storage = second.real;
+    storage = newLogDatabase();
+  }
+
+  DataSource newLogDatabase() throws SQLException {
+    return second.real;
+  }
+
+  /** Returns a statement that removes one member from the log's tables. */
+  String deleteMember(long number) {
+    return "delete from tx_member where number = " + number;
+  }
+
+  private JdbcTransactionLog openLog() {
+    return opened.add(
+        JdbcTransactionLog.open(JdbcLogConfig.builder(storage).createTables(true).build()));
   }
 
   private TwoPhaseCoordinator replica() {
-    var log =
-        opened.add(
-            JdbcTransactionLog.open(JdbcLogConfig.builder(storage).createTables(true).build()));
     return opened.add(
-        TwoPhaseCoordinator.share(log, CONFIG, banks.nanos::get, banks.atA, banks.atB));
+        TwoPhaseCoordinator.share(openLog(), CONFIG, banks.nanos::get, banks.atA, banks.atB));
   }
 
   /** Starts a transfer, and pauses it before it sends SQL containing {@code fragment} to bank b. */
@@ -83,8 +97,7 @@ class TwoPhaseReplicasTest {
   }
 
   private void removeOldestMember() throws SQLException {
-    Sql.execute(
-        storage, "delete from tx_member where number = (select min(number) from tx_member)");
+    Sql.execute(storage, deleteMember(Sql.number(storage, "select min(number) from tx_member")));
   }
 
   private void assertMoved(int cents) throws SQLException {
@@ -204,8 +217,12 @@ class TwoPhaseReplicasTest {
     long member = Sql.number(storage, "select number from tx_member");
 
     // Simulate a restore from before the replica joined, which would reissue its member number.
-    Sql.execute(
-        storage, "update tx_epoch set number = " + (member - 1) + "; delete from tx_member");
+    try (Connection connection = storage.getConnection()) {
+      connection.setAutoCommit(false);
+      Sql.execute(connection, "update tx_epoch set number = " + (member - 1));
+      Sql.execute(connection, deleteMember(member));
+      connection.commit();
+    }
     await()
         .until(
             () ->
@@ -217,5 +234,21 @@ class TwoPhaseReplicasTest {
     assertThat(after.id()).isNotEqualTo(before);
     assertThat(Sql.number(storage, "select number from tx_member")).isGreaterThan(member);
     assertMoved(15);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"prepare transaction, 0", "commit prepared, 30"})
+  void the_successor_of_a_sole_coordinator_commits_only_decided_transactions(
+      String pausedAt, int cents) throws Exception {
+    var transfer = transferUntil(pausedAt, opened.add(banks.open(openLog())));
+    TwoPhaseCoordinator successor = opened.add(banks.open(openLog()));
+    Transfers.settle(successor, banks.nanos);
+    assertMoved(cents);
+
+    resumed.complete(null);
+    assertThat(transfer.get())
+        .isNotInstanceOf(cents == 0 ? Outcome.Done.class : Outcome.Undone.class);
+    Transfers.settle(successor, banks.nanos);
+    assertMoved(cents);
   }
 }
