@@ -3,10 +3,10 @@ package io.quorate.twopc;
 import io.quorate.core.internal.Internal;
 import io.quorate.core.internal.cli.Arguments;
 import io.quorate.core.internal.cli.Usage;
+import io.quorate.core.internal.tx.IdentityFile;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
-import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.commitment.Commitment;
 import io.quorate.core.tx.commitment.Registration;
 import io.quorate.core.tx.log.EpochHeldException;
@@ -14,7 +14,11 @@ import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.file.FileTransactionLog;
 import io.quorate.core.tx.machine.Recovery;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
+import io.quorate.core.wal.Disk;
+import io.quorate.core.wal.FileSystemDisk;
+import io.quorate.core.wal.WalContents;
 import io.quorate.core.wal.WalException;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -24,6 +28,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -58,13 +63,19 @@ public final class InDoubtTool {
   private final PrintStream out;
   private final FileTransactionLog log;
   private final String name;
+  private final TxNames names;
   private final Participant[] participants;
 
   private InDoubtTool(
-      PrintStream out, FileTransactionLog log, String name, Participant[] participants) {
+      PrintStream out,
+      FileTransactionLog log,
+      String name,
+      String identity,
+      Participant[] participants) {
     this.out = out;
     this.log = log;
     this.name = name;
+    this.names = new TxNames(name, Epoch.NONE, identity, false);
     this.participants = participants;
   }
 
@@ -94,15 +105,21 @@ public final class InDoubtTool {
       Participant[] participants =
           words.stream().skip(3).map(InDoubtTool::participant).toArray(Participant[]::new);
       String name = TxNames.requireName(words.get(2));
+      Disk disk = new FileSystemDisk(directory);
+      if (WalContents.read(disk).isEmpty()) {
+        // Opening would create a log, in which every branch would seem to have no decision.
+        throw new IllegalArgumentException(
+            "LOG: " + directory + " (expected: a directory that contains a log)");
+      }
       try (FileTransactionLog log = FileTransactionLog.open(directory)) {
-        InDoubtTool tool = new InDoubtTool(out, log, name, participants);
+        InDoubtTool tool = new InDoubtTool(out, log, name, IdentityFile.read(disk), participants);
         return list ? tool.list() : tool.finish();
       } finally {
         Stream.of(participants).forEach(participant -> participant.store().close());
       }
     } catch (IllegalArgumentException wrong) {
       return usage.reject(wrong, err);
-    } catch (WalException | SQLException | EpochHeldException refused) {
+    } catch (IOException | WalException | SQLException | EpochHeldException refused) {
       err.println(refused.getMessage());
     }
     return USAGE;
@@ -184,26 +201,24 @@ public final class InDoubtTool {
   /** Describes the branch's resolution according to the decision in the log, if any. */
   private String fate(ResourceManager.Prepared found) {
     BranchId id = found.id();
-    TxNames names = new TxNames(name, Epoch.NONE, log.identity(), false);
     if (id == null || !names.isOurs(id.tx())) {
       return "foreign";
     }
-    return direction(id.tx()) == Outcome.Direction.FORWARD ? "commits" : "rolls back";
-  }
-
-  private Outcome.Direction direction(TxId tx) {
-    List<LogRecord> history = log.read(tx);
-    if (history.isEmpty()) {
-      return Outcome.Direction.BACKWARD;
-    }
-    Branches any = new Branches(List.of(participants), Duration.ofSeconds(1));
+    List<LogRecord> history = log.read(id.tx());
     try {
-      return Commitment.protocol(TransactionCompletion.PROTOCOL, Registration.LAZY, any)
-          .standing(new Recovery(history, Epoch.NONE, log.now(), true))
-          .direction();
+      return history.isEmpty() ? "rolls back" : fate(history);
     } catch (UnreadableHistoryException other) {
       throw new IllegalArgumentException(other.getMessage(), other);
     }
+  }
+
+  private String fate(List<LogRecord> history) throws UnreadableHistoryException {
+    Branches any = new Branches(List.of(participants), Duration.ofSeconds(1));
+    Outcome.Direction direction =
+        Commitment.protocol(TransactionCompletion.PROTOCOL, Registration.LAZY, any)
+            .standing(new Recovery(history, Epoch.NONE, Instant.EPOCH, true))
+            .direction();
+    return direction == Outcome.Direction.FORWARD ? "commits" : "rolls back";
   }
 
   private int finish() throws EpochHeldException {

@@ -9,6 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,16 @@ class InDoubtToolTest {
   private int run(String... arguments) {
     PrintStream to = new PrintStream(output, true, UTF_8);
     return InDoubtTool.run(arguments, to, to);
+  }
+
+  @Test
+  void a_directory_without_a_log_is_rejected_and_stays_empty(@TempDir Path empty) throws Exception {
+    String at = "a=" + Postgres.shared().newDatabase().getURL();
+    for (String command : List.of("list", "finish")) {
+      assertThat(run(command, empty.toString(), "shop", at)).isEqualTo(InDoubtTool.USAGE);
+    }
+    assertThat(output.toString(UTF_8)).contains("a directory that contains a log");
+    assertThat(empty).isEmptyDirectory();
   }
 
   @Test
@@ -44,6 +55,7 @@ class InDoubtToolTest {
         .contains("a quorate:shop.1.8:a since=")
         .contains("rolls back");
     assertThat(run("list", log.toString(), "other", at)).isEqualTo(InDoubtTool.CLEAR);
+    assertThat(log).isDirectoryNotContaining("glob:**/identity-*");
     FileTransactionLog held = FileTransactionLog.open(log);
     assertThat(run("finish", log.toString(), "shop", at)).isEqualTo(InDoubtTool.USAGE);
     held.close();

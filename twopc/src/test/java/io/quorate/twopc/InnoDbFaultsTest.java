@@ -19,7 +19,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -175,7 +174,8 @@ final class InnoDbFaultsTest {
       throws Exception {
     String id = hasIdentity ? open("").run(tx -> "").id().value() : "bank.0.1";
     close();
-    String log = Files.createDirectories(directory.resolve("log0")).toString();
+    String log = directory.resolve("log0").toString();
+    FileTransactionLog.open(Path.of(log)).close();
     String xid = "'%s', 'b', %s".formatted(id, BranchId.XA_FORMAT);
     Sql.execute(
         MySql.dataSource(urlB), "xa start " + xid, PAY, "xa end " + xid, "xa prepare " + xid);
