@@ -4,10 +4,12 @@ import io.quorate.core.internal.Internal;
 import io.quorate.core.internal.cli.Arguments;
 import io.quorate.core.internal.cli.Usage;
 import io.quorate.core.internal.tx.IdentityFile;
+import io.quorate.core.internal.tx.console.TimelineEvent;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.commitment.Commitment;
+import io.quorate.core.tx.commitment.CommitmentTimeline;
 import io.quorate.core.tx.commitment.Registration;
 import io.quorate.core.tx.log.EpochHeldException;
 import io.quorate.core.tx.log.LogRecord;
@@ -218,6 +220,12 @@ public final class InDoubtTool {
         Commitment.protocol(TransactionCompletion.PROTOCOL, Registration.LAZY, any)
             .standing(new Recovery(history, Epoch.NONE, Instant.EPOCH, true))
             .direction();
+    if (direction == Outcome.Direction.UNDECIDED
+        && new CommitmentTimeline()
+            .read(history).events().stream()
+                .anyMatch(event -> event.type() == TimelineEvent.EventType.STAGED)) {
+      return "commits if all branches are prepared";
+    }
     return direction == Outcome.Direction.FORWARD ? "commits" : "rolls back";
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.twopc;
 
 import static io.quorate.testsupport.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.tx.BranchRef;
@@ -14,6 +15,8 @@ import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.machine.Input;
 import io.quorate.core.tx.machine.TransactionProtocol;
 import io.quorate.core.tx.machine.TxEvent;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -22,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /** Tests recovery from coordinator restarts, lost connections and manual intervention. */
 @Timeout(300)
@@ -68,8 +73,7 @@ class RecoveryTest {
     }
   }
 
-  private static void prepare(Banks banks, javax.sql.DataSource at, String gid)
-      throws SQLException {
+  private static void prepare(Banks banks, DataSource at, String gid) throws SQLException {
     try (Connection connection = at.getConnection()) {
       connection.setAutoCommit(false);
       Sql.execute(connection, "update account set cents = cents + 1");
@@ -273,6 +277,10 @@ class RecoveryTest {
       }
       banks.coordinator.close();
       stage(banks.protocol(), banks.log, tx, plans);
+      banks.log.close();
+      assertThat(listInDoubt(banks))
+          .hasSize(all ? 2 : 1)
+          .allMatch(line -> line.endsWith(" commits if all branches are prepared"));
       banks.reopen();
       await().until(() -> banks.prepared() == 0);
       assertThat(b.isValid(60))
@@ -281,6 +289,21 @@ class RecoveryTest {
     }
     assertThat(banks.cents(banks.a)).isEqualTo(all ? 90 : 100);
     assertThat(banks.cents(banks.b)).isEqualTo(all ? 110 : 100);
+  }
+
+  private List<String> listInDoubt(Banks banks) {
+    var output = new ByteArrayOutputStream();
+    var to = new PrintStream(output, true, UTF_8);
+    String[] arguments = {
+      "list", directory.toString(), "bank", "a=" + url(banks.a), "b=" + url(banks.b)
+    };
+    assertThat(InDoubtTool.run(arguments, to, to)).as("%s", output).isEqualTo(InDoubtTool.IN_DOUBT);
+    return output.toString(UTF_8).lines().toList();
+  }
+
+  private static String url(DataSource bank) {
+    String url = ((PGSimpleDataSource) bank).getURL();
+    return url + (url.contains("?") ? "&" : "?") + "user=postgres";
   }
 
   private static BranchPlan work(Connection at, String branch, int cents) throws SQLException {
