@@ -224,10 +224,9 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
       try {
         value = requireNonNull(work.run(tx), "work returned null");
       } catch (Refusal refusal) {
-        return withoutValue(tx.completion().rollback(tx, refusal.reason()));
+        return withoutValue(tx.rollBackFailedWork(refusal.reason()));
       } catch (Throwable failed) {
-        if (tx.completion().rollback(tx, failed.toString())
-            instanceof Outcome.Hazard<TxId> hazard) {
+        if (tx.rollBackFailedWork(failed.toString()) instanceof Outcome.Hazard<TxId> hazard) {
           LOGGER.warn("transaction failed after a part had ended tx={}", tx.id(), failed);
           return withoutValue(hazard);
         }

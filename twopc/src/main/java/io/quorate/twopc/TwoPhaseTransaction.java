@@ -11,6 +11,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -64,6 +65,9 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   private volatile boolean callerStoppedWaiting;
 
   private @Nullable String refusal;
+
+  /** The outcome of the application's call to {@link #commit}, or of a failed {@link #rollback}. */
+  private @Nullable Outcome<TxId> reported;
 
   /** Whether the caller may receive {@code Done} before the branches have committed. */
   private volatile boolean answeredEarly;
@@ -218,7 +222,8 @@ public final class TwoPhaseTransaction implements AutoCloseable {
    * @throws IllegalStateException if the transaction has already ended
    */
   public Outcome<TxId> commit() {
-    return completion.commit(this);
+    reported = completion.commit(this);
+    return reported;
   }
 
   /**
@@ -231,6 +236,7 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   public void rollback(String why) {
     if (completion.rollback(this, requireNonNull(why, "why"))
         instanceof Outcome.Hazard<TxId> hazard) {
+      reported = hazard;
       throw new IllegalStateException(
           "transaction " + id + ": " + String.join("; ", hazard.facts()));
     }
@@ -240,6 +246,20 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   @Override
   public void close() {
     rollback("closed without a commit");
+  }
+
+  /**
+   * Rolls back after the work of {@link TwoPhaseCoordinator#run} has thrown. Returns {@code
+   * Undone}, or {@code Hazard} if changes may remain, as they do if the work has committed the
+   * transaction itself.
+   */
+  Outcome<TxId> rollBackFailedWork(String why) {
+    if (reported == null || reported instanceof Outcome.Undone) {
+      return completion.rollback(this, why);
+    }
+    return new Outcome.Hazard<>(
+        id,
+        List.of("the work ended the transaction itself: " + reported, "then it failed: " + why));
   }
 
   boolean compareAndSetStage(Stage from, Stage to) {

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests transactions across two PostgreSQL databases, without crashes. */
 @Timeout(300)
@@ -192,5 +194,35 @@ class TwoPhaseCoordinatorTest {
     thread.join();
     assertThat(thrown).hasValue(null);
     assertThat(banks.cents(banks.a)).isEqualTo(90);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void work_that_throws_after_its_own_commit_is_a_hazard(boolean refuses) throws Exception {
+    Outcome<String> outcome =
+        banks.coordinator.run(
+            tx -> {
+              banks.work(tx, 30);
+              assertThat(tx.commit()).isInstanceOf(Outcome.Done.class);
+              throw refuses ? new Refusal("too late") : new IllegalStateException("too late");
+            });
+
+    assertThat(outcome).isInstanceOf(Outcome.Hazard.class).asString().contains("Done", "too late");
+    assertThat(banks.cents(banks.b)).isEqualTo(130);
+  }
+
+  @Test
+  void work_that_refuses_after_its_own_commit_rolled_back_is_undone() throws Exception {
+    Outcome<String> outcome =
+        banks.coordinator.run(
+            tx -> {
+              banks.work(tx, 30);
+              tx.setRollbackOnly("no");
+              assertThat(tx.commit()).isInstanceOf(Outcome.Undone.class);
+              throw new Refusal("sold out");
+            });
+
+    assertThat(outcome).isEqualTo(new Outcome.Undone<>(outcome.id(), "sold out"));
+    assertThat(banks.cents(banks.b)).isEqualTo(100);
   }
 }
