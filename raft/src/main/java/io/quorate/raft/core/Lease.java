@@ -32,6 +32,11 @@ final class Lease {
   }
 
   void sent(long round) {
+    // A round this old can no longer extend the lease. A single-node group confirms rounds only for
+    // reads, so nothing else may ever remove it.
+    while (!sent.isEmpty() && state.now - sent.peek().at >= lengthNanos) {
+      sent.remove();
+    }
     sent.add(new Sent(round, state.now));
   }
 
