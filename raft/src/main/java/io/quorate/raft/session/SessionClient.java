@@ -123,7 +123,8 @@ public final class SessionClient {
    *
    * @param goOn called before each retry. Returning false fails the call with the {@link
    *     RaftException} of the last attempt, and the command was not applied and never will be. Runs
-   *     on the timer thread and must return quickly
+   *     on the timer thread and must return quickly. If it throws, the call fails with that
+   *     exception
    * @throws IllegalStateException if too many calls are open
    */
   public CompletableFuture<byte[]> call(byte[] command, BooleanSupplier goOn) {
@@ -228,7 +229,7 @@ public final class SessionClient {
     private void retry() {
       try {
         attempt();
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
         fail(e);
       }
     }
@@ -245,8 +246,13 @@ public final class SessionClient {
       if (cause instanceof RaftException.Unknown) {
         inDoubt = true;
       }
-      if (!isRetryable(cause) || (!inDoubt && !goOn.getAsBoolean())) {
-        fail(cause);
+      try {
+        if (!isRetryable(cause) || (!inDoubt && !goOn.getAsBoolean())) {
+          fail(cause);
+          return;
+        }
+      } catch (RuntimeException | Error broken) {
+        fail(broken);
         return;
       }
       try {

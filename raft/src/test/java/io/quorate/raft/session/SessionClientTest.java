@@ -168,4 +168,20 @@ final class SessionClientTest {
     faults.add(fails(unknown()));
     assertThat(failure(client.call(new byte[1]))).isInstanceOf(RaftException.Unknown.class);
   }
+
+  @Test
+  void a_call_fails_with_what_its_retry_condition_throws() {
+    SessionClient client = open();
+    Error broken = new AssertionError("broken");
+    faults.add(fails(refused()));
+    var call =
+        client.call(
+            new byte[1],
+            () -> {
+              throw broken;
+            });
+    assertThat(call).isCompletedExceptionally();
+    assertThat(failure(call)).isSameAs(broken);
+    assertThat(client.call(new byte[1]).join()).containsExactly(1);
+  }
 }
