@@ -245,4 +245,22 @@ class EtcdClusterTest {
           .hasMessage("node: 1 is killed (expected: running)");
     }
   }
+
+  @Test
+  void a_range_with_the_largest_limit_returns_its_keys() throws Exception {
+    try (EtcdCluster cluster = EtcdCluster.start(1);
+        Client client = new Client(cluster.port(cluster.leader()))) {
+      client.put("key", "value");
+      var found =
+          client
+              .keys()
+              .range(
+                  RangeRequest.newBuilder()
+                      .setKey(Client.bytes("key"))
+                      .setLimit(Long.MAX_VALUE)
+                      .build());
+      assertThat(found.getKvsList()).hasSize(1);
+      assertThat(found.getMore()).isFalse();
+    }
+  }
 }

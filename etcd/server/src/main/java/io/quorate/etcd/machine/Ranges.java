@@ -108,7 +108,8 @@ public final class Ranges {
       // collected to determine the response's "more" flag.
       boolean limitsScan =
           request.getLimit() > 0 && request.getSortOrder() == SortOrder.NONE && !isFiltered;
-      collectedMax = limitsScan ? request.getLimit() + 1 : Long.MAX_VALUE;
+      collectedMax =
+          limitsScan ? Math.min(request.getLimit(), Long.MAX_VALUE - 1) + 1 : Long.MAX_VALUE;
     }
 
     boolean add(Version key) {
