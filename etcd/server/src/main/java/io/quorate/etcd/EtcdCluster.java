@@ -60,6 +60,7 @@ public final class EtcdCluster implements AutoCloseable {
   private EtcdCluster(int nodes, Path directory, boolean isDurable, Runnable cleanup)
       throws IOException {
     if (nodes < 1 || nodes > NODES_MAX) {
+      cleanup.run();
       throw new IllegalArgumentException("nodes: %d (expected: 1..%d)".formatted(nodes, NODES_MAX));
     }
     this.cleanup = cleanup;

@@ -65,7 +65,13 @@ public final class EtcdNode implements AutoCloseable {
       throws IOException {
     MemberSpec spec =
         new MemberSpec(1, 1, directory, isDurable, new LocalNetwork(), new HeapShare(1));
-    EtcdMember member = spec.start(port);
+    EtcdMember member;
+    try {
+      member = spec.start(port);
+    } catch (IOException | RuntimeException e) {
+      cleanup.run();
+      throw e;
+    }
     member.node().campaign(); // The only voter need not wait for an election timeout.
     return new EtcdNode(
         member,
