@@ -118,6 +118,9 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
       next.begin();
     } catch (CallRefusedException refused) {
       isOver = true;
+      if (attempts > 0) {
+        settings.budget().refund();
+      }
       // If an earlier attempt was sent, report its status: a rejection means that nothing was
       // sent.
       Status status = lastStatus == null ? Failures.toStatus(refused) : lastStatus;

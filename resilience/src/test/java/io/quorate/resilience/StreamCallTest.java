@@ -7,6 +7,7 @@ import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Context;
@@ -326,5 +327,26 @@ class StreamCallTest {
     assertThatThrownBy(() -> list(channel, CHANGE))
         .hasMessageContaining("stock: the circuit breaker is open");
     assertThat(attempts).hasValue(10);
+  }
+
+  @Test
+  void a_rejected_retry_is_refunded_to_the_budget() throws IOException {
+    CircuitBreaker breaker = CircuitBreaker.ofDefaults("stock");
+    Policy policy = Policy.of("stock", PolicyConfig.parse("pauseFirst=1ms"), breaker);
+    RetryBudget budget = policy.runtime().settings().budget();
+    while (budget.saved() < RetryBudget.SAVED_MAX) {
+      budget.called();
+    }
+    serve(
+        LIST,
+        (request, response) -> {
+          breaker.transitionToForcedOpenState();
+          failingAfter(0).invoke(request, response);
+        });
+
+    assertThatThrownBy(() -> list(server.channel(policy), LIST))
+        .satisfies(e -> assertThat(status(e).getCode()).isEqualTo(Status.Code.UNAVAILABLE));
+    assertThat(attempts).hasValue(1);
+    assertThat(budget.saved()).isEqualTo(RetryBudget.SAVED_MAX);
   }
 }
