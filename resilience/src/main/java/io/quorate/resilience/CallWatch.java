@@ -42,6 +42,9 @@ final class CallWatch {
   private static final int TRIES = 8;
   private static final int NO_SLOT = -1;
 
+  /** A delay that never ends. No fixed time can serve, because a ticker's origin is arbitrary. */
+  private static final long NEVER_NANOS = Long.MAX_VALUE / 2;
+
   /** The number of consecutive empty scans after which the timer stops until the next call. */
   private static final int EMPTY_SCANS_MAX = 100;
 
@@ -154,7 +157,7 @@ final class CallWatch {
       call.due(now);
     } catch (RuntimeException | Error e) {
       // One failing callback must not stop the timeouts of the other calls.
-      call.dueNanos = Long.MAX_VALUE;
+      call.dueNanos = now + NEVER_NANOS;
       LOG.error("resilience.watch.failed", e);
     }
   }

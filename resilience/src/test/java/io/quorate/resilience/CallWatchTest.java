@@ -69,4 +69,22 @@ class CallWatchTest {
     world.advance(Duration.ofMillis(50));
     assertThat(call.times).hasSize(1);
   }
+
+  @Test
+  void a_failing_callback_is_not_repeated_when_the_ticker_is_negative() {
+    long origin = -Duration.ofDays(1).toNanos();
+    List<Long> times = new ArrayList<>();
+    CallWatch.Watched failing =
+        new CallWatch.Watched() {
+          @Override
+          void due(long nowNanos) {
+            times.add(nowNanos);
+            throw new IllegalStateException("broken");
+          }
+        };
+    failing.dueNanos = origin;
+    new CallWatch(() -> origin + world.nanos(), world.timers()).begin(failing);
+    world.advance(CallWatch.PERIOD.multipliedBy(3));
+    assertThat(times).hasSize(1);
+  }
 }
