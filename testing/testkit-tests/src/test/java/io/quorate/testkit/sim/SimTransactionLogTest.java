@@ -21,6 +21,8 @@ import io.quorate.core.tx.log.TxHead;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the fault injection of the simulated log. */
 final class SimTransactionLogTest {
@@ -65,6 +67,18 @@ final class SimTransactionLogTest {
     assertThat(log.locks()).containsOnlyKeys("b");
     log.crash(0);
     assertThat(log.openAnother().locks()).containsOnlyKeys("a").containsValue(tx);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"one, two", "two, one"})
+  void a_crash_keeps_a_lock_that_a_finished_transaction_held_earlier(String earlier, String current)
+      throws Exception {
+    Epoch epoch = log.acquire("node-1", LEASE);
+    log.append(epoch, List.of(locking(begin(tx(earlier)), "a"), end(tx(earlier), 1)));
+    log.append(epoch, List.of(locking(begin(tx(current)), "a")));
+    log.append(epoch, List.of(lazy(begin(tx))));
+    log.crash(0);
+    assertThat(log.openAnother().locks()).containsOnlyKeys("a").containsValue(tx(current));
   }
 
   @Test

@@ -181,8 +181,11 @@ final class SimLogDisk {
     chains.values().removeIf(chain -> chain.entries.isEmpty());
     locks.clear();
     for (Chain chain : chains.values()) {
-      for (Entry entry : chain.entries) {
-        applyLocks(entry.record());
+      // Chains are unordered, so replaying a finished one could release a later holder's lock.
+      if (chain.entries.getLast().record().kind() != LogRecord.Kind.END) {
+        for (Entry entry : chain.entries) {
+          applyLocks(entry.record());
+        }
       }
     }
   }
