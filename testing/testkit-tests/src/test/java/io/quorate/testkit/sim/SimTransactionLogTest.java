@@ -129,6 +129,16 @@ final class SimTransactionLogTest {
   }
 
   @Test
+  void an_indeterminate_written_append_is_durable_even_if_it_is_lazy() throws Exception {
+    Epoch epoch = log.acquire("node-1", LEASE);
+    log.failNext(AppendFault.INDETERMINATE_WRITTEN);
+    assertThatThrownBy(() -> log.append(epoch, List.of(lazy(begin(tx)))))
+        .isInstanceOf(IndeterminateException.class);
+    log.crash(0);
+    assertThat(log.openAnother().read(tx)).hasSize(1);
+  }
+
+  @Test
   void a_full_log_rejects_only_new_transactions() throws Exception {
     Epoch epoch = log.acquire("node-1", LEASE);
     log.append(epoch, List.of(begin(tx)));

@@ -196,6 +196,9 @@ public final class SimTransactionLog implements TransactionLog {
       if (failing != AppendFault.INDETERMINATE_LOST) {
         disk.append(this, epoch.number(), records, disk.time(clock.instant()));
       }
+      if (failing == AppendFault.INDETERMINATE_WRITTEN) {
+        disk.persist(disk.pending(this));
+      }
       if (failing != null) {
         throw new IndeterminateException(
             "simulated log: the connection was lost", new java.io.EOFException("connection"));
