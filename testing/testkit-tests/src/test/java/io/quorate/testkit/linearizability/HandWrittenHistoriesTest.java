@@ -16,6 +16,7 @@ import io.quorate.testkit.linearizability.Verdict.Linearizable;
 import io.quorate.testkit.linearizability.Verdict.Undecided;
 import io.quorate.testkit.linearizability.Verdict.Violation;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -234,5 +235,49 @@ final class HandWrittenHistoriesTest {
     assertThat(checker.check(History.of(add, maybe, get(3, 3, 10, 11))))
         .isInstanceOf(Violation.class);
     assertThat(checker.check(History.of(add, get(3, 0, 10, 11)))).isInstanceOf(Violation.class);
+  }
+
+  /** Registers that are all in one partition. */
+  private static final class Registers implements Model<Map<String, Register.Content>> {
+    private final Register register = new Register();
+
+    @Override
+    public String partition(Operation operation) {
+      return "all";
+    }
+
+    @Override
+    public Map<String, Register.Content> initial() {
+      return Map.of();
+    }
+
+    @Override
+    public Optional<Objection> objection(Operation operation) {
+      return register.objection(operation);
+    }
+
+    @Override
+    public Optional<Map<String, Register.Content>> step(
+        Map<String, Register.Content> state, Operation operation) {
+      return register
+          .step(state.getOrDefault(operation.key(), register.initial()), operation)
+          .map(
+              content -> {
+                Map<String, Register.Content> next = new HashMap<>(state);
+                next.put(operation.key(), content);
+                return next;
+              });
+    }
+  }
+
+  @Test
+  void unknown_writes_to_different_keys_of_one_partition_are_not_interchangeable() {
+    History history =
+        History.of(
+            unknownPut(1, 5, 0),
+            on("y", unknownPut(2, 5, 1)),
+            on("y", get(3, 5, 2, 3)),
+            get(3, null, 4, 5));
+    assertThat(Linearizability.of(new Registers()).check(history)).isInstanceOf(Linearizable.class);
   }
 }

@@ -45,7 +45,7 @@ final class Timeline {
    */
   final int[] neededUntil;
 
-  /** For each unknown operation, the previous one with the same name and arguments, or -1. */
+  /** For each unknown operation, the previous one with the same key, name and arguments, or -1. */
   final int[] twin;
 
   private Timeline(
@@ -119,12 +119,13 @@ final class Timeline {
   }
 
   private static int[] twins(List<Operation> unknown) {
-    record Effect(String op, @Nullable Object argument, @Nullable Object expected) {}
+    record Effect(String key, String op, @Nullable Object argument, @Nullable Object expected) {}
     Map<Effect, Integer> last = new HashMap<>();
     int[] twin = new int[unknown.size()];
     for (int q = 0; q < twin.length; q++) {
       Operation each = unknown.get(q);
-      Integer before = last.put(new Effect(each.op(), each.argument(), each.expected()), q);
+      Integer before =
+          last.put(new Effect(each.key(), each.op(), each.argument(), each.expected()), q);
       twin[q] = before == null ? -1 : before;
     }
     return twin;
