@@ -169,10 +169,12 @@ class TxHttpTest {
   @Test
   void a_call_delivered_twice_by_a_proxy_reaches_the_handler_twice_under_one_key()
       throws Exception {
-    Map<String, String> effects = new ConcurrentHashMap<>();
+    List<String> keys = new CopyOnWriteArrayList<>();
     handler.set(
-        (ref, body) ->
-            new Verdict.Ok(effects.computeIfAbsent(ref.key(), key -> "effect").getBytes(UTF_8)));
+        (ref, body) -> {
+          keys.add(ref.key());
+          return new Verdict.Ok("effect".getBytes(UTF_8));
+        });
     HttpRequest.Builder request =
         HttpRequest.newBuilder(uri("/stock/try")).POST(HttpRequest.BodyPublishers.noBody());
     TxHeaders.render(Refs.ref(Phase.TRY)).forEach(request::header);
@@ -180,7 +182,7 @@ class TxHttpTest {
       var answer = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
       assertThat(answer.body()).isEqualTo("effect");
     }
-    assertThat(effects).hasSize(1);
+    assertThat(keys).hasSize(2).containsOnly(Refs.ref(Phase.TRY).key());
   }
 
   @Test
