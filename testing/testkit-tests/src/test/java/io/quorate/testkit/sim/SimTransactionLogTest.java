@@ -21,6 +21,8 @@ import io.quorate.core.tx.log.TxHead;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the fault injection of the simulated log. */
 final class SimTransactionLogTest {
@@ -65,6 +67,18 @@ final class SimTransactionLogTest {
     assertThat(log.locks()).containsOnlyKeys("b");
     log.crash(0);
     assertThat(log.openAnother().locks()).containsOnlyKeys("a").containsValue(tx);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"one, two", "two, one"})
+  void a_crash_keeps_a_lock_that_a_finished_transaction_held_earlier(String earlier, String current)
+      throws Exception {
+    Epoch epoch = log.acquire("node-1", LEASE);
+    log.append(epoch, List.of(locking(begin(tx(earlier)), "a"), end(tx(earlier), 1)));
+    log.append(epoch, List.of(locking(begin(tx(current)), "a")));
+    log.append(epoch, List.of(lazy(begin(tx))));
+    log.crash(0);
+    assertThat(log.openAnother().locks()).containsOnlyKeys("a").containsValue(tx(current));
   }
 
   @Test
@@ -112,6 +126,16 @@ final class SimTransactionLogTest {
     assertThatThrownBy(() -> log.append(epoch, first)).isInstanceOf(IndeterminateException.class);
     assertThat(log.read(tx)).isEqualTo(first);
     log.append(epoch, List.of(step(tx, 1)));
+  }
+
+  @Test
+  void an_indeterminate_written_append_is_durable_even_if_it_is_lazy() throws Exception {
+    Epoch epoch = log.acquire("node-1", LEASE);
+    log.failNext(AppendFault.INDETERMINATE_WRITTEN);
+    assertThatThrownBy(() -> log.append(epoch, List.of(lazy(begin(tx)))))
+        .isInstanceOf(IndeterminateException.class);
+    log.crash(0);
+    assertThat(log.openAnother().read(tx)).hasSize(1);
   }
 
   @Test
