@@ -16,6 +16,15 @@ groups:
         annotations:
           summary: "Due transactions are not being resumed."
           description: "Check that a replica with their definition is running, and that its connection pool is not exhausted."
+      - alert: SagaVersionNotRunnable
+        expr: >-
+          max by (job, quorate_tx_protocol_name, quorate_tx_protocol_version) (quorate_tx_unfinished{quorate_tx_runnable="false"}) > 0
+          unless on (job, quorate_tx_protocol_name, quorate_tx_protocol_version) quorate_tx_unfinished{quorate_tx_runnable="true"}
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: "No instance can run the unfinished sagas of {{ $labels.quorate_tx_protocol_name }} v{{ $labels.quorate_tx_protocol_version }}."
+          description: "Deploy that version or a migration from it, or abandon its sagas."
       - alert: TransactionLogFailing
         expr: sum by (job) (rate(quorate_tx_log_append_duration_seconds_count{error_type=~".*(LogUnavailable|Indeterminate)Exception"}[5m])) > 0
         for: 5m

@@ -146,3 +146,69 @@ test('the read-only console fits a phone, and remembers the language and theme',
   assert.equal(await page.evaluate(() => getComputedStyle(document.body).colorScheme), 'dark');
   await finish(page, problems);
 });
+
+test('the inventory marks a dropped version, whose saga can only be abandoned', async () => {
+  const { page, problems } = await shop.open('/contracts/#source=log&view=inventory');
+  await page.getByRole('row', { name: 'renewal v1 1 0' }).waitFor();
+  await page.getByRole('link', { name: 'contracts' }).click();
+  await page.getByRole('heading', { name: 'Transactions' }).waitFor();
+  await page.getByRole('link', { name: 'Inventory' }).click();
+  await page.getByRole('row', { name: 'renewal v1 Cannot run here 1 0' }).waitFor();
+  assert.equal(await page.getByText('Cannot run here').count(), 1);
+  assert.deepEqual(await accessibilityFindings(page), []);
+  await page.getByRole('link', { name: 'renewal v1' }).click();
+  await page.getByRole('link', { name: 'renewal/old' }).click();
+  await button(page, 'Abandon saga').waitFor();
+  assert.equal(await button(page, 'Move timer').count(), 0);
+  await button(page, 'Abandon saga').click();
+  await enter(page, 'Reason', 'product withdrawn');
+  await event(page, /Saga abandoned.*by on-call.*product withdrawn/).waitFor();
+  await finish(page, problems);
+});
+
+test('a timer is moved in the time zone of the browser, and fires when it is moved to the past', async () => {
+  const { page, problems } = await shop.open('/contracts/#id=renewal/1', { timezoneId: 'Asia/Shanghai' });
+  const year = new Date().getFullYear() + 2;
+  await button(page, 'Move timer').click();
+  await page.getByLabel('New time').fill(`${year}-03-01T09:30`);
+  await enter(page, 'Reason', 'customer on leave');
+  await event(page, /Timer moved.*by on-call.*customer on leave/).getByTitle(`${year}-03-01T01:30:00Z`).waitFor();
+  assert.equal(await button(page, 'Abandon saga').count(), 0);
+  await button(page, 'Move timer').click();
+  assert.equal(await page.getByLabel('New time').inputValue(), `${year}-03-01T09:30`);
+  await page.getByLabel('New time').fill('2020-01-01T00:00');
+  await enter(page, 'Reason', 'offer withdrawn');
+  await event(page, 'Winner: expired').locator('time').waitFor();
+  await finish(page, problems);
+});
+
+test('a choice offers its signals and shows the winner', async () => {
+  const { page, problems } = await shop.open('/contracts/#id=renewal/2');
+  await page.getByText('expired (timer)').waitFor();
+  await button(page, 'Send signal').click();
+  await page.getByLabel('Option').selectOption('declined');
+  await enter(page, 'Reason', 'declined by phone');
+  await button(page, 'decision → declined Done choice').click();
+  await page.getByRole('region', { name: 'decision' }).getByText('Winner: declined').waitFor();
+  await finish(page, problems);
+});
+
+test('the 100 parked sagas of a search are retried, even from its second page', async () => {
+  const { page, problems } = await shop.open('/contracts/#status=parked&tag=channel%3Dmail');
+  await page.getByRole('link', { name: 'Next page' }).click();
+  await page.getByRole('link', { name: 'First page' }).waitFor();
+  await button(page, 'Retry all parked').click();
+  await enter(page, 'Reason', 'mail is back');
+  await page.getByText('Transactions retried: 100').waitFor();
+  await page.getByRole('link', { name: 'Parked 3' }).waitFor();
+  await finish(page, problems);
+});
+
+test('a parallel list of 60 items fits the graph, and each item can be selected', async () => {
+  const { page, problems } = await shop.open('/contracts/#id=rollout/1');
+  await button(page, 'sites/30 Waiting').click();
+  await page.getByRole('region', { name: 'sites/30' }).getByRole('button', { name: 'Move timer' }).waitFor();
+  assert.deepEqual(await page.locator('.totals small').allInnerTexts(), ['Done 23', 'Waiting 8', 'Not started 29']);
+  assert.ok(await page.locator('#graph').evaluate((frame) => frame.scrollWidth === frame.clientWidth));
+  await finish(page, problems);
+});

@@ -10,16 +10,20 @@ import { text } from './language.js';
  * @typedef {{ id: string, family: string, definition: string, version: number, tags: Record<string, string>,
  *   state: State, step: string, startedAt: string, changedAt: string }} Row
  * @typedef {{ name: string, kind: keyof Texts['kinds'], after: number[], state: State, attempts: number,
- *   detail: string, until?: string, actions: Action[] }} Step
+ *   detail: string, until?: string, actions: Action[], options?: Options }} Step
+ * @typedef {{ signals: string[], earliest: string, winner?: string }} Options
+ * @typedef {{ family: string, definition: string, version: number, unfinished: number, parked: number,
+ *   oldestStart: string, runnable?: boolean }} Version
  * @typedef {{ bytes: number, text?: string, base64: boolean, truncated: boolean }} Payload
  * @typedef {{ type: keyof Texts['events'], step: string, phase?: 'TRY' | 'CONFIRM' | 'CANCEL', attempt: number,
  *   count: number, detail: string, by: string, at?: string, until?: string, payload?: Payload }} Entry
  * @typedef {{ events: Entry[], start: number, total: number, pageSize: number }} Timeline
- * @typedef {{ row: Row, reason: string, setAside?: string, canCancel: boolean, nodes: Step[],
+ * @typedef {{ row: Row, reason: string, setAside?: string, canCancel: boolean, canAbandon: boolean, nodes: Step[],
  *   nodesOmitted: number, timeline: Timeline }} Detail
- * @typedef {{ id: string, action: Action, step: string, why: string, text?: string, base64?: string }} Command
+ * @typedef {{ id: string, action: Action, step: string, why: string, text?: string, base64?: string,
+ *   until?: string }} Command
  * @typedef {{ session: { sources: Source[] }, counts: Counts, transactions: { rows: Row[], next?: string },
- *   transaction: Detail }} Responses
+ *   transaction: Detail, inventory: { versions: Version[] } }} Responses
  * @typedef {Record<string, string | undefined>} Query
  */
 
@@ -49,8 +53,26 @@ export function get(path, query, signal) {
  * @param {Command} command
  */
 export async function perform(source, command) {
-  const options = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(command) };
-  await request(`api/action?${encode({ source: source.name })}`, options, text().unanswered);
+  await post('action', { source: source.name }, command);
+}
+
+/**
+ * @param {Query} query a source and the filters of a search
+ * @param {string} why
+ * @returns {Promise<{ retried: number }>}
+ */
+export function retrySearch(query, why) {
+  return post('retry-search', query, { why });
+}
+
+/**
+ * @param {string} path
+ * @param {Query} query
+ * @param {object} body
+ */
+function post(path, query, body) {
+  const options = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) };
+  return request(`api/${path}?${encode(query)}`, options, text().unanswered);
 }
 
 /**

@@ -33,6 +33,11 @@ export const en = {
   noResults: 'No transactions match.',
   firstPage: 'First page',
   nextPage: 'Next page',
+  hasParked: 'This search includes parked transactions.',
+  retryAll: 'Retry all parked',
+  retryAllHint:
+    'Retries the parked transactions on every page of this search, except those with conflicting results and those that this instance cannot run.',
+  retried: 'Transactions retried: {}',
   statuses: {
     parked: 'Parked',
     open: 'In progress',
@@ -52,6 +57,15 @@ export const en = {
     over168h: 'Over 7 days ago',
   },
 
+  inventory: 'Inventory',
+  inventoryHint: 'Unfinished transactions by definition and current version.',
+  unfinished: 'Unfinished',
+  oldestStart: 'Oldest start',
+  noneUnfinished: 'There are no unfinished transactions.',
+  notRunnable: 'Cannot run here',
+  notRunnableHint:
+    'This instance cannot run some versions. Unless another instance can, deploy the version or a migration from it, or abandon its sagas.',
+
   steps: 'Steps',
   branches: 'Branches',
   graphHint: 'Select one to filter the timeline',
@@ -60,6 +74,11 @@ export const en = {
   setAside: 'The coordinator skips this transaction: {}',
   rollbackReason: 'Reason for the rollback: {}',
   attempts: 'Attempts: {}',
+  notLoadable: 'This instance cannot load the saga, because its definition is missing or has changed.',
+  abandoned: 'An operator ended this saga without compensating it. Check its done and abandoned steps manually.',
+  parallel: '{}: {} parallel items',
+  options: 'Options',
+  winner: 'Winner: {}',
   states: {
     OPEN: 'In progress',
     ENDED: 'Ended',
@@ -75,6 +94,7 @@ export const en = {
     UNDONE: 'Rolled back',
     PARKED: 'Parked',
     CONFLICT: 'Conflict',
+    ABANDONED: 'Abandoned',
     UNREADABLE: 'Unreadable',
   },
   kinds: {
@@ -84,6 +104,7 @@ export const en = {
     REQUEST: 'request',
     AWAIT: 'signal',
     SLEEP: 'timer',
+    CHOICE: 'choice',
     FOR_EACH: 'end of list',
     ON_END: 'onEnd',
     RETIRED: 'retired',
@@ -135,6 +156,8 @@ export const en = {
     TAKE_AS_DONE: 'Marked as done',
     TAKE_AS_UNDONE: 'Marked as rolled back',
     UNDO: 'Rollback requested',
+    MOVE_TIMER: 'Timer moved',
+    ABANDON: 'Saga abandoned',
     ENDED_DONE: 'Transaction done',
     ENDED_UNDONE: 'Transaction rolled back',
   },
@@ -147,6 +170,9 @@ export const en = {
   value: 'Value',
   result: 'Result',
   valueHint: 'A string without quotes, a number, true or false, or JSON. Leave it empty for Void.',
+  option: 'Option',
+  optionHint: 'JSON, so a string needs quotes. Leave it empty for Void.',
+  newTime: 'New time ({})',
   encoding: 'Format',
   encodings: {
     text: 'Text or JSON',
@@ -160,6 +186,8 @@ export const en = {
     UNDO: 'Roll back',
     SIGNAL: 'Send signal',
     CANCEL: 'Cancel transaction',
+    MOVE_TIMER: 'Move timer',
+    ABANDON: 'Abandon saga',
   },
   consequences: {
     RETRY: 'The coordinator tries again, with a fresh set of attempts.',
@@ -168,5 +196,8 @@ export const en = {
     UNDO: 'This step and all completed steps are compensated. This is final.',
     SIGNAL: 'The step completes with this value, which cannot be changed afterwards.',
     CANCEL: 'The whole transaction is rolled back. This is final.',
+    MOVE_TIMER: 'The wait expires at the new time, or immediately if that has passed. The deadline does not move.',
+    ABANDON:
+      'The saga ends without compensation and releases its locks. This is final, so check first that no other instance can run it.',
   },
 };

@@ -8,8 +8,16 @@ const SVG = 'http://www.w3.org/2000/svg';
 const WIDTH = 204;
 const HEIGHT = 56;
 const GAP = 26;
+/** A parallel list with at least this many items is drawn as one box with a tile for each item. */
+const TILES_MIN = 3;
+/** The dimensions of such a box, which match `.list` in the style sheet. */
+const LIST = { width: 418, header: 64, columns: 10, row: 32 };
 
-/** @typedef {{ x: number, y: number }} Point */
+/**
+ * @typedef {{ x: number, y: number, width: number, height: number, level: number }} Area
+ *   `x` and `y` are the middle of its top edge
+ * @typedef {Area & { steps: [Step, ...Step[]], after: Area[] }} Box
+ */
 
 /**
  * @param {Detail} detail
@@ -19,20 +27,20 @@ export function graph({ row, nodes, nodesOmitted }, view) {
   const { boxes, width, height } = layout(nodes);
   const origin = { x: width / 2, y: 5 };
   const edges = boxes.flatMap((box) => {
-    const starts = box.step.after.flatMap((index) => boxes[index] ?? []).map(({ x, y }) => ({ x, y: y + HEIGHT }));
-    return (starts.length > 0 ? starts : [origin]).map((start) => edge(start, box));
+    const starts = box.after.length > 0 ? box.after : [{ ...origin, width: 0, height: 0, level: -1 }];
+    return starts.map((start) => edge(start, box));
   });
   const lines = shape('svg', { width, height, 'aria-hidden': 'true' });
   lines.append(shape('path', { d: edges.join('') }), shape('circle', { cx: origin.x, cy: origin.y, r: 4 }));
-  const buttons = boxes.map(({ step, x, y }) => {
-    const button = node(step, nodes, view);
-    Object.assign(button.style, {
-      left: `${x - WIDTH / 2}px`,
-      top: `${y}px`,
-      width: `${WIDTH}px`,
-      height: `${HEIGHT}px`,
+  const buttons = boxes.map((box) => {
+    const drawn = box.steps.length > 1 ? list(box.steps, view) : node(box.steps[0], nodes, view);
+    Object.assign(drawn.style, {
+      left: `${box.x - box.width / 2}px`,
+      top: `${box.y}px`,
+      width: `${box.width}px`,
+      height: `${box.height}px`,
     });
-    return button;
+    return drawn;
   });
   const title = row.family === 'saga' ? text().steps : text().branches;
   const hint = nodesOmitted > 0 ? format(text().omitted, nodesOmitted) : text().graphHint;
@@ -51,46 +59,121 @@ export function graph({ row, nodes, nodesOmitted }, view) {
 export function reveal(step) {
   const frame = document.getElementById('graph');
   const target = document.getElementById(`step-${step}`);
-  frame?.scrollTo(
-    (target ? target.offsetLeft + WIDTH / 2 : frame.scrollWidth / 2) - frame.clientWidth / 2,
-    (target?.offsetTop ?? 0) - frame.clientHeight / 2,
+  if (!frame) return;
+  const outer = frame.getBoundingClientRect();
+  const inner = target?.getBoundingClientRect();
+  frame.scrollBy(
+    (inner ? inner.x + inner.width / 2 - outer.x : frame.scrollWidth / 2) - frame.clientWidth / 2,
+    inner ? inner.y - outer.y - frame.clientHeight / 2 : 0,
   );
 }
 
 /**
- * Returns the middle of each step's top edge, and the size of the drawing.
- * @param {Step[]} steps each after its prerequisites
+ * Returns the name of the list of which a step is an item, if any.
+ * @param {Step} [step]
  */
-function layout(steps) {
-  /** @type {{ step: Step, level: number, column: number }[]} */
-  const cells = [];
-  /** @type {number[]} */
-  const sizes = [];
+export function listOf(step) {
+  return /^(.+)\/\d+$/.exec(step?.name ?? '')?.[1];
+}
+
+/**
+ * Returns the steps of each box. The items of a list are parallel if they have the same prerequisites.
+ * @param {Step[]} steps
+ * @returns {Box['steps'][]}
+ */
+function group(steps) {
+  /** @type {Box['steps'][]} */
+  const runs = [];
   for (const step of steps) {
-    const level = Math.max(-1, ...step.after.map((index) => cells[index]?.level ?? 0)) + 1;
-    const column = sizes[level] ?? 0;
-    sizes[level] = column + 1;
-    cells.push({ step, level, column });
+    const run = runs.at(-1);
+    const isSibling = run && listOf(step) && listOf(step) === listOf(run[0]);
+    if (isSibling && step.after.join() === run[0].after.join()) run.push(step);
+    else runs.push([step]);
   }
-  const width = Math.max(1, ...sizes) * (WIDTH + GAP);
-  const boxes = cells.map(({ step, level, column }) => ({
-    step,
-    x: width / 2 + (column - ((sizes[level] ?? 1) - 1) / 2) * (WIDTH + GAP),
-    y: 5 + GAP + level * (HEIGHT + GAP),
-  }));
-  return { boxes, width, height: 10 + sizes.length * (HEIGHT + GAP) };
+  return runs.flatMap((run) =>
+    run.length >= TILES_MIN ? [run] : run.map((step) => /** @type {Box['steps']} */ ([step])),
+  );
+}
+
+/**
+ * Returns the boxes, and the size of the drawing.
+ * @param {Step[]} all each after its prerequisites
+ */
+function layout(all) {
+  /** @type {Box[]} */
+  const boxByStep = [];
+  /** @type {Box[][]} */
+  const rows = [];
+  for (const steps of group(all)) {
+    const after = [...new Set(steps[0].after.flatMap((index) => boxByStep[index] ?? []))];
+    const level = Math.max(-1, ...after.map((box) => box.level)) + 1;
+    const size =
+      steps.length > 1
+        ? { width: LIST.width, height: LIST.header + Math.ceil(steps.length / LIST.columns) * LIST.row }
+        : { width: WIDTH, height: HEIGHT };
+    const box = { steps, after, level, x: 0, y: 0, ...size };
+    (rows[level] ??= []).push(box);
+    boxByStep.push(...steps.map(() => box));
+  }
+  const widths = rows.map((row) => row.reduce((sum, box) => sum + box.width + GAP, 0));
+  const width = Math.max(WIDTH + GAP, ...widths);
+  let bottom = 5;
+  for (const [level, row] of rows.entries()) {
+    let left = (width - (widths[level] ?? 0)) / 2;
+    for (const box of row) {
+      box.x = left + (box.width + GAP) / 2;
+      box.y = bottom + GAP;
+      left += box.width + GAP;
+    }
+    bottom += GAP + Math.max(...row.map((box) => box.height));
+  }
+  return { boxes: [...new Set(boxByStep)], width, height: bottom + 5 };
 }
 
 /**
  * Returns an arrow as path data. One that skips rows runs beside the column that it starts in.
- * @param {Point} from
- * @param {Point} to
+ * @param {Area} from
+ * @param {Area} to
  */
 function edge(from, to) {
   const bend = to.y - GAP / 2;
-  const x = to.y - from.y > GAP ? from.x + (WIDTH + GAP) / 2 - 2 : from.x;
-  const detour = x === from.x ? '' : `q0 ${GAP / 2} ${GAP} ${GAP / 2}H${x}V${to.y - GAP}`;
-  return `M${from.x} ${from.y}${detour}C${x} ${bend + 6} ${to.x} ${bend - 12} ${to.x} ${to.y - 1}m-4 -5l4 5l4 -5`;
+  const x = to.level - from.level > 1 ? from.x + (from.width + GAP) / 2 - 2 : from.x;
+  const detour = x === from.x ? '' : `q0 ${GAP / 2} ${GAP} ${GAP / 2}H${x}`;
+  const curve = `C${x} ${bend + 6} ${to.x} ${bend - 12} ${to.x} ${to.y - 1}`;
+  return `M${from.x} ${from.y + from.height}${detour}V${to.y - GAP}${curve}m-4 -5l4 5l4 -5`;
+}
+
+/**
+ * @param {Step[]} items
+ * @param {View} view
+ */
+function list(items, view) {
+  const totals = [...new Set(items.map((item) => item.state))].map((state) => {
+    const count = items.filter((item) => item.state === state).length;
+    return element('small', `state is-${state}`, `${text().states[state]} ${count}`);
+  });
+  const tiles = items.map(({ name, state }) => {
+    const title = `${name} ${text().states[state]}`;
+    const properties = { ...selectable(name, view), className: `is-${state}`, title, ariaLabel: title };
+    return element('button', properties, name.split('/').at(-1));
+  });
+  return element(
+    'div',
+    'list',
+    element('strong', '', format(text().parallel, listOf(items[0]) ?? '', items.length)),
+    element('div', { className: 'totals', title: totals.map((total) => total.textContent).join(', ') }, ...totals),
+    ...tiles,
+  );
+}
+
+/**
+ * Returns the properties of a button that selects a step.
+ * @param {string} name
+ * @param {View} view
+ */
+function selectable(name, view) {
+  const isSelected = name === view.step;
+  return { id: `step-${name}`, ariaPressed: String(isSelected), onclick: () => view.show(isSelected ? '' : name) };
 }
 
 /**
@@ -109,18 +192,15 @@ function shape(tag, attributes) {
  * @param {View} view
  */
 function node(step, steps, view) {
-  const isSelected = step.name === view.step;
   const after = step.after.map((index) => steps[index]?.name).join(', ');
   return element(
     'button',
     {
-      id: `step-${step.name}`,
+      ...selectable(step.name, view),
       className: `node is-${step.state}`,
       title: after ? format(text().after, step.name, after) : step.name,
-      ariaPressed: String(isSelected),
-      onclick: () => view.show(isSelected ? '' : step.name),
     },
-    element('strong', '', step.name),
+    element('strong', '', step.name, step.options?.winner && ` → ${step.options.winner}`),
     element('small', 'state', text().states[step.state]),
     element('small', 'muted', text().kinds[step.kind]),
   );

@@ -2,6 +2,7 @@
 /** @import { Source } from './api.js' */
 import { get } from './api.js';
 import { element, replace } from './dom.js';
+import { inventoryPage } from './inventory.js';
 import { format, text } from './language.js';
 import { prefer, preference } from './preferences.js';
 import { searchPage } from './search.js';
@@ -17,8 +18,8 @@ async function render() {
   const { signal } = visit;
   document.documentElement.lang = text().locale;
   document.documentElement.dataset.theme = preference('theme') ?? 'system';
-  const { source: name, id, ...filter } = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
-  document.title = `${id ?? text().transactions} · Quorate`;
+  const { source: name, id, view, ...filter } = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
+  document.title = `${id ?? (view === 'inventory' ? text().inventory : text().transactions)} · Quorate`;
   const main = element('main', { tabIndex: -1 });
   /** @type {Source[]} */
   let sources = [];
@@ -27,7 +28,9 @@ async function render() {
     ({ sources } = await get('session', {}, signal));
     source = name ? sources.find((each) => each.name === name) : sources[0];
     if (!source) throw new Error(format(text().unknownSource, name ?? ''));
-    main.append(...(id ? transactionPage(source, id, signal) : searchPage(source, filter, signal, render)));
+    if (id) main.append(...transactionPage(source, id, signal));
+    else if (view === 'inventory') main.append(...inventoryPage(source, signal, render));
+    else main.append(...searchPage(source, filter, signal, render));
   } catch (error) {
     main.append(failure(error), element('div', '', button('refresh', text().refresh, render)));
   }

@@ -1,9 +1,10 @@
 // The start page: counts by status, the search form and its results.
 /** @import { Counts, Query, Responses, Row, Source } from './api.js' */
-import { get } from './api.js';
+import { askForReason } from './action.js';
+import { get, retrySearch } from './api.js';
 import { element, replace } from './dom.js';
 import { format, text } from './language.js';
-import { badge, button, definition, failure, field, link, select, tags, time } from './widgets.js';
+import { badge, button, definition, failure, field, link, select, table, tags, time } from './widgets.js';
 
 const HOUR_MILLIS = 3_600_000;
 const COUNTS_MILLIS = 30_000;
@@ -26,24 +27,60 @@ export function forgetCounts() {
  */
 export function searchPage(source, filter, signal, reload) {
   const cards = element('div', 'counts', ...countCards(source, filter));
-  loadCounts(source, signal).then(
-    (counts) => replace(cards, ...countCards(source, filter, counts)),
-    (error) => replace(cards, failure(error)),
-  );
   const results = element('div', 'results', element('p', 'empty', text().loading));
-  get('transactions', { source: source.name, ...toQuery(filter) }, signal).then(
-    (page) => replace(results, table(source, page.rows), pager(source, filter, page)),
-    (error) => replace(results, failure(error)),
-  );
+  const status = element('p', { className: 'slot notice is-DONE', role: 'status', tabIndex: -1 });
+  const query = { source: source.name, ...toQuery(filter) };
+  const retry = retryButton(source, filter, query, (retried) => {
+    replace(status, format(text().retried, retried));
+    status.focus();
+    forgetCounts();
+    load();
+  });
+  function load() {
+    loadCounts(source, signal).then(
+      (counts) => replace(cards, ...countCards(source, filter, counts)),
+      (error) => replace(cards, failure(error)),
+    );
+    get('transactions', query, signal).then(
+      (page) => {
+        const canRetry = source.user && page.rows.some((row) => row.state === 'PARKED');
+        replace(results, canRetry && retry, matches(source, page.rows), pager(source, filter, page));
+      },
+      (error) => replace(results, failure(error)),
+    );
+  }
+  load();
+  const inventory = element('a', { className: 'view', href: link(source, { view: 'inventory' }) }, text().inventory);
   const refresh = button('refresh', text().refresh, () => {
     forgetCounts();
     reload();
   });
   return [
-    element('div', 'title', element('h1', 'grow', text().transactions), idForm(source), refresh),
+    element('div', 'title', element('h1', 'grow', text().transactions), inventory, idForm(source), refresh),
+    status,
     cards,
     element('section', 'card', filterForm(source, filter, reload), results),
   ];
+}
+
+/**
+ * Returns the button that retries the matches on all pages, unless the search excludes parked transactions.
+ * @param {Source} source
+ * @param {Query} filter
+ * @param {Query} query
+ * @param {(retried: number) => void} onRetried
+ */
+function retryButton(source, filter, query, onRetried) {
+  if (filter.status && filter.status !== 'parked') return undefined;
+  const age = new Map(Object.entries(text().ages)).get(filter.age ?? '');
+  const subjects = [filter.tag, filter.definition, age];
+  const ask = () =>
+    askForReason(source, { title: text().retryAll, subjects, consequence: text().retryAllHint }, async (why) => {
+      const { retried } = await retrySearch({ ...query, status: '', after: '' }, why);
+      return () => onRetried(retried);
+    });
+  const hint = element('span', 'grow muted', text().hasParked);
+  return element('div', 'row bulk', hint, button('retry-all', text().retryAll, ask));
 }
 
 /**
@@ -137,7 +174,7 @@ function filterForm(source, filter, reload) {
  * @param {Source} source
  * @param {Row[]} rows
  */
-function table(source, rows) {
+function matches(source, rows) {
   if (rows.length === 0) return element('p', 'empty', text().noResults);
   const headings = [text().id, text().status, text().definition, text().tags, text().started];
   const lines = rows.map((row) =>
@@ -151,12 +188,7 @@ function table(source, rows) {
       element('td', 'muted', time(row.startedAt)),
     ),
   );
-  return element(
-    'table',
-    '',
-    element('thead', '', element('tr', '', ...headings.map((heading) => element('th', { scope: 'col' }, heading)))),
-    element('tbody', '', ...lines),
-  );
+  return table(headings, lines);
 }
 
 /**

@@ -50,10 +50,12 @@ function item(event, index) {
       event.step && element('code', '', event.step),
       event.phase && event.phase !== 'TRY' && element('small', 'muted', text().phases[event.phase]),
       attempt > 0 && element('small', 'muted', attempts),
+      type === 'ITEMS' && element('span', '', event.detail),
+      type === 'DONE' && event.detail && element('span', 'badge', format(text().winner, event.detail)),
       event.by && element('span', 'badge', format(text().by, event.by)),
       event.at && element('small', 'muted when', time(event.at)),
     ),
-    event.detail && element('p', 'message', event.detail),
+    !['DONE', 'ITEMS'].includes(type) && event.detail && element('p', 'message', event.detail),
     event.until && element('small', 'muted', until, ' ', time(event.until)),
     event.payload && payload(event.payload, index),
   );

@@ -1,9 +1,9 @@
 // The page of one transaction, which refreshes itself until the transaction ends.
-/** @import { Action, Detail, Source, Step } from './api.js' */
+/** @import { Action, Detail, Options, Source, Step } from './api.js' */
 import { confirmAction } from './action.js';
 import { get } from './api.js';
 import { element, replace } from './dom.js';
-import { graph, reveal } from './graph.js';
+import { graph, listOf, reveal } from './graph.js';
 import { format, text } from './language.js';
 import { forgetCounts } from './search.js';
 import { timeline } from './timeline.js';
@@ -43,13 +43,13 @@ export function transactionPage(source, id, signal) {
       const detail = await get('transaction', { source: source.name, id, step, end: end?.toString() }, signal);
       if (!isCurrent()) return;
       /** @type {View['act']} */
-      const act = (action, target) => confirmAction(source, detail.row, action, target, () => recorded(action));
+      const act = (action, target) => confirmAction(source, detail, action, target, () => recorded(action));
       const state = JSON.stringify([step, detail]);
       if (state !== shown) replace(content, ...sections(detail, { source, step, show, act }));
       if (!shown) reveal(detail.row.step);
       shown = state;
       replace(errors);
-      if (['DONE', 'UNDONE'].includes(detail.row.state)) return;
+      if (['DONE', 'UNDONE', 'ABANDONED'].includes(detail.row.state)) return;
     } catch (error) {
       if (!isCurrent()) return;
       replace(errors, failure(error));
@@ -91,14 +91,18 @@ export function transactionPage(source, id, signal) {
  */
 function sections(detail, view) {
   const { row, nodes } = detail;
-  const urgent = nodes.filter((step) => step.actions.length > 0 && step.state !== 'IDLE').slice(0, CALLOUTS_MAX);
+  const urgent = urgentSteps(nodes);
   const selected = nodes.find((step) => step.name === view.step && !urgent.includes(step));
   const cancel =
     view.source.user &&
     detail.canCancel &&
     button('cancel', text().actions.CANCEL, () => view.act('CANCEL', ''), 'danger');
+  const abandon =
+    view.source.user &&
+    detail.canAbandon &&
+    button('abandon', text().actions.ABANDON, () => view.act('ABANDON', ''), 'danger');
   return [
-    element('div', 'title', element('h1', '', row.id), element('div', 'grow', badge(row.state)), cancel),
+    element('div', 'title', element('h1', '', row.id), element('div', 'grow', badge(row.state)), cancel, abandon),
     element(
       'dl',
       'facts',
@@ -107,6 +111,8 @@ function sections(detail, view) {
       fact(text().changed, time(row.changedAt)),
       Object.keys(row.tags).length > 0 && fact(text().tags, tags(view.source, row)),
     ),
+    detail.canAbandon && element('p', 'notice is-FAILED', text().notLoadable),
+    row.state === 'ABANDONED' && element('p', 'notice is-ABANDONED', text().abandoned),
     detail.setAside && element('p', 'notice is-FAILED', format(text().setAside, detail.setAside)),
     detail.reason &&
       element('p', 'notice', row.state === 'UNREADABLE' ? detail.reason : format(text().rollbackReason, detail.reason)),
@@ -119,6 +125,28 @@ function sections(detail, view) {
         element('div', 'stack', selected && callout(selected, view), timeline(detail, view)),
       ),
   ];
+}
+
+/**
+ * Returns the steps to show above the graph: those that need an operator, then waits, but only one wait per list.
+ * @param {Step[]} steps
+ */
+function urgentSteps(steps) {
+  const offered = steps.filter((step) => step.actions.length > 0 && step.state !== 'IDLE');
+  const waits = offered
+    .filter((step) => !step.actions.includes('RETRY'))
+    .filter((step, index, all) => !listOf(step) || listOf(step) !== listOf(all[index - 1]));
+  return [...offered.filter((step) => step.actions.includes('RETRY')), ...waits].slice(0, CALLOUTS_MAX);
+}
+
+/** @param {Options} options */
+function optionList({ signals, earliest, winner }) {
+  const items = [...new Set([...signals, earliest, winner ?? earliest])].map((name) =>
+    name === winner
+      ? element('span', 'badge is-DONE', format(text().winner, name))
+      : element('code', '', signals.includes(name) ? name : `${name} (${text().kinds.SLEEP})`),
+  );
+  return element('div', 'row', element('span', 'muted', text().options), ...items);
 }
 
 /**
@@ -148,6 +176,7 @@ function callout(step, view) {
       step.attempts > 0 && element('span', 'muted', format(text().attempts, step.attempts)),
       step.until && element('span', 'muted', text().until, ' ', time(step.until)),
     ),
+    step.options && optionList(step.options),
     step.detail && element('p', 'message', step.detail),
     element('div', 'row slot', ...actions),
   );

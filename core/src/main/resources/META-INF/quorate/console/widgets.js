@@ -1,4 +1,4 @@
-// The small components that both pages use.
+// The small components that the pages share.
 /** @import { Query, Row, Source, State } from './api.js' */
 import { encode } from './api.js';
 import { element } from './dom.js';
@@ -28,7 +28,7 @@ export function time(instant) {
   return element('time', { dateTime: instant, title: instant }, local);
 }
 
-/** @param {Row} row */
+/** @param {Pick<Row, 'family' | 'definition' | 'version'>} row */
 export function definition(row) {
   return { tcc: 'TCC', twopc: text().twoPhase }[row.family] ?? `${row.definition} v${row.version}`;
 }
@@ -71,6 +71,19 @@ export function select(properties, labels, selected) {
  */
 export function field(label, control) {
   return element('div', 'field', element('label', { htmlFor: control.id }, label), control);
+}
+
+/**
+ * @param {string[]} headings
+ * @param {HTMLElement[]} rows
+ */
+export function table(headings, rows) {
+  return element(
+    'table',
+    '',
+    element('thead', '', element('tr', '', ...headings.map((heading) => element('th', { scope: 'col' }, heading)))),
+    element('tbody', '', ...rows),
+  );
 }
 
 /** @param {unknown} error */

@@ -26,7 +26,9 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.Principal;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * A shop with sagas and TCC transactions in various states, and its console. The browser tests and
@@ -51,7 +53,9 @@ final class ConsoleExample {
     Participant<Long, String> credit = account("credit");
     try (TestSagas orders = TestSagas.open(order);
         TestSagas imports = TestSagas.open(BULK);
-        var log = FileTransactionLog.open(Path.of(arguments[0]));
+        var contractLog = FileTransactionLog.open(Path.of(arguments[0], "contracts"));
+        SagaCoordinator contracts = shop.openContracts(contractLog);
+        var log = FileTransactionLog.open(Path.of(arguments[0], "payments"));
         TccCoordinator tcc = TccCoordinator.open(log, debit, credit)) {
       for (int number = 4708; number <= 4715; number++) {
         orders.run(
@@ -67,6 +71,14 @@ final class ConsoleExample {
       mount(server, orders.coordinator(), tcc, login(), Set.of("on-call"));
       server.createContext("/ops/", TxHttp.operator(orders.coordinator().operator()));
       mountImports(server, imports);
+      server.createContext(
+          "/contracts/",
+          TxHttp.console(
+              TxConsole.builder()
+                  .coordinator("contracts", contracts::operator)
+                  .log("log", contractLog)
+                  .authorizer(caller -> Optional.of("on-call"))
+                  .build()));
       server.start();
       System.out.println(server.getAddress().getPort());
       System.in.transferTo(OutputStream.nullOutputStream());
@@ -105,6 +117,59 @@ final class ConsoleExample {
             .showPayloads(true)
             .build();
     server.createContext("/imports/", TxHttp.console(console));
+  }
+
+  /** Long-running sagas, one of which has a version that is no longer deployed. */
+  private SagaCoordinator openContracts(FileTransactionLog log) throws Exception {
+    SagaDefinition<String> dropped = renewal(1);
+    try (SagaCoordinator previous = SagaCoordinator.open(log, dropped)) {
+      previous.start(dropped, new TxId("renewal/old"), "");
+    }
+    Steps<String> steps = Step.on(String.class);
+    Step.Work<String> send =
+        (context, channel) -> {
+          if (isOutage) {
+            throw new IOException(channel + " is unavailable");
+          }
+        };
+    var invoice =
+        SagaDefinition.named("invoice", 1, String.class)
+            .tag("channel", channel -> channel)
+            .then(steps.retriable("send", send).retry(Retry.never()))
+            .build();
+    var rollout =
+        SagaDefinition.named("rollout", 1, String.class)
+            .then(steps.pivot("announce", (context, input) -> {}))
+            .forEach(
+                "sites",
+                input -> IntStream.range(0, 60).boxed().toList(),
+                Step.on(Integer.class)
+                    .sleepFor("site", (context, site) -> Duration.ofDays(site < 23 ? 0 : 7))
+                    .parallelism(8))
+            .then(steps.retriable("report", (context, input) -> {}))
+            .build();
+    SagaDefinition<String> renewal = renewal(2);
+    SagaCoordinator sagas = SagaCoordinator.open(log, renewal, invoice, rollout);
+    sagas.start(renewal, new TxId("renewal/1"), "");
+    sagas.start(renewal, new TxId("renewal/2"), "");
+    sagas.start(rollout, new TxId("rollout/1"), "");
+    for (int number = 100; number < 203; number++) {
+      sagas.run(invoice, new TxId("invoice/" + number), number < 200 ? "mail" : "fax");
+    }
+    return sagas;
+  }
+
+  private static SagaDefinition<String> renewal(int version) {
+    Steps<String> steps = Step.on(String.class);
+    return SagaDefinition.named("renewal", version, String.class)
+        .then(
+            steps.firstOf(
+                "decision",
+                steps.await("accepted", String.class, Duration.ofDays(90)),
+                steps.await("declined", Void.class, Duration.ofDays(90)),
+                steps.sleep("expired", Duration.ofDays(30))))
+        .then(steps.pivot("update-contract", (context, input) -> {}))
+        .build();
   }
 
   private static SagaDefinition<String> bulk() {

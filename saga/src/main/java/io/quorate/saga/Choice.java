@@ -92,6 +92,12 @@ final class Choice {
     return value == null ? null : encode(new Winner(option, value));
   }
 
+  /** Returns the option that a stored result names, if any. It needs no definition. */
+  static @Nullable String winnerOf(byte @Nullable [] result) {
+    Matcher stored = STORED.matcher(result == null ? "" : new String(result, ISO_8859_1));
+    return stored.matches() ? stored.group(1) : null;
+  }
+
   private byte[] encode(Winner winner) {
     Codec<?> codec = option(winner.name()).codec();
     byte[] value =

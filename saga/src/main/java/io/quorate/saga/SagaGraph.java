@@ -13,6 +13,10 @@ import java.util.Set;
 
 /** The steps of a saga for the console, with the actions that {@link SagaResolution} accepts. */
 final class SagaGraph {
+  /** The states that a step keeps when its saga is abandoned. */
+  private static final Set<State> SETTLED =
+      Set.of(State.IDLE, State.SKIPPED, State.DONE, State.REFUSED, State.UNDONE);
+
   private final SagaLedger ledger;
   private final Set<String> running;
   private final boolean canUndo;
@@ -64,15 +68,24 @@ final class SagaGraph {
   private Timeline.Node node(SagaFact.Outline step, String kind) {
     StepState known = ledger.step(step.step());
     Instant wait = ledger.flow(step.step()).until();
+    Instant until = wait == null ? known.retryAt() : wait;
+    SagaFact.Choosing choice =
+        step.role() == StepRole.AWAIT ? ledger.flow(step.step()).choice() : null;
+    State state = state(step.step());
+    boolean isAbandoned = ledger.abandoned() != null && !SETTLED.contains(state);
     return new Timeline.Node(
         step.step(),
-        kind,
+        choice == null ? kind : "CHOICE",
         step.after(),
-        state(step.step()),
+        isAbandoned ? State.ABANDONED : state,
         known.attempts(),
         wait == null ? known.detail() : "",
-        wait == null ? known.retryAt() : wait,
-        actions(step));
+        isAbandoned ? null : until,
+        actions(step),
+        choice == null
+            ? null
+            : new Timeline.Options(
+                choice.signals(), choice.earliest(), Choice.winnerOf(known.result())));
   }
 
   private State state(String name) {
@@ -113,6 +126,9 @@ final class SagaGraph {
               && step.role() == StepRole.AWAIT
               && known.is(StepState.Status.IDLE)
               && ledger.flow(step.step()).signal() == null;
+      if (ledger.flow(step.step()).until() != null) {
+        return awaits ? List.of(Action.SIGNAL, Action.MOVE_TIMER) : List.of(Action.MOVE_TIMER);
+      }
       return awaits ? List.of(Action.SIGNAL) : List.of();
     }
     List<Action> actions = new ArrayList<>(List.of(Action.RETRY));

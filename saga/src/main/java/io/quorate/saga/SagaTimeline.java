@@ -34,6 +34,7 @@ public final class SagaTimeline implements TimelineReader {
 
   @Override
   public Timeline read(List<LogRecord> records) throws UnreadableHistoryException {
+    SagaLedger ledger = SagaHistory.read(records).ledger();
     List<TimelineEvent> events = new ArrayList<>();
     for (LogRecord record : records) {
       List<Instant> time = new ArrayList<>();
@@ -44,12 +45,12 @@ public final class SagaTimeline implements TimelineReader {
         if (fact instanceof SagaFact.Began began) {
           time.add(began.startedAt());
         }
-        Optional.ofNullable(event(fact))
+        Optional.ofNullable(event(fact, ledger))
             .map(event -> event.at() != null || time.isEmpty() ? event : event.at(time.getFirst()))
             .ifPresent(events::add);
       }
     }
-    SagaLedger ledger = SagaHistory.read(records).ledger();
+
     // A rollback also records skipped steps as undone, although it calls nothing for them.
     events.removeIf(
         event -> event.type() == EventType.UNDONE && ledger.flow(event.step()).isSkipped());
@@ -73,7 +74,14 @@ public final class SagaTimeline implements TimelineReader {
     return ledger.forward() ? State.DONE : State.UNDONE;
   }
 
-  private static @Nullable TimelineEvent event(SagaFact fact) {
+  /** Returns the completion of a step, whose detail is the winner if the step is a choice. */
+  private static TimelineEvent done(String step, byte[] result, SagaLedger ledger) {
+    String winner = ledger.flow(step).choice() == null ? null : Choice.winnerOf(result);
+    return TimelineEvent.of(EventType.DONE, step, Objects.requireNonNullElse(winner, ""))
+        .payload(result);
+  }
+
+  private static @Nullable TimelineEvent event(SagaFact fact, SagaLedger ledger) {
     return switch (fact) {
       case SagaFact.Began began ->
           TimelineEvent.of(EventType.STARTED, "")
@@ -84,8 +92,7 @@ public final class SagaTimeline implements TimelineReader {
       case SagaFact.Locked(String step) -> TimelineEvent.of(EventType.LOCKED, step);
       case SagaFact.Tried(String step, Phase phase, int attempt, Instant next, String cause) ->
           TimelineEvent.tried(step, phase, attempt, next, cause);
-      case SagaFact.Done(String step, byte[] result) ->
-          TimelineEvent.of(EventType.DONE, step).payload(result);
+      case SagaFact.Done(String step, byte[] result) -> done(step, result, ledger);
       case SagaFact.Refused(String step, String reason) ->
           TimelineEvent.of(EventType.REFUSED, step, reason);
       case SagaFact.Decided decided -> TimelineEvent.of(EventType.ROLLBACK, "", decided.why());

@@ -113,6 +113,8 @@ final class ConsoleTest {
       throws IOException {
     assertThat(client.act(CANCEL, Map.of("User", "on-call", header, value)).status())
         .isEqualTo(status);
+    assertThat(retry("", "T-1", Map.of("User", "on-call", header, value)).status())
+        .isEqualTo(status);
     assertUnchanged();
   }
 
@@ -143,6 +145,9 @@ final class ConsoleTest {
           'id':'a','action':'DELETE','why':'x'              | 400 | action
           'id':'a','action':'SIGNAL','why':'x','text':'ten' | 409 | cannot be decoded
           'id':'a','action':'RETRY','why':'x'               | 409 | needs no decision
+          'id':'a','action':'MOVE_TIMER','why':'x'          | 400 | until: missing
+          'id':'a','action':'RETRY','why':'x','until':'May' | 400 | until: May
+          'id':'a','action':'ABANDON','why':'x'             | 409 | can run
           'id':'b','action':'RETRY','why':'x'               | 404 | not known
           """)
   void an_invalid_action_changes_nothing(String fields, int status, String error)
@@ -164,6 +169,8 @@ final class ConsoleTest {
           /missing.js                                             | 404 | no such path
           /api/action?source=shop                                 | 405 | POST
           /api/counts?source=shop                                 | 200 | 'open':1,'parked':0
+          /api/retry-search?source=shop                           | 405 | POST
+          /api/inventory?source=shop                              | 200 | 'runnable':true
           /api/counts?source=other                                | 404 | one of [shop]
           /api/transactions?source=shop&tag=length=12&status=open | 200 | 'step':'amount'
           /api/transactions?source=shop&definition=saga:order     | 200 | 'id':'a'
@@ -201,5 +208,27 @@ final class ConsoleTest {
 
     assertThat(new ConsoleClient(broken).act(CANCEL, OPERATOR).status()).isEqualTo(500);
     assertUnchanged();
+  }
+
+  private ConsoleClient.Reply retry(String filter, String why, Map<String, String> headers)
+      throws IOException {
+    return client.send(
+        "POST", "/api/retry-search?source=shop" + filter, headers, "{\"why\":\"" + why + "\"}");
+  }
+
+  @Test
+  void retrying_a_search_needs_a_user_and_a_reason_and_affects_only_its_matches()
+      throws IOException {
+    sagas.run(saga, new TxId("b"), "");
+    sagas.signal(new TxId("b"), amount, 1L);
+    sagas.signal(ID, amount, 1L);
+
+    assertThat(retry("", "T-1", Map.of()).status()).isEqualTo(403);
+    assertThat(retry("", " ", OPERATOR).status()).isEqualTo(400);
+    assertThat(retry("&tags=length=12", "T-1", OPERATOR).status()).isEqualTo(400);
+    assertThat(retry("&tag=length=12", "T-1", OPERATOR).body()).isEqualTo("{'retried':1}");
+
+    assertThat(client.show("a")).contains("'T-1','by':'on-call'");
+    assertThat(client.show("b")).doesNotContain("on-call");
   }
 }

@@ -18,6 +18,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -306,5 +307,48 @@ class OperatorHttpTest {
     assertAnswer(post("/ops/signal/order/8", signal.formatted("42", "ann")), 200, "amount");
 
     assertThat(outcome.get()).isInstanceOf(Outcome.Done.class);
+  }
+
+  @Test
+  void a_timer_is_moved_to_a_valid_time() throws Exception {
+    TxId id = new TxId("a");
+    var outcome = sagas.runAsync(approved, id, ORDER);
+    await().until(() -> get("/ops/transactions/a").body().contains("waiting until"));
+    String move = "{\"branch\":\"amount\",\"until\":\"%s\",\"by\":\"ann\",\"why\":\"T-1\"}";
+
+    assertAnswer(post("/ops/move-timer/a", move.formatted("May")), 400, "until: May");
+    assertAnswer(post("/ops/move-timer/a", move.formatted(Instant.MAX)), 400, "3650 days");
+    assertAnswer(post("/ops/move-timer/b", move.formatted(Instant.EPOCH)), 404, "not known");
+    assertAnswer(post("/ops/move-timer/a", move.formatted(Instant.EPOCH)), 200, "amount");
+
+    assertThat(outcome.get()).isInstanceOf(Outcome.Undone.class);
+  }
+
+  @Test
+  void only_the_parked_sagas_of_a_search_are_retried() throws Exception {
+    park("a", "b");
+    String audit = "{\"by\":\"ann\",\"why\":\"T-1\"}";
+
+    assertAnswer(post("/ops/retry-search/a", audit), 404, "without an id");
+    assertAnswer(post("/ops/retry-search?from=May", audit), 400, "from: May");
+    assertAnswer(post("/ops/retry-search?definition=slow", audit), 200, "\"retried\":0");
+    assertAnswer(post("/ops/retry-search?definition=deliver", audit), 200, "\"retried\":2");
+    assertAnswer(get("/ops/transactions/b"), 200, "\"by\":\"ann\",\"why\":\"T-1\"");
+  }
+
+  @Test
+  void a_saga_is_abandoned_only_if_its_definition_is_gone() throws Exception {
+    park("a");
+    String audit = "{\"by\":\"ann\",\"why\":\"T-1\"}";
+    assertAnswer(get("/ops/inventory"), 200, "\"parked\":1", "\"runnable\":true");
+    assertAnswer(post("/ops/abandon/a", audit), 409, "can run");
+
+    sagas.close();
+    sagas = SagaCoordinator.open(log, QUICK, slow);
+    server.createContext("/next/", TxHttp.operator(sagas.operator()));
+
+    assertAnswer(get("/next/inventory"), 200, "deliver", "\"runnable\":false");
+    assertAnswer(post("/next/abandon/b", audit), 404, "not known");
+    assertAnswer(post("/next/abandon/a", audit), 200, "abandoned by ann: T-1");
   }
 }

@@ -115,6 +115,7 @@ final class SagaTimelineTest {
                         .pivot("x", SUCCEED)
                         .when((context, input) -> Integer.parseInt(input) > 0)),
             saga().then(STEPS.await("x", Void.class, Duration.ofDays(1))),
+            saga().then(STEPS.sleep("x", Duration.ofDays(1))),
             saga()
                 .then(STEPS.pivot("x", SUCCEED))
                 .onEnd(STEPS.retriable("end", FAIL).retry(Retry.never())));
@@ -129,7 +130,8 @@ final class SagaTimelineTest {
                   ? timeline(sagas).canCancel()
                   : step.actions().contains(action);
           String fields =
-              "'id':'a','why':'x','action':'%s','step':'%s'".formatted(action, step.name());
+              "'id':'a','why':'x','action':'%s','step':'%s'".formatted(action, step.name())
+                  + (action == Action.MOVE_TIMER ? ",'until':'2026-02-01T00:00:00Z'" : "");
           assertThat(client(sagas).act(fields, Map.of()).status())
               .as("%s of %s", action, step)
               .isEqualTo(isOffered ? 200 : 409);
@@ -187,6 +189,32 @@ final class SagaTimelineTest {
       var client = new ConsoleClient(TxConsole.builder().log("shop", log).build());
       assertThat(client.get("/api/transactions?source=shop").body()).contains("UNREADABLE");
       assertThat(client.show("a")).contains("saga record format 0");
+    }
+  }
+
+  @Test
+  void a_choice_shows_its_options_and_winner_but_not_the_value() throws Exception {
+    var accepted = STEPS.await("accepted", String.class, Duration.ofDays(9));
+    var decision = STEPS.firstOf("decision", accepted, STEPS.sleep("expired", Duration.ofDays(2)));
+    var saga = saga().then(decision).build();
+    try (TestSagas sagas = TestSagas.open(saga)) {
+      var client =
+          new ConsoleClient(
+              TxConsole.builder().coordinator("shop", sagas.coordinator()::operator).build());
+      sagas.run(saga, ID, "");
+      sagas.run(saga, new TxId("b"), "");
+      assertThat(client.show("a"))
+          .contains("'kind':'CHOICE'", "'signals':['accepted'],'earliest':'expired'");
+
+      sagas.advance(Duration.ofDays(1));
+      sagas.signal(ID, decision, Winner.of(accepted, "confidential"));
+      sagas.advance(Duration.ofDays(1));
+
+      assertThat(client.show("a"))
+          .contains(
+              "'winner':'accepted'", "'detail':'accepted','by':'','at':'2026-01-02T00:00:00Z'")
+          .doesNotContain("confidential");
+      assertThat(client.show("b")).contains("'winner':'expired'");
     }
   }
 }

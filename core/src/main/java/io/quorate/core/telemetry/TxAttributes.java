@@ -26,6 +26,9 @@ public final class TxAttributes {
   /** Whether the transaction was recovered from the log. */
   public static final AttributeKey<Boolean> RECOVERED = booleanKey("quorate.tx.recovered");
 
+  /** Whether this instance can run a version of a definition. */
+  public static final AttributeKey<Boolean> RUNNABLE = booleanKey("quorate.tx.runnable");
+
   /** The outcome of the transaction, or of this process's part in it. */
   public static final AttributeKey<String> OUTCOME = stringKey("quorate.tx.outcome");
 

@@ -2,9 +2,11 @@ package io.quorate.spring;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.core.telemetry.TxTelemetry;
+import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.remote.http.TxConsole;
 import io.quorate.registry.spring.RegistryConfigCustomizer;
 import io.quorate.saga.SagaCoordinator;
+import io.quorate.saga.SagaDefinition;
 import io.quorate.tcc.TccCoordinator;
 import io.quorate.twopc.TwoPhaseCoordinator;
 import java.util.Comparator;
@@ -16,6 +18,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
@@ -62,6 +65,16 @@ public final class OperationsAutoConfiguration {
     @ConditionalOnMissingBean(TxTelemetry.class)
     TxMeters quorateTxMeters(Bridge bridge) {
       return new TxMeters(bridge.telemetry());
+    }
+
+    @Bean
+    @ConditionalOnSingleCandidate(SagaCoordinator.class)
+    InventoryGauge quorateInventoryGauge(
+        SagaCoordinator sagas,
+        ObjectProvider<SagaDefinition<?>> definitions,
+        MeterRegistry registry) {
+      return new InventoryGauge(
+          sagas, definitions.stream().map(SagaDefinition::id).toList(), registry, Ticker.system());
     }
   }
 

@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.core.internal.tx.admin.AdminException;
 import io.quorate.core.internal.tx.admin.Command;
+import io.quorate.core.internal.tx.admin.Inventory;
+import io.quorate.core.internal.tx.admin.RetrySearch;
+import io.quorate.core.internal.tx.admin.SearchFilter;
 import io.quorate.core.internal.tx.console.Timeline.Action;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.TxHead;
@@ -18,9 +21,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
@@ -41,13 +46,23 @@ final class SagasEndpoint {
     this.sagas = sagas;
   }
 
-  /** Lists one page, of unfinished sagas by default. {@code tag} is {@code NAME=VALUE}. */
+  /**
+   * Lists one page, of unfinished sagas by default. {@code tag} is {@code NAME=VALUE}. The
+   * inventory is a {@code view} rather than a path, because every path is a valid saga ID.
+   */
   @ReadOperation
   WebEndpointResponse<Map<String, Object>> list(
       @org.springframework.lang.Nullable TxHead.Status status,
       @org.springframework.lang.Nullable String definition,
       @org.springframework.lang.Nullable String tag,
-      @org.springframework.lang.Nullable String after) {
+      @org.springframework.lang.Nullable String after,
+      @org.springframework.lang.Nullable String view) {
+    if (view != null) {
+      return respond(
+          () ->
+              inventory(
+                  view, Stream.of(status, definition, tag, after).anyMatch(Objects::nonNull)));
+    }
     return respond(
         () -> {
           TxQuery query =
@@ -71,6 +86,28 @@ final class SagasEndpoint {
         });
   }
 
+  private Map<String, Object> inventory(String view, boolean hasFilters) {
+    if (!view.equals("inventory") || hasFilters) {
+      throw new IllegalArgumentException(
+          "view: " + view + " (expected: inventory, without other parameters)");
+    }
+    return Map.of(
+        "versions",
+        Inventory.of(sagas.operator()).versions().stream().map(SagasEndpoint::usage).toList());
+  }
+
+  private static Map<String, Object> usage(Inventory.Version version) {
+    Map<String, Object> usage = new LinkedHashMap<>();
+    usage.put("family", version.family());
+    usage.put("definition", version.definition());
+    usage.put("version", version.version());
+    usage.put("unfinished", version.unfinished());
+    usage.put("parked", version.parked());
+    usage.put("oldestStart", version.oldestStart().toString());
+    usage.put("runnable", Boolean.TRUE.equals(version.runnable()));
+    return usage;
+  }
+
   private static TxQuery tagged(TxQuery query, String tag) {
     String[] parts = tag.split("=", 2);
     if (parts.length < 2) {
@@ -91,8 +128,8 @@ final class SagasEndpoint {
   }
 
   /**
-   * Resolves a parked step, sends a signal or cancels the saga, in the name of the authenticated
-   * user. {@code value} is the encoded signal or result.
+   * Resolves a parked step, sends a signal, moves a timer, or cancels or abandons the saga, in the
+   * name of the authenticated user. {@code value} is the encoded signal or result.
    */
   @WriteOperation
   WebEndpointResponse<Map<String, Object>> act(
@@ -100,18 +137,64 @@ final class SagasEndpoint {
       Action action,
       @org.springframework.lang.Nullable String step,
       @org.springframework.lang.Nullable String value,
+      @org.springframework.lang.Nullable String until,
       String why,
       @Selector(match = Selector.Match.ALL_REMAINING) String... id) {
-    Principal user = security.getPrincipal();
-    String by = user == null ? "anonymous" : user.getName();
+
     return respond(
         () -> {
           TxId tx = find(id).id();
           Optional<byte[]> encoded = Optional.ofNullable(value).map(text -> text.getBytes(UTF_8));
-          Command command = new Command(tx, action, Optional.ofNullable(step), encoded, by, why);
+          Command command =
+              new Command(
+                  tx,
+                  action,
+                  Optional.ofNullable(step),
+                  encoded,
+                  Optional.ofNullable(until).map(Command::parseUntil),
+                  user(security),
+                  why);
           Standing unused = command.run(sagas.operator());
           return detail(find(id));
         });
+  }
+
+  /**
+   * Retries the parked sagas of a search. It requires its own action and a filter, because the
+   * Actuator ignores unknown fields, and a mistyped request must not retry every saga.
+   */
+  @WriteOperation
+  WebEndpointResponse<Map<String, Object>> retryAll(
+      SecurityContext security,
+      String action,
+      @org.springframework.lang.Nullable String definition,
+      @org.springframework.lang.Nullable String tag,
+      @org.springframework.lang.Nullable String from,
+      @org.springframework.lang.Nullable String before,
+      String why) {
+    Map<String, String> filters = new LinkedHashMap<>();
+    Optional.ofNullable(definition).ifPresent(value -> filters.put("definition", value));
+    Optional.ofNullable(tag).ifPresent(value -> filters.put("tag", value));
+    Optional.ofNullable(from).ifPresent(value -> filters.put("from", value));
+    Optional.ofNullable(before).ifPresent(value -> filters.put("before", value));
+    return respond(
+        () -> {
+          if (!action.equals("retryAll")) {
+            throw new IllegalArgumentException(
+                "action: " + action + " (expected: retryAll, or a saga's ID in the path)");
+          }
+          if (filters.isEmpty()) {
+            throw new IllegalArgumentException(
+                "filter: missing (expected: definition, tag, from or before)");
+          }
+          var command = new RetrySearch(SearchFilter.parse(filters), user(security), why);
+          return Map.of("retried", command.run(sagas.operator()));
+        });
+  }
+
+  private static String user(SecurityContext security) {
+    Principal user = security.getPrincipal();
+    return user == null ? "anonymous" : user.getName();
   }
 
   private TxSummary find(String... segments) {

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.security.Principal;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -143,6 +144,7 @@ class OperationsTest {
     startWithParkedSaga("management.endpoints.web.exposure.include=*");
 
     assertThat(send("/actuator/sagas/order/1", RETRY)).startsWith("405 ");
+    assertThat(send("/actuator/sagas", RETRY)).startsWith("405 ");
     assertThat(send("/quorate/console/", null)).startsWith("404 ");
   }
 
@@ -202,5 +204,67 @@ class OperationsTest {
         .startsWith("200 ");
     assertThat(send("/actuator/sagas/order/1", command.formatted("takeAsDone", "ship")))
         .startsWith("200 ");
+  }
+
+  @Test
+  @SuppressWarnings("unchecked")
+  void the_endpoint_moves_a_timer_and_retries_a_search() throws Exception {
+    var context =
+        startWithParkedSaga(
+            "management.endpoints.web.exposure.include=*",
+            "management.endpoint.sagas.access=unrestricted");
+    SagaDefinition<String> approval = context.getBean("approval", SagaDefinition.class);
+    var expired = context.getBean(SagaCoordinator.class).runAsync(approval, new TxId("a"), "");
+    await().until(() -> send("/actuator/sagas/a", null).contains("waiting until"));
+    String move = "{\"action\":\"moveTimer\",\"step\":\"amount\",\"until\":\"%s\",\"why\":\"T-1\"}";
+    String retry = "{\"action\":\"retryAll\",\"%s\":\"item=%s\",\"why\":\"T-2\"}";
+
+    assertThat(send("/actuator/sagas/a", move.formatted("May"))).contains("400 ", "until: May");
+    assertThat(send("/actuator/sagas/a", move.formatted(Instant.EPOCH))).startsWith("200 ");
+    assertThat(expired.get()).isInstanceOf(Outcome.Undone.class);
+    assertThat(send("/actuator/sagas", RETRY)).contains("400 ", "action: retry");
+    assertThat(send("/actuator/sagas", retry.formatted("tags", "desk"))).contains("400 ", "filter");
+    assertThat(send("/actuator/sagas", retry.formatted("tag", "desk")))
+        .isEqualTo("200 {\"retried\":0}");
+    assertThat(send("/actuator/sagas", retry.formatted("tag", "lamp")))
+        .isEqualTo("200 {\"retried\":1}");
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  static class NextRelease {
+    @Bean
+    SagaDefinition<String> order() {
+      return SagaDefinition.named("order", 2, String.class)
+          .then(Step.on(String.class).pivot("ship", (call, input) -> {}))
+          .build();
+    }
+  }
+
+  @Test
+  void a_dropped_version_is_reported_until_its_saga_is_abandoned() {
+    startWithParkedSaga().close();
+    var context =
+        applications.serve(
+            NextRelease.class,
+            "management.endpoints.web.exposure.include=*",
+            "management.endpoint.sagas.access=unrestricted");
+    address = address(context);
+    String series =
+        "quorate_tx_unfinished{quorate_tx_protocol_family=\"saga\",quorate_tx_protocol_name=\"order\",quorate_tx_protocol_version=\"%d\",quorate_tx_runnable=\"%b\"}"
+            + " ";
+
+    await()
+        .until(() -> send("/actuator/prometheus", null).contains(series.formatted(1, false) + 1));
+    assertThat(send("/actuator/sagas?view=inventory", null))
+        .contains("\"version\":1,\"unfinished\":1,\"parked\":1", "\"runnable\":false");
+    assertThat(send("/actuator/sagas?view=all", null)).startsWith("400 ");
+
+    assertThat(send("/actuator/sagas/order/1", "{\"action\":\"abandon\",\"why\":\"T-1\"}"))
+        .contains("200 ", "abandoned by admin: T-1");
+
+    context.getBean(InventoryGauge.class).refresh();
+    assertThat(send("/actuator/prometheus", null))
+        .contains(series.formatted(2, true) + 0)
+        .doesNotContain(series.formatted(1, false));
   }
 }

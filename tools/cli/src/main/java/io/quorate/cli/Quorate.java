@@ -48,6 +48,7 @@ public final class Quorate {
       case "txlog" -> TransactionLogTool.main(rest);
       case "tx" -> InDoubtTool.main(rest);
       case "console" -> System.exit(ConsoleTool.run(List.of(rest), System.out, System.err));
+      case "inventory" -> System.exit(InventoryTool.run(List.of(rest), System.out, System.err));
       case "participant" -> System.exit(ParticipantTool.run(List.of(rest), System.out, System.err));
       case "history" -> {
         subcommand(command, rest, "check");

@@ -47,6 +47,7 @@ final class QuorateTest {
         "txlog",
         "tx",
         "console",
+        "inventory check",
         "participant check",
         "history check",
         "sim raft",

@@ -137,6 +137,7 @@ public final class CommitmentTimeline implements TimelineReader {
         branch.attempts(),
         branch.detail(),
         branch.notBefore(),
-        branch.needsOperator() ? List.of(Action.RETRY, manual) : List.of());
+        branch.needsOperator() ? List.of(Action.RETRY, manual) : List.of(),
+        null);
   }
 }

@@ -156,13 +156,26 @@ public final class Operator implements CommandTarget {
   }
 
   /** Counts the unfinished transactions by version; see {@link TransactionSearch#inventory}. */
+  @Override
   public List<VersionUsage> inventory() {
     return search().inventory();
   }
 
   /** Returns whether this coordinator has this version of a definition, or a migration from it. */
+  @Override
   public boolean canRun(ProtocolId definition) {
     return commands.canRun(definition);
+  }
+
+  /**
+   * Returns whether this coordinator is responsible for a protocol family. Coordinators of
+   * different families can share a log.
+   *
+   * @hidden
+   */
+  @Override
+  public boolean coordinates(String family) {
+    return commands.coordinates(family);
   }
 
   /**
@@ -174,6 +187,7 @@ public final class Operator implements CommandTarget {
    * @throws RuntimeException in the same cases as {@link #resolve}; earlier retries remain in
    *     effect
    */
+  @Override
   public int retryAll(TxQuery query, String by, String why) {
     return commands.retryAll(query, by, why);
   }

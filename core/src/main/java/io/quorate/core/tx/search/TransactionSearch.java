@@ -4,17 +4,15 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.tx.LogSearch;
 import io.quorate.core.internal.tx.SharedLog;
+import io.quorate.core.internal.tx.VersionTotals;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.TxHead;
-import io.quorate.core.tx.machine.ProtocolId;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * Finds the sagas, TCC transactions and two-phase commits in a log. It only reads, and needs
@@ -82,12 +80,8 @@ public final class TransactionSearch {
    * saga counts under its old version until it is next loaded and migrated.
    */
   public List<VersionUsage> inventory() {
-    Map<ProtocolId, VersionUsage> usage =
-        new TreeMap<>(
-            Comparator.comparing(ProtocolId::family)
-                .thenComparing(ProtocolId::name)
-                .thenComparingInt(ProtocolId::version));
-    search.forEachUnfinished(one -> usage.merge(one.definition(), one, VersionUsage::plus));
-    return List.copyOf(usage.values());
+    VersionTotals totals = new VersionTotals();
+    search.forEachUnfinished(totals::add);
+    return totals.toList();
   }
 }

@@ -12,12 +12,4 @@ import java.time.Instant;
  * @param oldestStart the earliest start time among them
  */
 public record VersionUsage(
-    ProtocolId definition, long unfinished, long parked, Instant oldestStart) {
-  VersionUsage plus(VersionUsage other) {
-    return new VersionUsage(
-        definition,
-        unfinished + other.unfinished,
-        parked + other.parked,
-        oldestStart.isBefore(other.oldestStart) ? oldestStart : other.oldestStart);
-  }
-}
+    ProtocolId definition, long unfinished, long parked, Instant oldestStart) {}

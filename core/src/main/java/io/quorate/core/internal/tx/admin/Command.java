@@ -7,26 +7,29 @@ import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.machine.Resolution;
 import io.quorate.core.tx.machine.Standing;
 import io.quorate.core.tx.remote.ForeignText;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
  * An operator's action on one transaction, as a front end has parsed it. The constructor throws
  * {@link IllegalArgumentException} for a malformed command.
  *
- * @param branch the step or branch; only a cancellation needs none
+ * @param branch the step or branch; only cancelling and abandoning need none
  * @param value the encoded value of a signal, or the result of a step that is taken as done
+ * @param until the new end of a wait
  */
 public record Command(
     TxId tx,
     Action action,
     Optional<String> branch,
     Optional<byte[]> value,
+    Optional<Instant> until,
     String by,
     String why) {
   public Command {
     if (action == Action.CANCEL) {
       AuditText.requireNotBlank(by, why);
-    } else if (branch.isEmpty()) {
+    } else if (branch.isEmpty() && action != Action.ABANDON) {
       throw new IllegalArgumentException("step: missing (expected: the parked or waiting step)");
     } else {
       AuditText.require(by, why, Resolution.TEXT_LENGTH_MAX);
@@ -35,6 +38,28 @@ public record Command(
       throw new IllegalArgumentException(
           "result or value: given with " + action + " (expected: TAKE_AS_DONE or SIGNAL)");
     }
+    if (until.isPresent() != (action == Action.MOVE_TIMER)) {
+      throw new IllegalArgumentException(
+          until.isPresent()
+              ? "until: given with " + action + " (expected: MOVE_TIMER)"
+              : "until: missing (expected: an ISO 8601 instant)");
+    }
+  }
+
+  /** Creates a command that has no time. */
+  public Command(
+      TxId tx,
+      Action action,
+      Optional<String> branch,
+      Optional<byte[]> value,
+      String by,
+      String why) {
+    this(tx, action, branch, value, Optional.empty(), by, why);
+  }
+
+  /** Parses the {@code until} field of a request. */
+  public static Instant parseUntil(String text) {
+    return SearchFilter.instant("until", text);
   }
 
   /**
@@ -71,6 +96,8 @@ public record Command(
   private Standing dispatch(CommandTarget target, String step) {
     return switch (action) {
       case CANCEL -> target.cancel(tx, by, why);
+      case ABANDON -> target.abandon(tx, by, why);
+      case MOVE_TIMER -> target.moveTimer(tx, step, until.orElseThrow(), by, why);
       case SIGNAL -> target.signal(tx, step, value.orElse(new byte[0]), by, why);
       case RETRY, TAKE_AS_DONE, TAKE_AS_UNDONE, UNDO ->
           value.isPresent()

@@ -1,13 +1,17 @@
 package io.quorate.core.internal.tx.admin;
 
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.core.tx.machine.Resolution;
 import io.quorate.core.tx.machine.Standing;
 import io.quorate.core.tx.runtime.TransactionView;
+import io.quorate.core.tx.search.TxQuery;
+import io.quorate.core.tx.search.VersionUsage;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
-/** The part of the public {@code Operator} that a {@link Command} runs on. */
+/** The part of the public {@code Operator} that the front ends share. */
 public interface CommandTarget {
   /** Returns the details of a transaction, or empty if it is unknown. */
   Optional<TransactionView> show(TxId tx);
@@ -29,4 +33,16 @@ public interface CommandTarget {
 
   /** Ends a saga whose definition is gone. */
   Standing abandon(TxId tx, String by, String why);
+
+  /** Retries the parked transactions of a search, and returns their number. */
+  int retryAll(TxQuery query, String by, String why);
+
+  /** Counts the log's unfinished transactions by version. */
+  List<VersionUsage> inventory();
+
+  /** Returns whether the coordinator has this version, or a migration from it. */
+  boolean canRun(ProtocolId definition);
+
+  /** Returns whether the coordinator is responsible for a protocol family. */
+  boolean coordinates(String family);
 }

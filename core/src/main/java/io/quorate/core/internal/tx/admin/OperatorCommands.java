@@ -211,6 +211,11 @@ public final class OperatorCommands {
     return engine.get().protocols().reads(requireNonNull(definition, "definition"));
   }
 
+  /** Implements {@code Operator.coordinates}. */
+  public boolean coordinates(String family) {
+    return engine.get().protocols().families().contains(family);
+  }
+
   /** Implements {@code Operator.retryAll}. */
   public int retryAll(TxQuery query, String by, String why) {
     AuditText.require(by, why, Resolution.TEXT_LENGTH_MAX);

@@ -49,8 +49,19 @@ public record Timeline(
     TAKE_AS_UNDONE,
     UNDO,
     SIGNAL,
-    CANCEL
+    CANCEL,
+    MOVE_TIMER,
+    ABANDON
   }
+
+  /**
+   * The options of a choice.
+   *
+   * @param earliest the timer or signal that expires first; later timers cannot win and are not
+   *     recorded
+   * @param winner absent until an option has won
+   */
+  public record Options(List<String> signals, String earliest, @Nullable String winner) {}
 
   /**
    * A step or branch.
@@ -59,6 +70,7 @@ public record Timeline(
    * @param after the names of its prerequisites
    * @param until the end of its wait or backoff
    * @param actions the actions to offer; the coordinator still validates each request
+   * @param options present for a choice that has begun to wait
    */
   public record Node(
       String name,
@@ -68,7 +80,8 @@ public record Timeline(
       int attempts,
       String detail,
       @Nullable Instant until,
-      List<Action> actions) {}
+      List<Action> actions,
+      @Nullable Options options) {}
 
   /** Returns the step that best explains why the transaction has not ended. */
   public Optional<Node> current() {
@@ -87,9 +100,7 @@ public record Timeline(
   /** Returns the state of the whole transaction. */
   public State state() {
     State step = current().map(Node::state).orElse(course);
-    if (course == State.ABANDONED) {
-      return course;
-    }
+
     return course == State.RUNNING || step == State.PARKED || step == State.CONFLICT
         ? step
         : course;

@@ -7,18 +7,22 @@ import io.quorate.core.internal.cli.Arguments;
 import io.quorate.core.internal.cli.Usage;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
+import io.quorate.core.tx.log.TxHead;
 import io.quorate.core.wal.FileSystemDisk;
 import io.quorate.core.wal.WalContents;
 import io.quorate.core.wal.WalException;
 import java.io.PrintStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +86,31 @@ public final class TransactionLogTool {
     return USAGE;
   }
 
-  private int run(@Nullable TxId wanted) {
+  /**
+   * Reads each transaction of a log that no process has open, without modifying any file.
+   *
+   * @throws RuntimeException if the log is missing or in use, or would not open
+   */
+  public static void forEach(Path directory, BiConsumer<TxHead, List<LogRecord>> action) {
+    WalContents contents = read(directory);
+    if (!contents.recovery().lost().isEmpty()) {
+      throw new LogCorruptException(
+          directory.toString(), "", "cannot read " + contents.recovery().lost(), null);
+    }
+    Loader loaded = new Loader(directory.toString(), Integer.MAX_VALUE).load(contents::replay);
+    for (Entry entry : loaded.entries().values()) {
+      List<LogRecord> records = new ArrayList<>();
+      for (byte[] piece : entry.pieces()) {
+        ByteBuffer in = ByteBuffer.wrap(piece);
+        while (in.hasRemaining()) {
+          AppendCodec.records(in, AppendCodec.head(in), records::add);
+        }
+      }
+      action.accept(entry.head(), records);
+    }
+  }
+
+  private static WalContents read(Path directory) {
     if (!Files.isDirectory(directory)) {
       throw new IllegalArgumentException(directory + ": not a directory");
     }
@@ -90,6 +118,11 @@ public final class TransactionLogTool {
     if (contents.isEmpty()) {
       throw new IllegalArgumentException(directory + ": no log (expected: *.wal files)");
     }
+    return contents;
+  }
+
+  private int run(@Nullable TxId wanted) {
+    WalContents contents = read(directory);
     contents.replay(findings);
     if (wanted == null) {
       findings.transactions().values().forEach(each -> out.println(line(each)));

@@ -2,13 +2,17 @@ package io.quorate.core.tx.remote.http;
 
 import io.quorate.core.internal.tx.admin.AdminException;
 import io.quorate.core.internal.tx.admin.Command;
+import io.quorate.core.internal.tx.admin.RetrySearch;
+import io.quorate.core.internal.tx.admin.SearchFilter;
 import io.quorate.core.internal.tx.console.ConsoleRequest;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.remote.ForeignText;
+import io.quorate.core.tx.runtime.Operator;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,23 +37,52 @@ record ConsoleActions(TxConsole.Authorizer authorizer) {
   }
 
   void perform(ConsoleRequest request, String name, ConsoleSource source) throws IOException {
-    if (!(source instanceof ConsoleSource.OfCoordinator coordinator)) {
-      throw new AdminException(403, "a log without its coordinator is read-only");
-    }
-    String by =
-        user(request, name).orElseThrow(() -> new AdminException(403, "you have read-only access"));
-    String type = request.headers().apply("Content-Type").orElse(null);
-    ConsoleJson.Command body = JsonBodies.read(type, request.body(), ConsoleJson.COMMAND);
+    Supplier<Operator> operator = requireCoordinator(source);
+    String by = requireUser(request, name);
+    ConsoleJson.Command body = body(request, ConsoleJson.COMMAND);
     String why = requireText("why", body.why(), WHY_LENGTH_MAX);
     Command command =
         new Command(
-            new TxId(body.id()), body.action(), Optional.of(body.step()), value(body), by, why);
+            new TxId(body.id()),
+            body.action(),
+            Optional.of(body.step()),
+            value(body),
+            body.until().map(Command::parseUntil),
+            by,
+            why);
     LOG.info("console action requested coordinator={} {}", name, command);
-    command.runStrictly(coordinator.operator().get());
+    command.runStrictly(operator.get());
+  }
+
+  int retrySearch(ConsoleRequest request, RequestQuery query, ConsoleSource source)
+      throws IOException {
+    Supplier<Operator> operator = requireCoordinator(source);
+    String name = query.value("source", "");
+    String by = requireUser(request, name);
+    String why = requireText("why", body(request, ConsoleJson.REASON).why(), WHY_LENGTH_MAX);
+    RetrySearch command = new RetrySearch(SearchFilter.parse(query.values()), by, why);
+    LOG.info("console action requested coordinator={} {}", name, command);
+    return command.run(operator.get());
+  }
+
+  private static Supplier<Operator> requireCoordinator(ConsoleSource source) {
+    if (source instanceof ConsoleSource.OfCoordinator coordinator) {
+      return coordinator.operator();
+    }
+    throw new AdminException(403, "a log without its coordinator is read-only");
+  }
+
+  private String requireUser(ConsoleRequest request, String source) {
+    return user(request, source)
+        .orElseThrow(() -> new AdminException(403, "you have read-only access"));
+  }
+
+  private static <T> T body(ConsoleRequest request, Codec<T> codec) throws IOException {
+    return JsonBodies.read(
+        request.headers().apply("Content-Type").orElse(null), request.body(), codec);
   }
 
   private static Optional<byte[]> value(ConsoleJson.Command command) {
-
     if (command.base64().isEmpty()) {
       return command.text().map(Codec.string()::encode);
     }

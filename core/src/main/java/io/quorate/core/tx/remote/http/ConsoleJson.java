@@ -1,6 +1,7 @@
 package io.quorate.core.tx.remote.http;
 
 import io.quorate.core.internal.tx.console.Timeline.Action;
+import io.quorate.core.internal.tx.console.Timeline.Options;
 import io.quorate.core.internal.tx.console.Timeline.State;
 import io.quorate.core.internal.tx.console.TimelineEvent.EventType;
 import io.quorate.core.tx.Phase;
@@ -18,6 +19,7 @@ final class ConsoleJson {
   static final Codec<Page> PAGE = Codec.json(Page.class);
   static final Codec<Detail> DETAIL = Codec.json(Detail.class);
   static final Codec<Command> COMMAND = Codec.json(Command.class);
+  static final Codec<Reason> REASON = Codec.json(Reason.class);
 
   private ConsoleJson() {}
 
@@ -47,6 +49,7 @@ final class ConsoleJson {
       String reason,
       @Nullable String setAside,
       boolean canCancel,
+      boolean canAbandon,
       List<Node> nodes,
       int nodesOmitted,
       Events timeline) {}
@@ -60,7 +63,8 @@ final class ConsoleJson {
       int attempts,
       String detail,
       @Nullable Instant until,
-      List<Action> actions) {}
+      List<Action> actions,
+      @Nullable Options options) {}
 
   /** A page of events, the first of which has the index {@code start}. */
   record Events(List<Event> events, int start, int total, int pageSize) {}
@@ -88,5 +92,9 @@ final class ConsoleJson {
       String step,
       String why,
       Optional<String> text,
-      Optional<String> base64) {}
+      Optional<String> base64,
+      Optional<String> until) {}
+
+  /** The reason for retrying the parked transactions of a search. */
+  record Reason(String why) {}
 }

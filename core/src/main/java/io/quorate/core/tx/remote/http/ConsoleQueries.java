@@ -1,6 +1,7 @@
 package io.quorate.core.tx.remote.http;
 
 import io.quorate.core.internal.tx.admin.AdminException;
+import io.quorate.core.internal.tx.admin.SearchFilter;
 import io.quorate.core.internal.tx.console.Timeline;
 import io.quorate.core.internal.tx.console.Timeline.State;
 import io.quorate.core.internal.tx.console.TimelineReader;
@@ -53,10 +54,10 @@ final class ConsoleQueries {
   }
 
   ConsoleJson.Page find(ConsoleSource source, RequestQuery query) {
-    List<TxSummary> found = source.search().find(ConsoleFilter.parse(query), PAGE_SIZE + 1);
+    List<TxSummary> found = source.search().find(SearchFilter.parse(query.values()), PAGE_SIZE + 1);
     return new ConsoleJson.Page(
         found.stream().limit(PAGE_SIZE).map(each -> row(each, preview(source, each))).toList(),
-        found.size() > PAGE_SIZE ? ConsoleFilter.cursor(found.get(PAGE_SIZE - 1)) : null);
+        found.size() > PAGE_SIZE ? SearchFilter.cursor(found.get(PAGE_SIZE - 1)) : null);
   }
 
   private @Nullable Timeline preview(ConsoleSource source, TxSummary summary) {
@@ -81,13 +82,14 @@ final class ConsoleQueries {
         source.history(tx).orElseThrow(() -> AdminException.unknown(tx));
     TxSummary summary = source.search().get(tx).orElseThrow(() -> AdminException.unknown(tx));
     Timeline timeline = timeline(history.records());
-    List<ConsoleJson.Node> nodes = nodes(timeline.nodes());
+    List<ConsoleJson.Node> nodes = nodes(timeline.nodes(), !history.lacksDefinition());
     String setAside = history.setAside();
     return new ConsoleJson.Detail(
         row(summary, timeline),
         ConsoleEvents.text(timeline.reason()),
         setAside == null ? null : ConsoleEvents.text(setAside),
-        timeline.canCancel(),
+        timeline.canCancel() && !history.lacksDefinition(),
+        history.lacksDefinition() && timeline.course() != State.UNREADABLE,
         nodes,
         timeline.nodes().size() - nodes.size(),
         events.page(timeline.events(), query.value("step", ""), Integer.parseInt(end)));
@@ -126,7 +128,7 @@ final class ConsoleQueries {
         head.changedAt());
   }
 
-  private static List<ConsoleJson.Node> nodes(List<Timeline.Node> all) {
+  private static List<ConsoleJson.Node> nodes(List<Timeline.Node> all, boolean offersActions) {
     // If some must be omitted, keep those that an operator can act on.
     List<Timeline.Node> shown =
         IntStream.range(0, all.size())
@@ -157,7 +159,8 @@ final class ConsoleQueries {
               node.attempts(),
               ForeignText.reason(node.detail()),
               node.until(),
-              node.actions()));
+              offersActions ? node.actions() : List.of(),
+              node.options()));
     }
     return nodes;
   }

@@ -29,6 +29,7 @@ record ConsoleRouter(
   private static final Logger LOG = LoggerFactory.getLogger(TxConsole.class);
   private static final String JSON = "application/json";
   private static final String ACTION = "/api/action";
+  private static final String RETRY_SEARCH = "/api/retry-search";
   private static final Pattern FILE = Pattern.compile("/[a-z-]+\\.([a-z]+)");
   private static final Map<String, String> FILE_TYPES =
       Map.of(
@@ -58,7 +59,8 @@ record ConsoleRouter(
   private ConsoleResponse route(ConsoleRequest request) throws IOException {
     guard.requireKnownHost(request);
     String path = request.path();
-    List<String> methods = path.equals(ACTION) ? List.of("POST") : List.of("GET", "HEAD");
+    List<String> methods =
+        path.equals(ACTION) || path.equals(RETRY_SEARCH) ? List.of("POST") : List.of("GET", "HEAD");
     if (!methods.contains(request.method())) {
       String allowed = String.join(", ", methods);
       return response(
@@ -92,6 +94,13 @@ record ConsoleRouter(
       case "/api/transaction" -> {
         RequestQuery query = query(request, "source", "id", "step", "end");
         yield ConsoleJson.DETAIL.encode(queries.detail(source(query), query));
+      }
+      case "/api/inventory" ->
+          OperatorJson.INVENTORY.encode(source(query(request, "source")).inventory());
+      case RETRY_SEARCH -> {
+        RequestQuery query = query(request, "source", "tag", "definition", "from", "before");
+        yield OperatorJson.RETRIED.encode(
+            new OperatorJson.Retried(actions.retrySearch(request, query, source(query))));
       }
       case ACTION -> {
         RequestQuery query = query(request, "source");

@@ -1,9 +1,13 @@
 package io.quorate.core.tx.remote.http;
 
+import io.quorate.core.internal.tx.CurrentVersion;
+import io.quorate.core.internal.tx.admin.Inventory;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.TransactionLog;
+import io.quorate.core.tx.log.TxHead;
 import io.quorate.core.tx.runtime.Operator;
+import io.quorate.core.tx.runtime.TransactionView;
 import io.quorate.core.tx.search.TransactionSearch;
 import java.util.List;
 import java.util.Optional;
@@ -16,8 +20,14 @@ sealed interface ConsoleSource {
 
   Optional<History> history(TxId tx);
 
-  /** A transaction's records, and the reason if the coordinator skips it. */
-  record History(List<LogRecord> records, @Nullable String setAside) {}
+  Inventory inventory();
+
+  /**
+   * A transaction's records, and the reason if the coordinator skips it.
+   *
+   * @param lacksDefinition whether it is an unfinished saga that this saga coordinator cannot load
+   */
+  record History(List<LogRecord> records, @Nullable String setAside, boolean lacksDefinition) {}
 
   record OfCoordinator(Supplier<Operator> operator) implements ConsoleSource {
     @Override
@@ -27,7 +37,23 @@ sealed interface ConsoleSource {
 
     @Override
     public Optional<History> history(TxId tx) {
-      return operator.get().show(tx).map(view -> new History(view.history(), view.setAside()));
+      return operator
+          .get()
+          .show(tx)
+          .map(view -> new History(view.history(), view.setAside(), lacksDefinition(view)));
+    }
+
+    private boolean lacksDefinition(TransactionView view) {
+      // Every saga has steps, but they are reported only if it can be loaded.
+      return view.standing().branches().isEmpty()
+          && view.head().status() != TxHead.Status.ENDED
+          && view.protocol().family().equals(CurrentVersion.FAMILY)
+          && operator.get().coordinates(CurrentVersion.FAMILY);
+    }
+
+    @Override
+    public Inventory inventory() {
+      return Inventory.of(operator.get());
     }
   }
 
@@ -40,7 +66,12 @@ sealed interface ConsoleSource {
     @Override
     public Optional<History> history(TxId tx) {
       List<LogRecord> records = log.read(tx);
-      return records.isEmpty() ? Optional.empty() : Optional.of(new History(records, null));
+      return records.isEmpty() ? Optional.empty() : Optional.of(new History(records, null, false));
+    }
+
+    @Override
+    public Inventory inventory() {
+      return Inventory.of(search());
     }
   }
 }

@@ -4,6 +4,9 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import io.quorate.core.internal.tx.admin.AdminException;
 import io.quorate.core.internal.tx.admin.Command;
+import io.quorate.core.internal.tx.admin.Inventory;
+import io.quorate.core.internal.tx.admin.RetrySearch;
+import io.quorate.core.internal.tx.admin.SearchFilter;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.log.TxHead;
@@ -11,8 +14,6 @@ import io.quorate.core.tx.machine.Resolution;
 import io.quorate.core.tx.runtime.Operator;
 import io.quorate.core.tx.runtime.SetAsideTransaction;
 import java.io.IOException;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -89,15 +90,21 @@ record OperatorHandler(Operator operator, HttpHandler console) implements HttpHa
           run(exchange, "signals", id, OperatorJson.TO_SIGNAL, OperatorJson.ToSignal::toCommand);
       case "retry-all" -> {
         allow(exchange, "POST");
-        yield retryAll(exchange, id, body(exchange, OperatorJson.TO_CANCEL));
+        yield retryAll(exchange, id, body(exchange, OperatorJson.AUDIT));
       }
+      case "retry-search" -> retrySearch(exchange, id);
+      case "inventory" -> inventory(exchange, id);
+      case "move-timer" ->
+          run(exchange, "moves a timer", id, OperatorJson.TO_MOVE, OperatorJson.ToMove::toCommand);
+      case "abandon" ->
+          run(exchange, "abandons", id, OperatorJson.AUDIT, OperatorJson.Audit::toAbandon);
       case "cancel" ->
-          run(exchange, "cancels", id, OperatorJson.TO_CANCEL, OperatorJson.ToCancel::toCommand);
+          run(exchange, "cancels", id, OperatorJson.AUDIT, OperatorJson.Audit::toCancel);
       default ->
           throw new AdminException(
               404,
-              "no such path (expected: transactions, set-aside, retry-all, resolve/ID, signal/ID or"
-                  + " cancel/ID)");
+              "no such path (expected: transactions, set-aside, inventory, retry-all, retry-search,"
+                  + " resolve/ID, signal/ID, move-timer/ID, abandon/ID or cancel/ID)");
     };
   }
 
@@ -183,24 +190,41 @@ record OperatorHandler(Operator operator, HttpHandler console) implements HttpHa
     return OperatorJson.STANDS.encode(OperatorJson.Stands.of(command.run(operator)));
   }
 
-  private byte[] retryAll(HttpExchange exchange, String id, OperatorJson.ToCancel asked) {
-    if (!id.isEmpty()) {
-      throw new AdminException(404, "no such path (expected: retry-all without an id)");
-    }
+  private byte[] retryAll(HttpExchange exchange, String id, OperatorJson.Audit asked) {
+    requireNoId("retry-all", id);
     RequestQuery query = query(exchange, Set.of("definition", "branch", "cause", "since"));
-    try {
-      var filter =
-          new OperatorJson.ToRetry(
-              query.value("definition"),
-              query.value("branch"),
-              query.value("cause"),
-              query.value("since").map(Instant::parse));
-      int retried =
-          operator.resolveAll(filter::accepts, Resolution.Action.RETRY, asked.by(), asked.why());
-      return OperatorJson.RETRIED.encode(new OperatorJson.Retried(retried));
-    } catch (DateTimeParseException malformed) {
-      throw new AdminException(
-          400, "since: " + malformed.getParsedString() + " (expected: an ISO 8601 instant)");
+    var filter =
+        new OperatorJson.ToRetry(
+            query.value("definition"),
+            query.value("branch"),
+            query.value("cause"),
+            query.value("since").map(since -> SearchFilter.instant("since", since)));
+    int retried =
+        operator.resolveAll(filter::accepts, Resolution.Action.RETRY, asked.by(), asked.why());
+    return OperatorJson.RETRIED.encode(new OperatorJson.Retried(retried));
+  }
+
+  private byte[] retrySearch(HttpExchange exchange, String id) throws IOException {
+    allow(exchange, "POST");
+    requireNoId("retry-search", id);
+    RequestQuery query = query(exchange, Set.of("tag", "definition", "from", "before"));
+    OperatorJson.Audit audit = body(exchange, OperatorJson.AUDIT);
+    RetrySearch command =
+        new RetrySearch(SearchFilter.parse(query.values()), audit.by(), audit.why());
+    LOG.info("operator retries {}", command);
+    return OperatorJson.RETRIED.encode(new OperatorJson.Retried(command.run(operator)));
+  }
+
+  private byte[] inventory(HttpExchange exchange, String id) {
+    allow(exchange, "GET");
+    requireNoId("inventory", id);
+    RequestQuery unused = query(exchange, Set.of());
+    return OperatorJson.INVENTORY.encode(Inventory.of(operator));
+  }
+
+  private static void requireNoId(String path, String id) {
+    if (!id.isEmpty()) {
+      throw new AdminException(404, "no such path (expected: " + path + " without an id)");
     }
   }
 

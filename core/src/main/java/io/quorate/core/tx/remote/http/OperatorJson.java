@@ -3,6 +3,7 @@ package io.quorate.core.tx.remote.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.core.internal.tx.admin.Command;
+import io.quorate.core.internal.tx.admin.Inventory;
 import io.quorate.core.internal.tx.console.Timeline.Action;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.codec.Codec;
@@ -35,10 +36,12 @@ final class OperatorJson {
   static final Codec<View> VIEW = Codec.json(View.class);
   static final Codec<Stands> STANDS = Codec.json(Stands.class);
   static final Codec<ToResolve> TO_RESOLVE = Codec.json(ToResolve.class);
-  static final Codec<ToCancel> TO_CANCEL = Codec.json(ToCancel.class);
+  static final Codec<Audit> AUDIT = Codec.json(Audit.class);
 
   static final Codec<ToSignal> TO_SIGNAL = Codec.json(ToSignal.class);
   static final Codec<Retried> RETRIED = Codec.json(Retried.class);
+  static final Codec<ToMove> TO_MOVE = Codec.json(ToMove.class);
+  static final Codec<Inventory> INVENTORY = Codec.json(Inventory.class);
 
   private OperatorJson() {}
 
@@ -55,6 +58,20 @@ final class OperatorJson {
   record ToSignal(String branch, String by, String why, Optional<String> value) {
     Command toCommand(TxId tx) {
       return new Command(tx, Action.SIGNAL, Optional.of(branch), bytes(value), by, why);
+    }
+  }
+
+  /** A new end time for a waiting step. */
+  record ToMove(String branch, String until, String by, String why) {
+    Command toCommand(TxId tx) {
+      return new Command(
+          tx,
+          Action.MOVE_TIMER,
+          Optional.of(branch),
+          Optional.empty(),
+          Optional.of(Command.parseUntil(until)),
+          by,
+          why);
     }
   }
 
@@ -76,12 +93,16 @@ final class OperatorJson {
     }
   }
 
-  /** How many branches are retried. */
+  /** The number of branches, or for a search the number of transactions, that are retried. */
   record Retried(int retried) {}
 
-  /** The operator's name and reason in a cancel or retry-all request. */
-  record ToCancel(String by, String why) {
-    Command toCommand(TxId tx) {
+  /** The operator's name and reason in a request that needs nothing else. */
+  record Audit(String by, String why) {
+    Command toAbandon(TxId tx) {
+      return new Command(tx, Action.ABANDON, Optional.empty(), Optional.empty(), by, why);
+    }
+
+    Command toCancel(TxId tx) {
       return new Command(tx, Action.CANCEL, Optional.empty(), Optional.empty(), by, why);
     }
   }

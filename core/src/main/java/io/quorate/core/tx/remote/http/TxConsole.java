@@ -51,7 +51,7 @@ public final class TxConsole {
     return router.handle(request);
   }
 
-  /** Decides who may retry, resolve, cancel and signal transactions. */
+  /** Decides who may act on transactions, for example retry, cancel or abandon them. */
   @FunctionalInterface
   public interface Authorizer {
     /**

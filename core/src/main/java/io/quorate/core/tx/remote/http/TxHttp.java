@@ -113,6 +113,14 @@ public final class TxHttp {
    * by} and {@code why}</td><td>Retries the parked branches that match all given filters</td></tr>
    * <tr><td>{@code POST cancel/ID} with {@code by} and {@code why}</td><td>Requests a rollback and
    * returns the transaction's new state. The request is logged</td></tr>
+   * <tr><td>{@code POST retry-search?tag=NAME=VALUE&definition=NAME&from=INSTANT&before=INSTANT}
+   * with {@code by} and {@code why}</td><td>Calls {@link Operator#retryAll}</td></tr>
+   * <tr><td>{@code POST move-timer/ID} with {@code branch}, {@code until}, {@code by} and {@code
+   * why}</td><td>Calls {@link Operator#moveTimer}</td></tr>
+   * <tr><td>{@code POST abandon/ID} with {@code by} and {@code why}</td><td>Calls {@link
+   * Operator#abandon}</td></tr>
+   * <tr><td>{@code GET inventory}</td><td>Returns the {@code versions} that have unfinished
+   * transactions, and whether each is {@code runnable} on this coordinator</td></tr>
    * <tr><td>{@code GET console/}</td><td>Serves a read-only {@link TxConsole}</td></tr>
    * </table>
    *

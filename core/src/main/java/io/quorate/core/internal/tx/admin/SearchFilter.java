@@ -1,4 +1,4 @@
-package io.quorate.core.tx.remote.http;
+package io.quorate.core.internal.tx.admin;
 
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.TxHead;
@@ -7,15 +7,17 @@ import io.quorate.core.tx.search.TxSummary;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 
-/** Converts the parameters of the console's search form to a query. */
-final class ConsoleFilter {
-  private ConsoleFilter() {}
+/** Converts the parameters of an operator's search to a query. */
+public final class SearchFilter {
+  private SearchFilter() {}
 
-  static TxQuery parse(RequestQuery parameters) {
+  /** Returns the query. Parameters that are not filters are ignored. */
+  public static TxQuery parse(Map<String, String> parameters) {
     TxQuery query = TxQuery.all();
-    for (var parameter : parameters.values().entrySet()) {
+    for (var parameter : parameters.entrySet()) {
       String name = parameter.getKey();
       String value = parameter.getValue();
       query =
@@ -39,7 +41,7 @@ final class ConsoleFilter {
   }
 
   /** Returns the value of {@code after} for the page that follows a result. */
-  static String cursor(TxSummary last) {
+  public static String cursor(TxSummary last) {
     return last.head().startedAt() + "=" + last.id();
   }
 
@@ -64,7 +66,8 @@ final class ConsoleFilter {
     return value.split("=", 2);
   }
 
-  private static Instant instant(String name, String value) {
+  /** Parses the value of a parameter that holds a time. */
+  public static Instant instant(String name, String value) {
     try {
       return Instant.parse(value);
     } catch (DateTimeParseException malformed) {
