@@ -49,6 +49,7 @@ final class ArchitectureTest {
           "io.quorate.saga.DurableStart",
           "io.quorate.saga.Signals",
           "io.quorate.saga.SignalRelay",
+          "io.quorate.saga.DeploymentCheck",
           "io.quorate.saga.ManualPort",
           "io.quorate.saga.MemoryLog");
 
