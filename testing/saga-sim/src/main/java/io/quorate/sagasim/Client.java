@@ -14,12 +14,16 @@ import io.quorate.saga.Step;
 import io.quorate.sagasim.log.SimDatabase;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Starts one saga, signals it and perhaps cancels it. It repeats requests with unknown results. */
+/**
+ * Starts one saga, signals it, and perhaps cancels it or moves its timers. It repeats requests with
+ * unknown results.
+ */
 final class Client {
   private final EventLoop events;
   private final Cluster cluster;
@@ -64,8 +68,12 @@ final class Client {
     checker.onStarted();
     if (replica.release.scenario.hasWaits()) {
       scheduleSignals("approval", 12_000);
+      scheduleSignals(Offer.STEP, 14_000);
       scheduleSignals("delivery", 22_000);
       scheduleSignals("feedback", 26_000);
+      while (events.random.chance(0.4)) {
+        cluster.request(events.millis(0, 20_000), this::moveTimer);
+      }
     }
     if (events.random.chance(0.2)) {
       cluster.request(events.millis(0, events.random.pick(List.of(1_000, 15_000))), this::cancel);
@@ -86,17 +94,35 @@ final class Client {
   private boolean signal(Replica replica, String base, String id) {
     int version = replica.release.version;
     boolean isFirstAttempt = !values.containsKey(id);
-    Payload value =
-        values.computeIfAbsent(id, text -> new Payload(events.random.between(1, version), text));
+    // Prefers the newest format, which an owner of an older release cannot decode.
+    int format = events.random.chance(0.8) ? version : events.random.between(1, version);
+    Payload value = values.computeIfAbsent(id, text -> new Payload(format, text));
     if (value.format() > version || (base.equals("feedback") && version == 1)) {
       return isFirstAttempt; // This release lacks the code that sends it.
     }
-    Step<Payload, Payload> step = replica.release.signalStep(base);
+    Release release = replica.release;
     SagaChecker.Signal signal = checker.newSignal(base, value);
+    return base.equals(Offer.STEP)
+        ? send(
+            replica,
+            signal,
+            release.offerStep(version),
+            release.offer.signal(value),
+            isFirstAttempt)
+        : send(replica, signal, release.signalStep(base), value, isFirstAttempt);
+  }
+
+  private <R> boolean send(
+      Replica replica,
+      SagaChecker.Signal signal,
+      Step<Payload, R> step,
+      R value,
+      boolean isFirstAttempt) {
     boolean isLocal = events.random.chance(0.5);
     boolean commits = !isLocal || !isFirstAttempt || events.random.chance(0.9);
     String name = replica.process.name;
-    events.note(name, isLocal ? "signal-tx" : "signal", tx + " " + step.name() + " " + value);
+    events.note(
+        name, isLocal ? "signal-tx" : "signal", tx + " " + step.name() + " " + signal.value());
     String refusal = commits ? "" : "rolled back";
     try {
       if (isLocal) {
@@ -115,8 +141,33 @@ final class Client {
     events.note(
         name,
         isAccepted ? Occurrence.SIGNAL_ACCEPTED : Occurrence.SIGNAL_REFUSED,
-        tx + " " + value + " " + refusal);
+        tx + " " + signal.value() + " " + refusal);
     checker.onSignalResult(signal, isAccepted);
+    return true;
+  }
+
+  /** Acts as an operator who shortens, extends or ends one of the current waits. */
+  private boolean moveTimer(Replica replica) {
+    List<String> waiting = checker.waitingSteps();
+    if (waiting.isEmpty()) {
+      return true;
+    }
+    String step = events.random.pick(waiting);
+    Instant until = events.world.now().minusSeconds(1).plus(events.millis(0, 10_000));
+    events.note(replica.process.name, "move-timer", tx + " " + step);
+    try {
+      replica.coordinator().operator().moveTimer(tx, step, until, "operator", "rescheduled");
+      checker.onTimerMoved(step, until);
+    } catch (RequestRefusedException notWaiting) {
+      events.note(replica.process.name, "not-moved", tx + " " + step);
+    } catch (IllegalArgumentException unknownId) {
+      return isLost(unknownId);
+    } catch (IllegalStateException failure) {
+      if (!String.valueOf(failure.getMessage()).contains("cannot be loaded")) {
+        throw failure;
+      }
+      return false; // Only another release can run the saga.
+    }
     return true;
   }
 

@@ -4,6 +4,9 @@ package io.quorate.sagasim;
 enum Invariant {
   ACCEPTED_SIGNAL,
   REFUSED_SIGNAL,
+  ONE_WINNER,
+  PARALLELISM,
+  ITEMS_COMPENSATED,
   AT_MOST_ONCE,
   ATOMICITY,
   STABLE_OUTCOME,

@@ -34,6 +34,7 @@ final class Participants {
 
   /** Makes a synchronous call, whose result has the caller's format. */
   Verdict call(BranchRef ref, int format) {
+    checkers.apply(ref.tx()).onCall(ref);
     if (fails(Occurrence.LATE_CALL, ref)) {
       events.after(events.millis(100, 8_000), () -> execute(ref, format));
       return new Verdict.Unknown("timeout");
@@ -99,7 +100,7 @@ final class Participants {
   }
 
   private Verdict act(BranchRef ref, int format, SagaChecker checker) {
-    if (events.random.chance(0.03)) {
+    if (events.random.chance(0.02)) {
       return new Verdict.No("declined");
     }
     checker.onEffect(ref.branch());

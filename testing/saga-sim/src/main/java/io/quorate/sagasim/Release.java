@@ -9,20 +9,25 @@ import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.Step;
 import io.quorate.saga.StepContext;
 import io.quorate.saga.Steps;
+import io.quorate.saga.Winner;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
  * One build of the application, with its versions of the order saga:
  *
  * <pre>
- *   items (a list) → charge (a request) and coupon → approval (a signal) → cooling (a timer)
+ *   items (a list) → charge (a request) and coupon → parcels (a computed, parallel list)
+ *     → approval (a signal with a computed timeout) and offer (a choice)
+ *     → cooling (a timer) and pickup (a timer until a date)
  *     → ship (the pivot) → delivery (a signal) → invoice → feedback (an optional signal)
  * </pre>
  *
- * <p>Version 2 adds the feedback and version 3 retires the coupon. Both convert the input, and
- * rename items, charge and approval, whose names end in the version.
+ * <p>Version 2 adds the feedback and version 3 retires the coupon and raises the parallelism. Both
+ * convert the input, and rename items, charge, parcels, approval and offer, whose names end in the
+ * version.
  */
 final class Release {
   /** How a release continues the sagas of earlier versions. */
@@ -35,14 +40,17 @@ final class Release {
 
   static final int NEWEST = 3;
   static final Duration COOLING = Duration.ofSeconds(3);
+  static final Duration PICKUP_AFTER_START = Duration.ofSeconds(10);
   static final Duration REPLY_TIMEOUT = Duration.ofSeconds(4);
   private static final Payload NO_FEEDBACK = new Payload(1, "none");
 
-  private static final List<String> RENAMED = List.of("items", "charge", "approval");
+  private static final List<String> RENAMED =
+      List.of("items", "charge", "parcels", "approval", Offer.STEP);
   private static final Retry RETRY =
       Retry.exponential(Duration.ofMillis(200), Duration.ofSeconds(2)).attempts(5);
 
   final int version;
+  final Offer offer;
 
   /** The registered definitions, newest first. */
   final List<SagaDefinition<Payload>> definitions = new ArrayList<>();
@@ -59,6 +67,7 @@ final class Release {
     this.scenario = scenario;
     this.participants = participants;
     codec = Payload.codec(version);
+    offer = new Offer(steps, codec);
     definitions.add(define(version));
     if (strategy == Strategy.KEEP_PREVIOUS && version > 1) {
       definitions.add(define(version - 1));
@@ -86,7 +95,26 @@ final class Release {
   }
 
   private Step<Payload, Payload> awaiting(String base, int of) {
-    return steps.await(name(base, of), codec, scenario.signalTimeout());
+    return base.equals("approval")
+        ? steps.awaitFor(
+            name(base, of), codec, (context, order) -> approvalTimeout(scenario, order.text()))
+        : steps.await(name(base, of), codec, scenario.signalTimeout());
+  }
+
+  Step<Payload, Winner> offerStep(int of) {
+    return offer.step(name(Offer.STEP, of), scenario);
+  }
+
+  static Duration approvalTimeout(Scenario scenario, String items) {
+    return scenario.signalTimeout().plusSeconds(items.length());
+  }
+
+  static int parcels(String items) {
+    return items.isEmpty() ? 0 : items.length() + 2;
+  }
+
+  static int parallelism(int sagaVersion) {
+    return sagaVersion < NEWEST ? 2 : 3;
   }
 
   /** Returns the items of an order, one for each letter of its input. */
@@ -118,8 +146,16 @@ final class Release {
             .forEach(
                 name("items", of), Release::items, compensatable(Step.on(String.class), "item"));
     saga = of < 3 ? saga.allOf(charge, compensatable(steps, "coupon")) : saga.then(charge);
-    saga.then(waitOrSkip(awaiting("approval", of)))
-        .then(waitOrSkip(steps.sleep("cooling", COOLING)))
+    Step<Payload, Void> pickup =
+        steps.sleepUntil(
+            "pickup", (context, order) -> context.branch().startedAt().plus(PICKUP_AFTER_START));
+    saga.forEachComputed(
+            name("parcels", of),
+            (context, order) ->
+                Collections.nCopies(parcels(order.text()), context.result(charge).text()),
+            compensatable(Step.on(String.class), "parcel").parallelism(parallelism(of)))
+        .allOf(waitOrSkip(awaiting("approval", of)), waitOrSkip(offerStep(of)))
+        .allOf(waitOrSkip(steps.sleep("cooling", COOLING)), waitOrSkip(pickup))
         .then(steps.pivotCall("ship", codec, this::call).retry(RETRY))
         .then(waitOrSkip(awaiting("delivery", of)))
         .then(steps.retriableCall("invoice", codec, this::call).retry(RETRY));
@@ -149,7 +185,7 @@ final class Release {
     Migration<Payload> migration =
         Migration.<Payload>from(from)
             .input(Payload.codec(from), Payload.codec(to), order -> new Payload(to, order.text()))
-            .keep("cooling", "ship", "delivery", "invoice");
+            .keep("cooling", "pickup", "ship", "delivery", "invoice");
     for (String base : RENAMED) {
       migration = migration.rename(name(base, from), name(base, to));
     }

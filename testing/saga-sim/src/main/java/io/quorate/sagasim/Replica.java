@@ -145,6 +145,12 @@ final class Replica implements Platform, DatabaseLink {
   public void onRequest(String statement) {
     transmit(statement, Occurrence.STATEMENT_LOST);
     onStatement.accept(this);
+    switch (statement) {
+      case "inventory" -> events.count(Occurrence.INVENTORY);
+      case "page" -> events.count(Occurrence.BACKLOG_PAGE);
+      case "send" -> events.count(Occurrence.INBOX_REQUEST);
+      default -> {}
+    }
   }
 
   @Override

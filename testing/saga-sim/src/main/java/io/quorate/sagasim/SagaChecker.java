@@ -1,14 +1,18 @@
 package io.quorate.sagasim;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.tx.console.Timeline;
 import io.quorate.core.internal.tx.console.Timeline.State;
 import io.quorate.core.internal.tx.console.TimelineEvent;
 import io.quorate.core.internal.tx.console.TimelineEvent.EventType;
+import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
+import io.quorate.saga.Durability;
 import io.quorate.saga.SagaTimeline;
 import io.quorate.sagasim.log.SimDatabase;
 import io.quorate.testkit.sim.SimWorld;
@@ -17,11 +21,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -52,6 +58,11 @@ final class SagaChecker {
 
   private final Set<String> effects = new TreeSet<>();
   private final Set<String> compensatedSteps = new TreeSet<>();
+
+  /** The items whose action or compensation was sent, whether or not it arrived. */
+  private final Set<String> begunItems = new TreeSet<>();
+
+  private final Set<String> undoingItems = new TreeSet<>();
 
   private Timeline timeline = EMPTY;
   private int losses;
@@ -104,6 +115,76 @@ final class SagaChecker {
     checkSignals();
   }
 
+  List<String> waitingSteps() {
+    return timeline.nodes().stream()
+        .filter(node -> node.state() == State.WAITING)
+        .map(Timeline.Node::name)
+        .toList();
+  }
+
+  /** A time in the past is recorded as the time of the request. */
+  void onTimerMoved(String step, Instant until) {
+    events.count(Occurrence.TIMER_MOVED);
+    require(
+        hasLostRecords()
+            || timeline.events().stream()
+                .filter(
+                    event ->
+                        Waits.setsEnd(event)
+                            && Release.baseName(event.step()).equals(Release.baseName(step)))
+                .map(event -> requireNonNull(event.until()))
+                .anyMatch(
+                    end ->
+                        end.equals(until)
+                            || (end.isAfter(until) && !end.isAfter(events.world.now()))),
+        Invariant.FULL_WAIT,
+        "the move of " + step + " was acknowledged, but is not in the log");
+  }
+
+  void onCall(BranchRef ref) {
+    String step = Release.baseName(ref.branch());
+    if (!step.contains("/") || hasLostRecords()) {
+      return;
+    }
+    if (ref.phase() == Phase.TRY) {
+      begunItems.add(step);
+      checkParallelism(
+          begunItems, Occurrence.PARALLEL_ACTIONS, event -> event.type() == EventType.DONE);
+      checkItemsCompensated();
+    } else if (scenario.durability() == Durability.EVERY_STEP) {
+      // Otherwise the log does not show in time which compensations have finished.
+      undoingItems.add(step);
+      checkParallelism(
+          undoingItems,
+          Occurrence.PARALLEL_COMPENSATIONS,
+          event -> event.type() == EventType.UNDONE || event.type() == EventType.PARKED);
+    }
+  }
+
+  private void checkParallelism(
+      Set<String> called, Occurrence atBound, Predicate<TimelineEvent> finishes) {
+    Set<String> open = new TreeSet<>(called);
+    open.removeIf(item -> !item.startsWith("parcels"));
+    timeline.events().stream()
+        .filter(finishes)
+        .forEach(event -> open.remove(Release.baseName(event.step())));
+    int bound = Release.parallelism(timeline.version());
+    require(open.size() <= bound, Invariant.PARALLELISM, open + " are in progress together");
+    countIf(open.size() == bound, atBound);
+  }
+
+  /** Unlike atomicity, this includes the calls that have not taken effect yet. */
+  private void checkItemsCompensated() {
+    if (timeline.course() == State.UNDONE && !hasLostRecords()) {
+      for (String item : begunItems) {
+        require(
+            compensatedSteps.contains(item) || find(EventType.REFUSED, item).findAny().isPresent(),
+            Invariant.ITEMS_COMPENSATED,
+            item + " has begun, but was not compensated");
+      }
+    }
+  }
+
   void onEffect(String branch) {
     require(
         hasLostRecords() || !baseNames(performed).contains(Release.baseName(branch)),
@@ -148,8 +229,10 @@ final class SagaChecker {
       TimelineEvent event = timeline.events().get(i);
       List<TimelineEvent> before = timeline.events().subList(0, i);
       events.note(writer.process.name, "commit", describe(event));
-      Waits.findEarly(event, before, scenario, events, writer)
+      Waits.findEarly(event, before, scenario, items, events, writer)
           .ifPresent(detail -> require(false, Invariant.FULL_WAIT, detail));
+      require(
+          !event.detail().contains("cannot be computed"), Invariant.NO_EXCEPTION, event.detail());
       if (event.type() == EventType.FAILED && event.detail().startsWith(Participants.BUSY)) {
         // A migration restores all attempts, so the same number can be used up again.
 
@@ -164,6 +247,7 @@ final class SagaChecker {
       }
     }
     checkSignals();
+    checkItemsCompensated();
     checkAtomicity();
   }
 
@@ -191,7 +275,35 @@ final class SagaChecker {
         .collect(Collectors.joining(" "));
   }
 
+  /** The log and the responses to the senders must name the same winner. */
+  private void checkChoice() {
+    Set<Payload> winners = new LinkedHashSet<>(valuesOf(Offer.STEP));
+    boolean hasExpired = find(EventType.TIMED_OUT, Offer.STEP).findAny().isPresent();
+    require(
+        hasExpired == winners.contains(Offer.EXPIRED)
+            && find(EventType.DONE, Offer.STEP).count() <= 1,
+        Invariant.ONE_WINNER,
+        "the choice has not ended exactly once, with " + winners);
+    for (Payload winner : winners) {
+      Predicate<Signal> isWinner = signal -> signal.value().equals(winner);
+      require(
+          winner.equals(Offer.EXPIRED)
+              || (sent.stream().anyMatch(isWinner) && refused.stream().noneMatch(isWinner)),
+          Invariant.ONE_WINNER,
+          winner + " has won, but was refused or never sent");
+    }
+    if (winners.stream().noneMatch(this::wasSentBeforeLoss)) {
+      accepted.keySet().stream()
+          .filter(signal -> signal.step().equals(Offer.STEP))
+          .forEach(signal -> winners.add(signal.value()));
+    }
+    require(winners.size() <= 1, Invariant.ONE_WINNER, winners + " have all won");
+  }
+
   private void checkSignals() {
+    if (scenario.hasWaits()) {
+      checkChoice();
+    }
     for (Signal signal : refused) {
       require(
           !valuesOf(signal.step()).contains(signal.value()),
@@ -234,8 +346,9 @@ final class SagaChecker {
       require(
           present.containsAll(List.of("charge", "ship", "invoice"))
               && (timeline.version() == Release.NEWEST || present.contains("coupon"))
-              && present.stream().filter(step -> step.startsWith("items")).count()
-                  == items.length(),
+              && present.stream().filter(step -> step.startsWith("items")).count() == items.length()
+              && present.stream().filter(step -> step.startsWith("parcels")).count()
+                  == Release.parcels(items),
           Invariant.ATOMICITY,
           "it is done, but has only the effects " + present);
     }
@@ -296,6 +409,8 @@ final class SagaChecker {
     countIf(timeline.reason().startsWith("cancelled"), Occurrence.CANCELLED);
     countIf(timeline.reason().startsWith("deadline"), Occurrence.DEADLINE_PASSED);
     countIf(find(EventType.TIMED_OUT).findAny().isPresent(), Occurrence.TIMED_OUT);
+    countIf(find(EventType.SIGNAL, Offer.STEP).findAny().isPresent(), Occurrence.SIGNAL_WON);
+    countIf(find(EventType.TIMED_OUT, Offer.STEP).findAny().isPresent(), Occurrence.TIMER_WON);
     countIf(find(EventType.MIGRATED).count() == 1, Occurrence.MIGRATED);
     countIf(find(EventType.MIGRATED).count() == 2, Occurrence.MIGRATED_TWICE);
   }
@@ -308,7 +423,8 @@ final class SagaChecker {
 
   private List<Payload> valuesOf(String step) {
     return Stream.concat(find(EventType.SIGNAL, step), find(EventType.DONE, step))
-        .map(event -> Payload.decode(event.payload()))
+        .map(TimelineEvent::payload)
+        .map(step.equals(Offer.STEP) ? Offer::decode : Payload::decode)
         .toList();
   }
 

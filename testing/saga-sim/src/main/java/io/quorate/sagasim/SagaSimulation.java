@@ -65,6 +65,7 @@ final class SagaSimulation {
 
   private void run() {
     events.note("cluster", "scenario", scenario.toString());
+    database.insertBacklog(scenario.backlog());
     cluster.start(scenario.replicas(), release(1));
     for (int i = 0; i < SAGAS; i++) {
       TxId tx = new TxId(ID_PREFIX + (char) ('a' + i));

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
  * The parameters of one seed. Each seed enables only some of the faults, because one kind of fault
  * can mask the consequences of another.
  *
+ * @param backlog the number of due sagas that no replica can run; 64 make the replicas read pages
  * @param lossRate the probability of each network fault, for each statement or message
  * @param signalTimeout may outlast all faults, so that a timeout cannot rescue a discarded signal
  */
@@ -19,6 +20,7 @@ record Scenario(
     Duration signalTimeout,
     Duration deadline,
     Duration evictAfter,
+    int backlog,
     double lossRate,
     List<Occurrence> faults) {
   /** The virtual time during which sagas start and faults occur. */
@@ -36,6 +38,7 @@ record Scenario(
         Duration.ofSeconds(random.pick(List.of(3, 8, 8, 20, 150))),
         Duration.ofSeconds(random.pick(List.of(12, 600, 600))),
         Duration.ofSeconds(random.pick(List.of(1, 1, 10))),
+        random.chance(0.15) ? random.between(62, 66) : 0,
         random.pick(List.of(0.0, 0.002, 0.01, 0.04)),
         Stream.of(Occurrence.CRASH, Occurrence.PAUSE, Occurrence.CLOCK_BEHIND, Occurrence.FAILOVER)
             .filter(fault -> random.chance(0.5))

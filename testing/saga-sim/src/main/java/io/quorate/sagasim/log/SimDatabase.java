@@ -3,6 +3,7 @@ package io.quorate.sagasim.log;
 import io.quorate.core.internal.tx.RewindDetector;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
+import io.quorate.core.tx.machine.ProtocolId;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.time.Instant;
@@ -58,6 +59,18 @@ public final class SimDatabase {
     return (Connection)
         Proxy.newProxyInstance(
             getClass().getClassLoader(), new Class<?>[] {Connection.class}, local);
+  }
+
+  /** Inserts due sagas of a definition that no replica has, without reporting their commits. */
+  public void insertBacklog(int sagas) {
+    byte[] body = new ProtocolId("saga", "removed", 1).encode();
+    Instant now = clock.instant();
+    for (int i = 0; i < sagas; i++) {
+      TxId tx = new TxId("removed-" + i);
+      var begin =
+          new LogRecord(tx, 0, LogRecord.Kind.BEGIN, LogRecord.Force.FORCED, now, Set.of(), body);
+      tables.append(0, 0, List.of(begin), now);
+    }
   }
 
   /** Stops replication, so that the next {@link #failOver} loses all commits from now on. */

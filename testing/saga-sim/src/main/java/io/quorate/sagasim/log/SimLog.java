@@ -309,7 +309,7 @@ public final class SimLog implements JoinableLog, SharedLog {
 
   @Override
   public LogSearch search() {
-    throw new UnsupportedOperationException("search is not simulated");
+    return new SimSearch(session);
   }
 
   @Override

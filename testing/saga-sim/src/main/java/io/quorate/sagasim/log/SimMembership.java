@@ -132,7 +132,7 @@ final class SimMembership implements Membership {
 
   @Override
   public DueScan dueScan() {
-    throw new UnsupportedOperationException("a scenario has too few sagas for a backlog");
+    return new SimDueScan(session);
   }
 
   @Override

@@ -3,10 +3,12 @@ package io.quorate.testkit.log;
 import static io.quorate.testkit.log.TestRecords.begin;
 import static io.quorate.testkit.log.TestRecords.due;
 import static io.quorate.testkit.log.TestRecords.step;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.internal.tx.CurrentVersion;
+import io.quorate.core.internal.tx.DueScan;
 import io.quorate.core.internal.tx.Membership;
 import io.quorate.core.internal.tx.Membership.Candidate;
 import io.quorate.core.internal.tx.Membership.Claim;
@@ -28,6 +30,7 @@ import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -118,6 +121,25 @@ abstract class SharedLogContract<L extends JoinableLog & SharedLog> {
     log.append(first.epoch(), List.of(begin(ID)));
     log.submit(due(begin(new TxId("enlisted")), log.now()));
     return first.poll(ALL).due();
+  }
+
+  @Test
+  void unowned_due_transactions_are_paged_from_either_end() throws Exception {
+    log.append(first.epoch(), List.of(begin(ID)));
+    Instant now = log.now();
+    for (String id : List.of("c", "a", "b")) {
+      log.submit(due(begin(new TxId(id)), now));
+    }
+    log.submit(due(begin(new TxId("later")), now.plus(LEASE)));
+    DueScan scan = second.dueScan();
+
+    DueScan.Page oldest = scan.from(DueScan.Position.FIRST, now, 2);
+    DueScan.Page rest = scan.from(requireNonNull(oldest.end()), now, 3);
+
+    assertThat(oldest.due().keySet()).map(DueScan.Position::tx).containsExactly("a", "b");
+    assertThat(rest.due().keySet()).map(DueScan.Position::tx).containsExactly("b", "c");
+    assertThat(rest.end()).isNull();
+    assertThat(scan.latest(now, 1).due().keySet()).map(DueScan.Position::tx).containsExactly("c");
   }
 
   @Test
