@@ -14,6 +14,7 @@ import io.quorate.benchmarks.overload.Scenario;
 import io.quorate.benchmarks.overload.ScenarioReport;
 import io.quorate.benchmarks.overload.ScenarioRun;
 import io.quorate.benchmarks.overload.TimeLine;
+import io.quorate.benchmarks.report.Conditions;
 import io.quorate.benchmarks.report.Machine;
 import io.quorate.benchmarks.report.Ratio;
 import io.quorate.benchmarks.report.Report;
@@ -22,18 +23,16 @@ import io.quorate.benchmarks.report.ReportTable;
 import io.quorate.benchmarks.run.Benchmark;
 import io.quorate.benchmarks.run.ClassPaths;
 import io.quorate.benchmarks.run.Forks;
-import io.quorate.benchmarks.run.MySqlDatabases;
 import io.quorate.benchmarks.run.PostgresServer;
+import io.quorate.benchmarks.run.Schedule;
 import io.quorate.benchmarks.run.SideBySide;
 import io.quorate.benchmarks.run.SubjectSpec;
-import io.quorate.benchmarks.run.TwoVersions;
 import io.quorate.benchmarks.safety.Finding;
 import io.quorate.benchmarks.safety.SafetyReport;
 import io.quorate.benchmarks.safety.SafetyRun;
 import io.quorate.benchmarks.safety.Trap;
 import io.quorate.benchmarks.subjects.GatewayNeeds;
 import io.quorate.benchmarks.subjects.GatewayProcess;
-import io.quorate.core.time.Ticker;
 import io.quorate.harness.MySql;
 import io.quorate.harness.ProcessGroup;
 import java.io.IOException;
@@ -44,14 +43,12 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The command {@code bench}. Exits with 0 when every subject has figures, with 1 when one failed,
@@ -62,6 +59,7 @@ public final class Bench {
   private static final int EXIT_FAILED = 1;
 
   private static final int ROUNDS = 5;
+  private static final int IDLE_WAIT_SECONDS = 60;
   private static final int KILLS = 20;
   private static final int KILLS_QUICK = 2;
 
@@ -105,6 +103,11 @@ public final class Bench {
       }
       case CommandLine.Pages() -> {
         ResultPages pages = new ResultPages(home);
+        List<String> objections = pages.objections();
+        if (!objections.isEmpty()) {
+          objections.forEach(why -> progress.println("bench pages: " + why));
+          yield false;
+        }
         List<Path> changed = new ArrayList<>(pages.renew());
         changed.addAll(pages.redraw());
         changed.forEach(page -> out.println("written: " + page));
@@ -142,112 +145,84 @@ public final class Bench {
         Path work = workDirectory("jmh");
         yield JmhRuns.run(pattern, quick, work, Machine.here(work), now());
       }
-      case CommandLine.Compare(Benchmark benchmark, boolean quick, Duration budget) ->
-          compare(benchmark, quick, budget);
+      case CommandLine.HotPaths(boolean quick) -> {
+        Path work = workDirectory("jmh");
+        double busy = awaitIdle(!quick);
+        yield JmhRuns.hotPaths(quick, work, Machine.here(work), now())
+            .under(new Conditions(busy, 0, false));
+      }
+      case CommandLine.Compare(Benchmark all, boolean quick, Selection selection) ->
+          compare(
+              selection.of(all),
+              quick,
+              selection,
+              all.equals(Gateways.BENCHMARK) && selection.loads().isEmpty());
       case CommandLine.Against(
-              Benchmark benchmark,
+              Benchmark all,
               boolean quick,
-              Duration budget,
+              Selection selection,
               List<Path> jars) ->
-          against(pairs(benchmark, jars), quick, budget);
-      case CommandLine.CountForces(Benchmark benchmark) ->
-          withForks(
-              benchmark,
-              (forks, work, server, machine) ->
-                  new ForceCount(forks, COUNT_FEW, COUNT_MANY, work, progress)
-                      .run(benchmark, machine, now(), server));
+          compare(
+              SagaReplicas.runnable(selection.against(all, jars), jars), quick, selection, false);
+      case CommandLine.CountForces(Benchmark all) ->
+          countForces(
+              all.only(
+                  each -> each.site() == SubjectSpec.Site.LOCAL && !each.equals(Catalog.CONTROL)));
     };
   }
 
-  private Report compare(Benchmark asked, boolean quick, Duration budget) throws Exception {
-    if (asked.equals(Catalog.MYSQL)) {
-      return compareOnMySql(quick, budget);
+  private Report compare(
+      Benchmark asked, boolean quick, Selection selection, boolean withGatewayNeeds)
+      throws Exception {
+    Benchmark benchmark = Gateways.runnable(asked, GatewayProcess::missingProgram);
+    if (MySql.Product.MYSQL.find().isEmpty()) {
+      benchmark =
+          benchmark.skipping(
+              each -> each.site() == SubjectSpec.Site.MYSQL, "MySQL is not installed");
     }
-    boolean isGateway = asked.equals(Gateways.BENCHMARK);
-    Benchmark benchmark = isGateway ? Gateways.runnable(GatewayProcess::missingProgram) : asked;
-    return withForks(
-        benchmark,
-        (forks, work, server, machine) -> {
-          SideBySide run = new SideBySide(forks, Ticker.system(), work, progress);
-          SideBySide.Measured measured =
-              run.run(
-                  benchmark,
-                  benchmark.schedule(quick).within(budget, benchmark.subjects().size()),
-                  server);
-          Report report = Report.of(benchmark, quick, machine, now(), measured);
-          return isGateway
-              ? GatewayNeeds.added(report, benchmark, measured.rounds(), work, progress)
-              : report;
-        });
-  }
-
-  private Report compareOnMySql(boolean quick, Duration budget) throws Exception {
-    Benchmark benchmark = Catalog.MYSQL;
+    benchmark.notEqual().stream()
+        .filter(note -> note.startsWith("Skipped"))
+        .forEach(progress::println);
+    if (benchmark.subjects().isEmpty()) {
+      throw new IOException("subjects: all skipped (expected: at least one that can run)");
+    }
+    if (benchmark.name().startsWith(Gateways.BENCHMARK.name())) {
+      GatewayProcess.build();
+    }
     Path work = workDirectory(benchmark.name());
-    Machine idle = Machine.here(work);
-    try (ProcessGroup processes = ProcessGroup.guarded();
-        MySql server = MySql.start(MySql.Product.MYSQL, work.resolve("mysql"))) {
-      var databases = new MySqlDatabases(server);
-      var run =
-          new SideBySide(
-              new Forks(new ClassPaths(home), processes), Ticker.system(), work, progress);
-      var measured =
-          run.run(
-              benchmark,
-              benchmark.schedule(quick).within(budget, benchmark.subjects().size()),
-              databases);
-      return Report.of(benchmark, quick, idle.with(databases.describe()), now(), measured);
-    }
-  }
-
-  private Benchmark pairs(Benchmark benchmark, List<Path> jars) throws IOException {
-    if (benchmark.equals(Gateways.BENCHMARK)) {
-      return TwoVersions.ofServers(Gateways.onClassPath(), jars);
-    }
-    return benchmark.equals(RaftGroups.BENCHMARK)
-        ? TwoVersions.ofProposals(benchmark, jars)
-        : TwoVersions.of(SagaReplicas.addTo(benchmark, jars, progress), jars);
-  }
-
-  private Report against(Benchmark pairs, boolean quick, Duration budget) throws Exception {
-    return withForks(
-        pairs,
-        (forks, work, server, machine) -> {
-          Path other = Files.createDirectories(work.resolve("other"));
-          try (PostgresServer second =
-              server == null ? null : PostgresServer.start(other.resolve("postgres"))) {
-            TwoVersions run =
-                new TwoVersions(
-                    forks,
-                    new TwoVersions.Place(work, server),
-                    new TwoVersions.Place(other, second),
-                    progress);
-            return Report.of(
-                pairs,
-                quick,
-                machine,
-                now(),
-                run.run(pairs, TwoVersions.within(pairs, quick, budget)));
-          }
-        });
-  }
-
-  private interface Run {
-    Report report(Forks forks, Path work, @Nullable PostgresServer server, Machine machine)
-        throws Exception;
-  }
-
-  private Report withForks(Benchmark benchmark, Run run) throws Exception {
-    Path work = workDirectory(benchmark.name());
+    Schedule schedule = selection.schedule(benchmark, quick);
+    double busy = awaitIdle(!quick && Catalog.named(benchmark.name()).isPresent());
+    Machine machine = Machine.here(work);
     try (ProcessGroup processes = ProcessGroup.guarded()) {
-      Forks forks = new Forks(new ClassPaths(home), processes);
-      if (benchmark.subjects().stream().noneMatch(SubjectSpec::database)) {
-        return run.report(forks, work, null, Machine.here(work));
+      SideBySide.Measured measured =
+          new SideBySide(new Forks(new ClassPaths(home), processes), work, progress)
+              .run(benchmark, schedule);
+      for (String service : measured.services()) {
+        machine = machine.with(service);
       }
-      Machine idle = Machine.here(work);
-      try (PostgresServer server = PostgresServer.start(work.resolve("postgres"))) {
-        return run.report(forks, work, server, idle.with(server.describe()));
-      }
+      Report report = Report.of(benchmark, quick, machine, now(), measured);
+      return (withGatewayNeeds ? GatewayNeeds.added(report, benchmark, work, progress) : report)
+          .under(new Conditions(busy, schedule.turns(), measured.compilationSettled()));
+    }
+  }
+
+  private double awaitIdle(boolean toPublish) throws IOException {
+    double busy = Conditions.awaitIdle(toPublish ? IDLE_WAIT_SECONDS : 1);
+    progress.printf("CPUs busy before the run: %.0f %%%n", busy);
+    return busy;
+  }
+
+  private Report countForces(Benchmark benchmark) throws Exception {
+    Path work = workDirectory(benchmark.name());
+    Machine machine = Machine.here(work);
+    boolean needsServer = benchmark.subjects().stream().anyMatch(SubjectSpec::database);
+    try (ProcessGroup processes = ProcessGroup.guarded();
+        PostgresServer server =
+            needsServer ? PostgresServer.start(work.resolve("postgres")) : null) {
+      return new ForceCount(
+              new Forks(new ClassPaths(home), processes), COUNT_FEW, COUNT_MANY, work, progress)
+          .run(
+              benchmark, server == null ? machine : machine.with(server.describe()), now(), server);
     }
   }
 
@@ -324,7 +299,7 @@ public final class Bench {
 
   private boolean publish(Report report) throws IOException {
     out.print(ReportTable.of(report));
-    Path file = ReportFile.write(home.resolve("results"), RaftGroups.publishable(report));
+    Path file = ReportFile.write(home.resolve("results"), report);
     out.printf("%nwritten to %s%n", file);
     return report.failures().isEmpty();
   }

@@ -5,13 +5,13 @@ import io.quorate.benchmarks.run.Benchmark;
 import io.quorate.benchmarks.run.Benchmark.Comparison;
 import io.quorate.benchmarks.run.Schedule;
 import io.quorate.benchmarks.run.SubjectSpec;
+import io.quorate.benchmarks.run.SubjectSpec.Site;
 import io.quorate.benchmarks.subjects.AutocommitFloor;
 import io.quorate.benchmarks.subjects.ForceEachAppend;
 import io.quorate.benchmarks.subjects.ForcePerFile;
 import io.quorate.benchmarks.subjects.QuorateSaga;
 import io.quorate.benchmarks.subjects.QuorateWal;
 import io.quorate.saga.Durability;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +29,13 @@ final class Catalog {
               "DBOS Transact 1.1.0-m6", "dbos", "io.quorate.benchmarks.peers.dbos.DbosWorkflow")
           .onPostgres();
 
+  private static final SubjectSpec SHARE = share("Quorate, share", Durability.EVERY_STEP);
+
+  /** A second process of the same subject, whose ratio shows the error of the method. */
+  static final SubjectSpec CONTROL = SHARE.named("Quorate, share, control");
+
+  private static final SubjectSpec SHARE_START =
+      share("Quorate, share, START_DURABLE", Durability.START_DURABLE).optional();
   private static final SubjectSpec JDBC_EACH = saga("JDBC log", Durability.EVERY_STEP).onPostgres();
   private static final SubjectSpec JDBC_START =
       saga("JDBC log", Durability.START_DURABLE).onPostgres();
@@ -40,8 +47,30 @@ final class Catalog {
           "saga",
           "sagas of three steps that do nothing, run to the end and durable",
           "sagas",
-          List.of(FLOOR, SEATA, DBOS, JDBC_EACH, JDBC_START, FILE_EACH, FILE_START),
           List.of(
+              FLOOR,
+              SEATA,
+              DBOS,
+              SHARE,
+              CONTROL,
+              SEATA.at(Site.DISTANT),
+              SHARE.at(Site.DISTANT),
+              SEATA.at(Site.MYSQL),
+              SHARE.at(Site.MYSQL),
+              SHARE_START,
+              JDBC_EACH,
+              JDBC_START,
+              FILE_EACH,
+              FILE_START),
+          List.of(
+              new Comparison(SHARE.name(), CONTROL.name()),
+              new Comparison(SHARE.name(), FLOOR.name()),
+              new Comparison(SHARE.name(), SEATA.name()).withCold(),
+              new Comparison(SHARE.name(), DBOS.name()),
+              new Comparison(SHARE.at(Site.DISTANT).name(), SEATA.at(Site.DISTANT).name()),
+              new Comparison(SHARE.at(Site.MYSQL).name(), SEATA.at(Site.MYSQL).name()),
+              new Comparison(SHARE.name(), JDBC_EACH.name()),
+              new Comparison(SHARE_START.name(), SHARE.name()),
               new Comparison(SEATA.name(), FLOOR.name()),
               new Comparison(DBOS.name(), FLOOR.name()),
               new Comparison(JDBC_EACH.name(), FLOOR.name()),
@@ -49,8 +78,7 @@ final class Catalog {
               new Comparison(JDBC_EACH.name(), DBOS.name()),
               new Comparison(JDBC_START.name(), JDBC_EACH.name()),
               new Comparison(FILE_START.name(), FILE_EACH.name())),
-          Schedule.SAGAS_FULL,
-          Schedule.TRANSACTIONS_QUICK,
+          Schedule.of(new Load.Cold(1000), Load.platform(1), Load.platform(16)),
           List.of(
               "The floor keeps one row of progress and nothing else: it cannot compensate, recover"
                   + " or return results. It bounds what four separate commits cost.",
@@ -62,15 +90,16 @@ final class Catalog {
               "DBOS and Quorate run steps on threads of their own, and hand the outcome to the"
                   + " caller; the floor and Seata work on the caller's thread.",
               "Quorate's file log keeps progress on the caller's own machine; all others keep it in"
-                  + " a PostgreSQL server, which answers over a socket and could be elsewhere.",
+                  + " a database server, which answers over a socket and could be elsewhere.",
               "Quorate with EVERY_STEP, the floor and DBOS fsync each step's result; Seata also"
                   + " fsyncs each step's beginning. Quorate with START_DURABLE fsyncs the beginning"
                   + " of a saga only: a crash may repeat its steps, so participants must know a"
                   + " repeated call by its key.",
-              "All that use PostgreSQL use the same server, each its own database, through the same"
-                  + " pool of at most 64 connections: of 256 callers, 192 wait for one. Quorate's"
-                  + " JDBC log writes through a single connection, and one commit serves many"
-                  + " sagas."));
+              "Subjects that are compared use the same server, each with its own database and a"
+                  + " pool of the same size. With Quorate, one commit serves many sagas.",
+              "share is a single replica with the JDBC log and EVERY_STEP; control is a second"
+                  + " process of it. 1 ms is PostgreSQL behind a relay that delays each request by"
+                  + " at least that long, on the same CPUs."));
 
   private static final SubjectSpec EACH =
       SubjectSpec.ours("floor: one file, an fsync each", ForceEachAppend.class, Map.of());
@@ -100,10 +129,11 @@ final class Catalog {
           "mysql",
           "sagas of three steps, with their log in the installed MySQL",
           "sagas",
-          List.of(SEATA, JDBC_EACH),
+          List.of(
+              SEATA.at(Site.MYSQL).named(SEATA.name()),
+              JDBC_EACH.at(Site.MYSQL).named(JDBC_EACH.name())),
           List.of(new Comparison(JDBC_EACH.name(), SEATA.name())),
-          onMySql(5),
-          onMySql(1),
+          Schedule.of(Load.platform(1), Load.platform(64)),
           List.of(
               "Seata runs its engine alone, without a transaction coordinator, and also fsyncs the"
                   + " beginning of each step."));
@@ -120,22 +150,20 @@ final class Catalog {
 
   private Catalog() {}
 
-  private static Schedule onMySql(int rounds) {
-    return new Schedule(
-        rounds,
-        List.of(Load.platform(1), Load.platform(64)),
-        Schedule.Turns.ROTATED,
-        Duration.ofSeconds(20),
-        Duration.ofSeconds(1),
-        Duration.ofSeconds(3),
-        Duration.ofMinutes(2).multipliedBy(rounds));
+  private static SubjectSpec share(String name, Durability durability) {
+    return SubjectSpec.ours(
+            name,
+            QuorateSaga.class,
+            Map.of(QuorateSaga.DURABILITY, durability.name(), QuorateSaga.SHARE, "true"))
+        .onPostgres();
   }
 
   private static SubjectSpec saga(String log, Durability durability) {
     return SubjectSpec.ours(
-        "Quorate, %s, %s".formatted(log, durability),
-        QuorateSaga.class,
-        Map.of(QuorateSaga.DURABILITY, durability.name()));
+            "Quorate, %s, %s".formatted(log, durability),
+            QuorateSaga.class,
+            Map.of(QuorateSaga.DURABILITY, durability.name()))
+        .optional();
   }
 
   static List<Benchmark> all() {

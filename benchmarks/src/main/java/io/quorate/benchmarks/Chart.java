@@ -16,8 +16,8 @@ import java.util.Locale;
  * @param metric the metric and its load, as in {@link Row#metric()}
  * @param group the prefix of the subjects to show, which is left out of the labels
  * @param title the English title, ending in the direction that is better
- * @param omitted parts of the names of subjects to leave out, because a file log is not compared
- *     with a log in PostgreSQL
+ * @param omitted parts of the names of subjects to leave out, because only equal storage is
+ *     compared
  */
 record Chart(
     String name, String result, String metric, String group, String title, List<String> omitted) {
@@ -29,23 +29,23 @@ record Chart(
           new Chart(
               "saga",
               "saga",
-              "throughput@64",
+              "throughput@16",
               "",
-              "Sagas per second on PostgreSQL, 64 callers" + HIGHER,
-              List.of("file log")),
+              "Sagas per second on PostgreSQL, 16 callers" + HIGHER,
+              List.of("file log", "control", "1 ms: ", "MySQL: ")),
           new Chart(
               "tcc",
               "tx",
-              "throughput@64",
+              "throughput@16",
               "TCC: ",
-              "Transactions per second, 64 callers" + HIGHER,
+              "Transactions per second, 16 callers" + HIGHER,
               List.of("file log")),
           new Chart(
               "twopc",
               "tx",
-              "throughput@64",
+              "throughput@16",
               "PostgreSQL: ",
-              "Transactions per second, 64 callers" + HIGHER,
+              "Transactions per second, 16 callers" + HIGHER,
               List.of("JDBC log", "log joined")),
           new Chart(
               "raft",
@@ -85,6 +85,12 @@ record Chart(
 
   /** Draws the chart from its result, with the best subject on top. */
   String svg(Report report, PageWords words) {
+    if (report.conditions() == null && metric.endsWith("@16")) {
+      // The chapters describe results from unpaired rounds at 64 callers.
+      return new Chart(
+              name, result, metric.replace("16", "64"), group, title.replace("16", "64"), omitted)
+          .svg(report, words);
+    }
     Comparator<Row> ascending = Comparator.comparingDouble(Row::value);
     List<Row> rows =
         report.rows().stream()

@@ -2,6 +2,7 @@ package io.quorate.benchmarks;
 
 import io.quorate.benchmarks.discovery.DiscoveryReport;
 import io.quorate.benchmarks.jmh.JmhRuns;
+import io.quorate.benchmarks.kit.Load;
 import io.quorate.benchmarks.overload.ScenarioReport;
 import io.quorate.benchmarks.run.Benchmark;
 import io.quorate.core.internal.cli.Usage;
@@ -52,6 +53,15 @@ sealed interface CommandLine {
     @Option(names = "--minutes")
     @Nullable Long minutes;
 
+    @Option(names = "--subjects")
+    @Nullable String subjects;
+
+    @Option(names = "--loads")
+    @Nullable String loads;
+
+    @Option(names = "--turns")
+    @Nullable Long turns;
+
     @Option(names = "--against")
     List<String> against = new ArrayList<>();
   }
@@ -70,15 +80,11 @@ sealed interface CommandLine {
   /** What ends in figures. */
   sealed interface Measurement extends Order {}
 
-  /**
-   * Run subjects side by side.
-   *
-   * @param budget no round begins that would probably end later than this; the first always does
-   */
-  record Compare(Benchmark benchmark, boolean quick, Duration budget) implements Measurement {}
+  /** Run subjects side by side. */
+  record Compare(Benchmark benchmark, boolean quick, Selection selection) implements Measurement {}
 
   /** Run Quorate's subjects beside themselves with the jars of another version. */
-  record Against(Benchmark benchmark, boolean quick, Duration budget, List<Path> jars)
+  record Against(Benchmark benchmark, boolean quick, Selection selection, List<Path> jars)
       implements Measurement {
     /** The benchmarks whose subjects can run with other jars. */
     private static final List<String> NAMES = List.of("saga", "tx", "wal", "raft", "gateway");
@@ -99,8 +105,12 @@ sealed interface CommandLine {
       if (jars.isEmpty()) {
         throw new IllegalArgumentException(wrong);
       }
+      var unused = compare.selection().against(compare.benchmark(), jars);
       return new Against(
-          compare.benchmark(), compare.quick(), compare.budget(), jars.stream().sorted().toList());
+          compare.benchmark(),
+          compare.quick(),
+          compare.selection(),
+          jars.stream().sorted().toList());
     }
   }
 
@@ -115,6 +125,9 @@ sealed interface CommandLine {
   record Jmh(String pattern, boolean quick) implements Measurement {
     static final String NAME = "jmh";
   }
+
+  /** Run JMH for the published table of hot paths. */
+  record HotPaths(boolean quick) implements Measurement {}
 
   /** Inject faults while money is transferred, and check that each transfer stays atomic. */
   record Safety() implements Order {
@@ -178,13 +191,14 @@ sealed interface CommandLine {
       }
       return new Pages();
     }
+    Selection selection = selection(flags, budget);
     if (names.equals(List.of(Resilience.NAME)) && !countForces && budget == null) {
       return new Resilience(quick, pictures);
     }
     if (pictures) {
       throw new IllegalArgumentException(PICTURES + ": with " + names + " (expected: resilience)");
     }
-    Order order = order(names, quick, countForces, budget);
+    Order order = order(names, quick, countForces, selection);
     if (budget != null && !(order instanceof Compare)) {
       throw new IllegalArgumentException(
           MINUTES
@@ -194,8 +208,28 @@ sealed interface CommandLine {
     return order;
   }
 
+  private static Selection selection(Flags flags, @Nullable Duration budget) {
+    boolean inTurns =
+        !flags.countForces
+            && Catalog.named(flags.names.getFirst().toLowerCase(Locale.ROOT)).isPresent();
+    if (!inTurns && (flags.subjects != null || flags.loads != null || flags.turns != null)) {
+      throw new IllegalArgumentException(
+          "--subjects, --loads, --turns: with %s (expected: a benchmark that runs in turns)"
+              .formatted(flags.countForces ? COUNT_FORCES : flags.names.getFirst()));
+    }
+    return new Selection(
+        flags.subjects,
+        flags.loads == null
+            ? List.of()
+            : Stream.of(flags.loads.split(",", -1)).map(Load::parse).distinct().toList(),
+        flags.turns == null
+            ? null
+            : Math.toIntExact(Picocli.within("--turns", flags.turns, 1, 9999)),
+        budget);
+  }
+
   private static Order order(
-      List<String> names, boolean quick, boolean countForces, @Nullable Duration budget) {
+      List<String> names, boolean quick, boolean countForces, Selection selection) {
     boolean jmh = names.getFirst().equals(Jmh.NAME);
     int namesMax = jmh ? 2 : 1;
     if (names.size() > namesMax) {
@@ -215,12 +249,12 @@ sealed interface CommandLine {
       }
       return new Safety();
     }
-    if (name.equals(Failover.NAME)) {
+    if (name.equals(Failover.NAME) || name.equals(JmhRuns.HOT_PATHS)) {
       if (countForces) {
         throw new IllegalArgumentException(
-            COUNT_FORCES + ": with " + Failover.NAME + " (expected: a benchmark)");
+            COUNT_FORCES + ": with " + name + " (expected: a benchmark)");
       }
-      return new Failover(quick);
+      return name.equals(Failover.NAME) ? new Failover(quick) : new HotPaths(quick);
     }
     if (name.equals(Discovery.NAME)) {
       if (countForces) {
@@ -238,10 +272,8 @@ sealed interface CommandLine {
       throw new IllegalArgumentException(
           "--count-forces: with mysql (expected: another benchmark)");
     }
-    return countForces
-        ? new CountForces(benchmark)
-        : new Compare(
-            benchmark, quick, budget == null ? benchmark.schedule(quick).budget() : budget);
+    var unused = selection.of(benchmark); // Rejects a wrong selection before anything starts.
+    return countForces ? new CountForces(benchmark) : new Compare(benchmark, quick, selection);
   }
 
   private static IllegalArgumentException unknown(String name) {
@@ -254,7 +286,13 @@ sealed interface CommandLine {
     return Stream.concat(
             Catalog.all().stream().map(Benchmark::name),
             Stream.of(
-                Discovery.NAME, Resilience.NAME, Safety.NAME, Failover.NAME, Jmh.NAME, Pages.NAME))
+                Discovery.NAME,
+                Resilience.NAME,
+                Safety.NAME,
+                Failover.NAME,
+                Jmh.NAME,
+                JmhRuns.HOT_PATHS,
+                Pages.NAME))
         .toList();
   }
 }

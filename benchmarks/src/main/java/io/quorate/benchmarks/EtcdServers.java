@@ -8,7 +8,6 @@ import io.quorate.benchmarks.run.SubjectSpec;
 import io.quorate.benchmarks.subjects.EtcdRequests;
 import io.quorate.benchmarks.subjects.EtcdRequests.Operation;
 import io.quorate.benchmarks.subjects.EtcdRequests.Server;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -23,9 +22,6 @@ final class EtcdServers {
   private static final SubjectSpec PEER_GETS =
       subject("gets: etcd, installed", Server.ETCD, Operation.GET);
 
-  private static final List<Load> LOADS =
-      List.of(Load.platform(1), Load.virtual(64), Load.virtual(256));
-
   static final Benchmark BENCHMARK =
       new Benchmark(
           "etcd",
@@ -35,25 +31,8 @@ final class EtcdServers {
           List.of(
               new Comparison(PUTS.name(), PEER_PUTS.name()),
               new Comparison(GETS.name(), PEER_GETS.name())),
-          new Schedule(
-              5,
-              LOADS,
-              Schedule.Turns.SHUFFLED,
-              Duration.ofSeconds(1),
-              Duration.ofMillis(500),
-              Duration.ofSeconds(2),
-              Duration.ofMinutes(25)),
-          new Schedule(
-              2,
-              LOADS,
-              Schedule.Turns.SHUFFLED,
-              Duration.ofSeconds(1),
-              Duration.ofMillis(400),
-              Duration.ofMillis(800),
-              Duration.ofSeconds(120)),
+          Schedule.of(Load.platform(1), Load.virtual(64), Load.virtual(256)),
           List.of(
-              "All nodes answer requests for 20 s before they are measured; ours go on until their"
-                  + " JIT compilers rest, for 60 s at most.",
               "All nodes and the clients share one machine and its disk. CPU is that of the three"
                   + " nodes and the clients together.",
               "etcd stores its keys in a file besides its log; ours keeps them in memory, and"

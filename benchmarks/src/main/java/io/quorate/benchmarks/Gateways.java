@@ -1,7 +1,5 @@
 package io.quorate.benchmarks;
 
-import static java.util.Objects.requireNonNull;
-
 import io.quorate.benchmarks.kit.Load;
 import io.quorate.benchmarks.run.Benchmark;
 import io.quorate.benchmarks.run.Benchmark.Comparison;
@@ -11,8 +9,6 @@ import io.quorate.benchmarks.run.SubjectSpec;
 import io.quorate.benchmarks.subjects.GatewayProcess;
 import io.quorate.benchmarks.subjects.GatewayRequests;
 import io.quorate.benchmarks.subjects.GatewayRequests.Protocol;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,8 +45,6 @@ final class Gateways {
   private static final SubjectSpec HTTP_SPRING =
       subject("HTTP: Spring Cloud Gateway 4.3.5", GatewayProcess.SPRING, Protocol.HTTP);
 
-  private static final List<Load> LOADS = List.of(Load.platform(1), Load.virtual(64));
-
   static final Benchmark BENCHMARK =
       new Benchmark(
           "gateway",
@@ -58,16 +52,16 @@ final class Gateways {
           "calls",
           List.of(
               GRPC,
-              BARE,
+              BARE.optional(),
               NGINX,
               HAPROXY,
               JSON,
-              JSON_HTTP_2,
+              JSON_HTTP_2.optional(),
               VERTX,
-              ARMERIA,
+              ARMERIA.optional(),
               ORDER,
               ORDER_VERTX,
-              ORDER_ARMERIA,
+              ORDER_ARMERIA.optional(),
               HTTP,
               HTTP_NGINX,
               HTTP_SPRING),
@@ -83,22 +77,7 @@ final class Gateways {
               new Comparison(ORDER.name(), ORDER_ARMERIA.name(), Figure.SERVER_CPU),
               new Comparison(HTTP.name(), HTTP_NGINX.name(), Figure.SERVER_CPU),
               new Comparison(HTTP.name(), HTTP_SPRING.name(), Figure.SERVER_CPU)),
-          new Schedule(
-              5,
-              LOADS,
-              Schedule.Turns.SHUFFLED,
-              Duration.ofSeconds(1),
-              Duration.ofMillis(500),
-              Duration.ofSeconds(4),
-              Duration.ofMinutes(80)),
-          new Schedule(
-              1,
-              LOADS,
-              Schedule.Turns.SHUFFLED,
-              Duration.ofSeconds(1),
-              Duration.ofMillis(400),
-              Duration.ofSeconds(2),
-              Duration.ofSeconds(120)),
+          Schedule.of(Load.platform(1), Load.virtual(64)),
           List.of(
               "serverCpu is the gateway's alone; cpu adds the client and the service behind it,"
                   + " which share a process.",
@@ -118,9 +97,7 @@ final class Gateways {
                   + " each time, streams after 100 messages on each of 1,000 open streams. Those in"
                   + " Java have a heap of 256 MiB there.",
               "JSON comes over HTTP/1.1, a connection for each caller, unless HTTP/2 is named: then"
-                  + " all share one, as with gRPC.",
-              "All others answer calls for 20 s before they are measured; those in Java for 40 s,"
-                  + " and on until their JIT compilers rest, 90 s at most."));
+                  + " all share one, as with gRPC."));
 
   private Gateways() {}
 
@@ -129,38 +106,22 @@ final class Gateways {
    *
    * @param missing returns the name of the program that a gateway lacks
    */
-  static Benchmark runnable(Function<GatewayProcess, Optional<String>> missing) {
-    List<SubjectSpec> subjects = new ArrayList<>();
-    List<Comparison> comparisons = new ArrayList<>(BENCHMARK.comparisons());
-    List<String> notes = new ArrayList<>(BENCHMARK.notEqual());
-    for (SubjectSpec subject : BENCHMARK.subjects()) {
-      String name = subject.name();
+  static Benchmark runnable(
+      Benchmark benchmark, Function<GatewayProcess, Optional<String>> missing) {
+    Benchmark rest = benchmark;
+    for (SubjectSpec subject : benchmark.subjects()) {
       Optional<String> program =
-          missing.apply(
-              GatewayProcess.valueOf(
-                  requireNonNull(subject.options().get(GatewayRequests.GATEWAY))));
-      if (program.isEmpty()) {
-        subjects.add(subject);
-      } else {
-        comparisons.removeIf(each -> each.subject().equals(name) || each.baseline().equals(name));
-        notes.add("Skipped \"%s\", because %s is not installed.".formatted(name, program.get()));
+          Optional.ofNullable(subject.options().get(GatewayRequests.GATEWAY))
+              .map(GatewayProcess::valueOf)
+              .flatMap(missing);
+      if (program.isPresent()) {
+        rest = rest.skipping(subject::equals, program.get() + " is not installed");
       }
     }
-    return new Benchmark(
-        BENCHMARK.name(),
-        BENCHMARK.title(),
-        BENCHMARK.unit(),
-        subjects,
-        comparisons,
-        BENCHMARK.full(),
-        BENCHMARK.quick(),
-        notes);
+    return rest;
   }
 
-  /**
-   * Returns Quorate's gateway for each protocol, started from the class path so that other jars
-   * apply.
-   */
+  /** Returns Quorate's gateways, started from the class path so that other jars apply. */
   static Benchmark onClassPath() {
     return new Benchmark(
         BENCHMARK.name(),
@@ -171,8 +132,7 @@ final class Gateways {
             subject(GRPC.name(), GatewayProcess.QUORATE_CLASS_PATH, Protocol.GRPC),
             subject(HTTP.name(), GatewayProcess.QUORATE_HTTP_CLASS_PATH, Protocol.HTTP)),
         List.of(),
-        BENCHMARK.full(),
-        BENCHMARK.quick(),
+        BENCHMARK.schedule(),
         List.of());
   }
 

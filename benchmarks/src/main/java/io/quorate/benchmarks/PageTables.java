@@ -1,6 +1,7 @@
 package io.quorate.benchmarks;
 
 import io.quorate.benchmarks.failover.FailoverReport;
+import io.quorate.benchmarks.report.Interval;
 import io.quorate.benchmarks.report.Ratio;
 import io.quorate.benchmarks.report.Report;
 import io.quorate.benchmarks.report.Row;
@@ -50,9 +51,10 @@ final class PageTables {
 
   /**
    * Figures of all subjects. A column is a load, or a metric if only one load is asked for of
-   * several metrics.
+   * several metrics. Loads that the result lacks are left out.
    */
-  List<String> figures(List<String> metrics, List<String> loads) {
+  List<String> figures(List<String> metrics, List<String> asked) {
+    List<String> loads = asked.stream().filter(this::measured).toList();
     if (metrics.equals(List.of(RATIO))) {
       return ratios(loads);
     }
@@ -60,6 +62,13 @@ final class PageTables {
         metrics.size() > 1 && loads.size() == 1
             ? byMetric(metrics, loads.getFirst())
             : byLoad(metrics, loads));
+  }
+
+  private boolean measured(String load) {
+    String ending = load.contains("@") ? load : "@" + load;
+    return Stream.concat(
+            report.rows().stream().map(Row::metric), report.ratios().stream().map(Ratio::name))
+        .anyMatch(name -> name.endsWith(ending));
   }
 
   private List<List<String>> byMetric(List<String> metrics, String load) {
@@ -188,6 +197,11 @@ final class PageTables {
   }
 
   private String spread(Ratio ratio) {
+    Interval interval = ratio.interval();
+    if (interval != null) {
+      return "%s [%s, %s]"
+          .formatted(figure(ratio.value()), figure(interval.low()), figure(interval.high()));
+    }
     if (report.rounds() == 1) {
       return figure(ratio.value());
     }

@@ -1,6 +1,6 @@
 package io.quorate.benchmarks;
 
-import io.quorate.benchmarks.report.Report;
+import io.quorate.benchmarks.kit.Load;
 import io.quorate.benchmarks.run.Benchmark;
 import io.quorate.benchmarks.run.Benchmark.Comparison;
 import io.quorate.benchmarks.run.Schedule;
@@ -8,19 +8,21 @@ import io.quorate.benchmarks.run.SubjectSpec;
 import io.quorate.benchmarks.subjects.QuorateRaft;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
- * The benchmark {@code raft}. The driver does not keep the stated number of proposals in flight in
- * Ratis, so Ratis takes part in no ratio and its figures are only printed, never published.
+ * The benchmark {@code raft}. Peers run in several variants, because the best depends on the load.
  */
 final class RaftGroups {
   private static final SubjectSpec OURS =
       SubjectSpec.ours("Quorate raft", QuorateRaft.class, Map.of());
-  private static final SubjectSpec JRAFT =
-      SubjectSpec.peer("JRaft 1.4.1", "jraft", "io.quorate.benchmarks.peers.jraft.JRaftGroup");
-  private static final SubjectSpec RATIS =
-      SubjectSpec.peer(
-          "Ratis 3.3.0, load not reached", "ratis", "io.quorate.benchmarks.peers.ratis.RatisGroup");
+  private static final List<SubjectSpec> PEERS =
+      List.of(
+          jraft("", 32),
+          jraft(", applyBatch 8", 8),
+          jraft(", applyBatch 128", 128),
+          ratis(0),
+          ratis(1));
   private static final SubjectSpec MICRORAFT =
       SubjectSpec.peer(
           "MicroRaft 0.7, no disk, no network",
@@ -41,11 +43,10 @@ final class RaftGroups {
               + " Ratis do so by default.",
           "JRaft writes its log through RocksDB, each write synchronous. It checks no checksum of"
               + " log entries by default; RocksDB keeps its own for its blocks and its log.",
-          "The driver does not reach the stated number of proposals in flight with Ratis. Its"
-              + " figures are not comparable with the others, and the result file omits them.",
-          "Ratis does not run with its defaults: an fsync follows when the queue is empty rather"
-              + " than after every 128 entries, and a leader writes no entries about the commit"
-              + " index. Its cache of replies for retries stays on; the others have none.",
+          "Ratis does not run with its defaults: force.sync.num is 4096, log metadata and"
+              + " append-entries.compose are off, and wait is its appender's wait-time.min.",
+          "Ratis gets a submitter thread for each concurrent request. Its retry cache stays on, and"
+              + " replies are acknowledged as its client does; the others have no such cache.",
           "MicroRaft has no network here: a message is an object that the receiver is handed. All"
               + " others write and read bytes and send them over loopback TCP.",
           "MicroRaft keeps its log in memory and loses it in a crash: it shows what a protocol"
@@ -58,18 +59,28 @@ final class RaftGroups {
           "raft",
           "proposals to the leader of three Raft nodes, each committed and counted",
           "commits",
-          List.of(OURS, JRAFT, RATIS, MICRORAFT),
-          List.of(
-              new Comparison(OURS.name(), JRAFT.name()),
-              new Comparison(OURS.name(), MICRORAFT.name())),
-          Schedule.PROPOSALS_FULL,
-          Schedule.PROPOSALS_QUICK,
+          Stream.of(List.of(OURS), PEERS, List.of(MICRORAFT.optional()))
+              .flatMap(List::stream)
+              .toList(),
+          PEERS.stream().map(peer -> new Comparison(OURS.name(), peer.name())).toList(),
+          Schedule.of(Load.window(1, 16), Load.window(64, 16), Load.window(64, 1024)),
           NOT_EQUAL);
 
   private RaftGroups() {}
 
-  /** Returns the part of a report that goes into the result file, the pages and the charts. */
-  static Report publishable(Report report) {
-    return report.without(RATIS.name());
+  private static SubjectSpec jraft(String variant, int applyBatch) {
+    return SubjectSpec.peer(
+        "JRaft 1.4.1" + variant,
+        "jraft",
+        "io.quorate.benchmarks.peers.jraft.JRaftGroup",
+        Map.of("applyBatch", Integer.toString(applyBatch)));
+  }
+
+  private static SubjectSpec ratis(int waitMillis) {
+    return SubjectSpec.peer(
+        "Ratis 3.3.0, wait " + waitMillis + " ms",
+        "ratis",
+        "io.quorate.benchmarks.peers.ratis.RatisGroup",
+        Map.of("waitMillis", Integer.toString(waitMillis)));
   }
 }

@@ -1,9 +1,12 @@
 package io.quorate.benchmarks;
 
 import io.quorate.benchmarks.failover.FailoverReport;
+import io.quorate.benchmarks.jmh.JmhRuns;
+import io.quorate.benchmarks.report.Conditions;
 import io.quorate.benchmarks.report.Machine;
 import io.quorate.benchmarks.report.Report;
 import io.quorate.benchmarks.report.ReportFile;
+import io.quorate.benchmarks.run.Benchmark;
 import io.quorate.benchmarks.safety.SafetyReport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,6 +22,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The measured figures in this module's pages. A page has no figure of its own: a comment names
@@ -39,6 +43,9 @@ final class ResultPages {
   private static final Pattern BLOCK =
       Pattern.compile("(?m)^(<!-- figures:(\\S+) ([^|\\n]+?)(?: \\| (.+))? -->\\n)(?:.+\\n)*");
 
+  /** Older results have no conditions. They are labeled as such until a new run replaces them. */
+  private static final Instant PAIRED_SINCE = Instant.parse("2026-12-30T00:00:00Z");
+
   private final Path home;
 
   /**
@@ -55,6 +62,28 @@ final class ResultPages {
         .map(home::resolve)
         .filter(Files::exists)
         .toList();
+  }
+
+  /** Returns the reasons against publishing the stored results, each with its file name. */
+  List<String> objections() {
+    List<String> found = new ArrayList<>();
+    for (String name :
+        Stream.concat(Catalog.all().stream().map(Benchmark::name), Stream.of(JmhRuns.HOT_PATHS))
+            .filter(this::exists)
+            .toList()) {
+      Report report = report(name);
+      Conditions conditions = report.conditions();
+      if (conditions != null) {
+        conditions.objections(report).forEach(why -> found.add(name + ".json: " + why));
+      } else if (report.date().isAfter(PAIRED_SINCE)) {
+        found.add(name + ".json: conditions: missing (expected: a run in paired turns)");
+      }
+    }
+    return found;
+  }
+
+  private boolean exists(String name) {
+    return Files.exists(home.resolve("results").resolve(name + ".json"));
   }
 
   /**
@@ -123,6 +152,10 @@ final class ResultPages {
   private String block(MatchResult block, PageWords words) {
     String name = block.group(2);
     List<String> asked = List.of(block.group(3).split(" "));
+    if (name.equals(JmhRuns.HOT_PATHS) && !exists(name)) {
+      return block.group(1)
+          + (asked.contains("machine") ? words.translated("No result is stored yet.") + "\n" : "");
+    }
     List<String> lines =
         switch (asked.getFirst()) {
           case "machine" -> List.of(machine(name, words));
@@ -142,7 +175,7 @@ final class ResultPages {
   }
 
   private Report report(String name) {
-    return RaftGroups.publishable(read(name, Report.class));
+    return read(name, Report.class);
   }
 
   private <T extends Record> T read(String name, Class<T> type) {
@@ -154,7 +187,7 @@ final class ResultPages {
   }
 
   /** What all results have. */
-  private record Origin(Machine machine, Instant date) {}
+  private record Origin(Machine machine, Instant date, @Nullable Conditions conditions) {}
 
   /** Command, day and machine in one line; the file has the rest. */
   private String machine(String name, PageWords words) {
@@ -168,7 +201,18 @@ final class ResultPages {
     facts.add(machine.fs());
     facts.add(machine.jdk());
     machine.services().forEach(service -> facts.add(service.replaceAll(",.*", "")));
-    facts.add("load before " + PageTables.figure(machine.loadBefore()));
+    Conditions conditions = origin.conditions();
+    if (conditions == null) {
+      facts.add("load before " + PageTables.figure(machine.loadBefore()));
+      if (Catalog.named(name).isPresent()) {
+        facts.add("**unpaired rounds**");
+      }
+    } else {
+      facts.add("CPU busy before " + Math.round(conditions.busyPercent()) + " %");
+      if (conditions.turns() > 0) {
+        facts.add(conditions.turns() + " paired turns");
+      }
+    }
     facts.add("[`%s.json`](results/%s.json)".formatted(name, name));
     return words.translated(String.join(" · ", facts));
   }

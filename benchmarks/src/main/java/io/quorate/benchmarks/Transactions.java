@@ -1,5 +1,6 @@
 package io.quorate.benchmarks;
 
+import io.quorate.benchmarks.kit.Load;
 import io.quorate.benchmarks.run.Benchmark;
 import io.quorate.benchmarks.run.Benchmark.Comparison;
 import io.quorate.benchmarks.run.Schedule;
@@ -44,6 +45,7 @@ final class Transactions {
   private static final List<SubjectSpec> TRANSFER_OURS =
       Stream.of(QuorateTransfers.Log.values())
           .map(log -> ours("PostgreSQL: Quorate, " + log.inWords(), log).onTwoDatabases())
+          .map(each -> each.name().endsWith("file log") ? each : each.optional())
           .toList();
 
   /** What remains is the databases themselves. */
@@ -65,7 +67,7 @@ final class Transactions {
       List.of(
           tcc("file log", "FILE", "CODE"),
           tcc("JDBC log", "JDBC", "CODE"),
-          tcc("file log, steps in SQL", "FILE", "SQL"));
+          tcc("file log, steps in SQL", "FILE", "SQL").optional());
 
   private static final List<SubjectSpec> TCC_PEERS =
       List.of(
@@ -103,11 +105,11 @@ final class Transactions {
               + " has their list, and not once all have committed: a promise that the peers do not"
               + " make.",
           "Atomikos, Bitronix and Quorate bring a pool or take HikariCP; Narayana runs with"
-              + " Agroal, as in Quarkus. All pools have at most 64 connections to each database: of"
-              + " 256 callers, 192 wait for one.",
+              + " Agroal, as in Quarkus. All pools have at most 64 connections to each database.",
           "There is no TCC coordinator for the JVM that runs without a server or a framework. What"
-              + " stands in for one is dtm's protocol: the same commits in the same order, without"
-              + " its network calls, its recovery and its cancels, which favours it.",
+              + " stands in for one is dtm's protocol: the same 11 commits and 42 database round"
+              + " trips, on narrower tables and without its HTTP calls, which favours it.",
+          "dtm logs to PostgreSQL, so only the ratio of Quorate's JDBC log compares equal storage.",
           "Quorate's participants run code between the statements of a step, as dtm's do. With"
               + " steps in SQL there is none: row, work and COMMIT go to the database as one"
               + " message, which dtm's barrier has nothing like.",
@@ -120,9 +122,9 @@ final class Transactions {
           "transactions of two participants, committed in both and durable",
           "transactions",
           Stream.of(
-                  IDLE_OURS,
-                  IDLE_PEERS,
-                  List.of(BY_HAND),
+                  IDLE_OURS.stream().map(SubjectSpec::optional).toList(),
+                  IDLE_PEERS.stream().map(SubjectSpec::optional).toList(),
+                  List.of(BY_HAND.optional()),
                   TRANSFER_OURS,
                   TRANSFER_PEERS,
                   TCC_OURS,
@@ -130,14 +132,13 @@ final class Transactions {
               .flatMap(List::stream)
               .toList(),
           Stream.of(
-                  comparisons(fileLog(IDLE_OURS, true), IDLE_PEERS),
+                  comparisons(fileLog(IDLE_OURS), IDLE_PEERS),
                   comparisons(List.of(BY_HAND), TRANSFER_PEERS),
-                  comparisons(fileLog(TRANSFER_OURS, true), TRANSFER_PEERS),
-                  comparisons(fileLog(TCC_OURS, false), TCC_PEERS))
+                  comparisons(fileLog(TRANSFER_OURS), TRANSFER_PEERS),
+                  comparisons(TCC_OURS, TCC_PEERS))
               .flatMap(List::stream)
               .toList(),
-          Schedule.TRANSACTIONS_FULL,
-          Schedule.TRANSACTIONS_QUICK,
+          Schedule.of(Load.platform(1), Load.platform(16)),
           NOT_EQUAL);
 
   private Transactions() {}
@@ -163,12 +164,9 @@ final class Transactions {
     return SubjectSpec.peer(name, "narayana", PEERS + "narayana." + className, store);
   }
 
-  /**
-   * Selects our subjects with or without the file log. Only equal storage is compared: the XA
-   * transaction managers log to files, and dtm logs to PostgreSQL.
-   */
-  private static List<SubjectSpec> fileLog(List<SubjectSpec> ours, boolean with) {
-    return ours.stream().filter(each -> each.name().contains("file log") == with).toList();
+  /** Selects our subjects with the file log, because the XA transaction managers log to files. */
+  private static List<SubjectSpec> fileLog(List<SubjectSpec> ours) {
+    return ours.stream().filter(each -> each.name().contains("file log")).toList();
   }
 
   /** Each of ours with each peer that does the same. */

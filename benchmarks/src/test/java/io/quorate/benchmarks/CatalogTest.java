@@ -12,7 +12,6 @@ import io.quorate.benchmarks.overload.ScenarioReport;
 import io.quorate.benchmarks.run.Benchmark;
 import io.quorate.benchmarks.run.Schedule;
 import io.quorate.benchmarks.run.SubjectSpec;
-import io.quorate.benchmarks.run.TwoVersions;
 import io.quorate.benchmarks.subjects.GatewayProcess;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,8 +26,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class CatalogTest {
-  private static final Duration START = Duration.ofSeconds(2);
-
   @Test
   void every_subject_is_a_class_that_its_fork_can_open() throws ReflectiveOperationException {
     for (Benchmark benchmark : Catalog.all()) {
@@ -63,19 +60,13 @@ final class CatalogTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"saga", "tx"})
-  void a_log_in_postgresql_is_compared_only_with_another(String benchmark) {
+  void a_log_in_postgresql_is_compared_only_with_another_unless_noted(String benchmark) {
     Predicate<String> inPostgres =
-        Pattern.compile("JDBC log|log joined|autocommits|Seata|DBOS|dtm").asPredicate();
+        Pattern.compile("share|JDBC log|log joined|autocommits|Seata|DBOS|dtm").asPredicate();
     assertThat(Catalog.named(benchmark).orElseThrow().comparisons())
-        .allMatch(each -> inPostgres.test(each.subject()) == inPostgres.test(each.baseline()));
-  }
-
-  @Test
-  void ratis_runs_with_a_caveat_and_is_in_no_ratio() {
-    Benchmark raft = RaftGroups.BENCHMARK;
-    assertThat(raft.subjects()).anyMatch(each -> each.name().matches("Ratis .*, load not reached"));
-    assertThat(raft.comparisons())
-        .noneMatch(each -> (each.subject() + each.baseline()).contains("Ratis"));
+        .filteredOn(each -> inPostgres.test(each.subject()) != inPostgres.test(each.baseline()))
+        .allMatch(each -> each.subject().startsWith("TCC: Quorate, file log"));
+    assertThat(Transactions.BENCHMARK.notEqual()).anyMatch(note -> note.contains("equal storage"));
   }
 
   @Test
@@ -83,43 +74,29 @@ final class CatalogTest {
     String nginx = "HTTP: nginx, installed";
     Benchmark rest =
         Gateways.runnable(
+            Gateways.BENCHMARK,
             each -> each == GatewayProcess.NGINX_HTTP ? Optional.of("nginx") : Optional.empty());
     assertThat(rest.subjects())
         .hasSize(Gateways.BENCHMARK.subjects().size() - 1)
         .noneMatch(subject -> subject.name().equals(nginx));
     assertThat(rest.notEqual().getLast()).contains(nginx, "not installed");
-    assertThat(Gateways.runnable(each -> Optional.empty())).isEqualTo(Gateways.BENCHMARK);
+    assertThat(Gateways.runnable(Gateways.BENCHMARK, each -> Optional.empty()))
+        .isEqualTo(Gateways.BENCHMARK);
   }
 
   @Test
-  void quick_round_of_every_benchmark_fits_its_budget() {
-    for (Benchmark benchmark : Catalog.all()) {
-      Duration budget = benchmark.quick().budget();
-      assertThat(round(benchmark, benchmark.quick().within(budget, benchmark.subjects().size())))
-          .isLessThan(budget);
-    }
-    assertThat(Schedule.QUICK.budget()).isLessThan(Duration.ofMinutes(1));
-    assertThat(Schedule.PROPOSALS_QUICK.budget()).isLessThan(Duration.ofMinutes(3));
-    assertThat(Schedule.TRANSACTIONS_QUICK.budget()).isLessThan(Duration.ofMinutes(5));
-  }
-
-  @Test
-  void all_rounds_of_every_benchmark_fit_the_budget_of_a_full_run() {
-    for (Benchmark benchmark : Catalog.all()) {
-      Schedule full = benchmark.full();
-      assertThat(full.rounds()).isGreaterThanOrEqualTo(5);
-      assertThat(round(benchmark, full).multipliedBy(full.rounds())).isLessThan(full.budget());
-    }
-  }
-
-  private static Duration round(Benchmark benchmark, Schedule schedule) {
-    Duration load = schedule.warmup().plus(schedule.measured());
-    return START
-        .plus(schedule.firstWarmup())
-        .plus(
-            load.multipliedBy(
-                schedule.loads().stream().filter(each -> !(each instanceof Load.Cold)).count()))
-        .multipliedBy(benchmark.subjects().size());
+  void selection_keeps_the_ratios_of_its_subjects_and_has_its_own_file() {
+    var command =
+        (CommandLine.Compare) parse("saga", "--subjects=^1 ms", "--loads=4,first10", "--turns=7");
+    Benchmark selected = command.selection().of(command.benchmark());
+    assertThat(selected.name()).isEqualTo("saga-selected");
+    assertThat(selected.comparisons())
+        .containsExactly(
+            new Benchmark.Comparison("1 ms: Quorate, share", "1 ms: Seata saga engine 2.6.0")
+                .withCold());
+    assertThat(command.selection().schedule(selected, false))
+        .returns(7, Schedule::turns)
+        .returns(List.of(Load.platform(4), new Load.Cold(10)), Schedule::loads);
   }
 
   @Test
@@ -127,11 +104,13 @@ final class CatalogTest {
     Benchmark saga = Catalog.named("saga").orElseThrow();
     assertThat(parse()).isEqualTo(new CommandLine.Help());
     assertThat(parse("saga", "--help")).isEqualTo(new CommandLine.Help());
-    assertThat(parse("saga")).isEqualTo(new CommandLine.Compare(saga, false, saga.full().budget()));
+    assertThat(parse("saga")).isEqualTo(new CommandLine.Compare(saga, false, Selection.DEFAULT));
     assertThat(parse("--quick", "SAGA"))
-        .isEqualTo(new CommandLine.Compare(saga, true, saga.quick().budget()));
+        .isEqualTo(new CommandLine.Compare(saga, true, Selection.DEFAULT));
     assertThat(parse("saga", "--minutes", "7"))
-        .isEqualTo(new CommandLine.Compare(saga, false, Duration.ofMinutes(7)));
+        .isEqualTo(
+            new CommandLine.Compare(
+                saga, false, new Selection(null, List.of(), null, Duration.ofMinutes(7))));
     assertThat(parse("saga", "--count-forces")).isEqualTo(new CommandLine.CountForces(saga));
     assertThat(parse("pages")).isEqualTo(new CommandLine.Pages());
     assertThat(parse("registry")).isEqualTo(new CommandLine.Discovery(false));
@@ -145,14 +124,15 @@ final class CatalogTest {
 
   @Test
   void raft_is_compared_with_other_jars_at_three_loads_within_four_minutes() {
-    Benchmark pairs = TwoVersions.ofProposals(RaftGroups.BENCHMARK, List.of(Path.of("other.jar")));
-    Schedule full = pairs.schedule(false);
+    Benchmark pairs =
+        Selection.DEFAULT.against(RaftGroups.BENCHMARK, List.of(Path.of("other.jar")));
+    Schedule full = pairs.schedule();
 
     assertThat(pairs.subjects())
         .extracting(SubjectSpec::name)
         .containsExactly("Quorate raft", "Quorate raft, other jars");
-    assertThat(full.loads()).extracting(Load::inFlight).containsExactly(1, 64, 1024);
-    assertThat(TwoVersions.within(pairs, false, Duration.ofMinutes(4))).isEqualTo(full);
+    assertThat(full.loads()).extracting(Load::inFlight).containsExactly(1, 64, 64);
+    assertThat(full.within(Duration.ofMinutes(4), 2).turns()).isEqualTo(full.turns());
   }
 
   @Test
@@ -168,10 +148,15 @@ final class CatalogTest {
       delimiter = '|',
       textBlock =
           """
-          nothing            | nothing: no such benchmark (expected: one of saga, wal, raft, etcd, gateway, tx, mysql, registry, resilience, txsafety, txfailover, jmh, pages)
-          --quick            | nothing: no such benchmark (expected: one of saga, wal, raft, etcd, gateway, tx, mysql, registry, resilience, txsafety, txfailover, jmh, pages)
+          nothing            | nothing: no such benchmark (expected: one of saga, wal, raft, etcd, gateway, tx, mysql, registry, resilience, txsafety, txfailover, jmh, hotpaths, pages)
+          --quick            | nothing: no such benchmark (expected: one of saga, wal, raft, etcd, gateway, tx, mysql, registry, resilience, txsafety, txfailover, jmh, hotpaths, pages)
           saga wal           | arguments: [saga, wal] (expected: at most 1)
           jmh a b            | arguments: [jmh, a, b] (expected: at most 2)
+          saga --turns=0     | --turns: 0 (expected: a whole number, 1..9999)
+          saga --loads=1x16B | --loads: 1x16B (expected: a number of callers, such as 16)
+          jmh --loads=1      | --subjects, --loads, --turns: with jmh (expected: a benchmark that runs in turns)
+          mysql --subjects=( | --subjects: ( (expected: a regular expression found in one of: Seata saga engine 2.6.0; Quorate, JDBC log, EVERY_STEP)
+          mysql --subjects=x | --subjects: x (expected: a regular expression found in one of: Seata saga engine 2.6.0; Quorate, JDBC log, EVERY_STEP)
           saga --fast        | --fast: unknown option
           etcd --against=.   | --against=. (expected: with one of saga, tx, wal, raft, gateway)
           raft --against=.   | --against=. (expected: a folder with quorate-*.jar)
@@ -213,7 +198,7 @@ final class CatalogTest {
   private static String described(String name, String title, List<SubjectSpec> subjects) {
     assertThat(CommandLine.USAGE.help()).contains("\n  %-11s  %s\n".formatted(name, title));
     return subjects.stream()
-        .map(each -> "  " + each.name() + "\n")
+        .map(each -> "  " + each.name() + (each.byDefault() ? "\n" : " *\n"))
         .collect(Collectors.joining("", "\nsubjects of " + name + "\n", ""));
   }
 

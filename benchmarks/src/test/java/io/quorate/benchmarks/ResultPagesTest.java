@@ -47,6 +47,7 @@ final class ResultPagesTest {
   @Test
   void pages_show_what_the_results_hold() throws IOException {
     ResultPages pages = new ResultPages(HOME);
+    assertThat(pages.objections()).isEmpty();
     for (Path page : pages.pages()) {
       String text = Files.readString(page);
       assertThat(text).as(RENEW).isEqualTo(pages.renewed(text, PageWords.of(page)));
@@ -66,8 +67,11 @@ final class ResultPagesTest {
     Report report = ReportFile.read(HOME.resolve("results"), "saga", Report.class);
     List<Double> values =
         report.rows().stream()
-            .filter(row -> row.metric().equals("throughput@64"))
-            .filter(row -> !row.subject().contains("file log"))
+            .filter(
+                row ->
+                    row.metric()
+                        .equals(report.conditions() == null ? "throughput@64" : "throughput@16"))
+            .filter(row -> !row.subject().matches(".*(file log|control|1 ms:|MySQL:).*"))
             .map(Row::value)
             .sorted(Comparator.reverseOrder())
             .toList();
@@ -95,14 +99,6 @@ final class ResultPagesTest {
         .doesNotContain("single round");
   }
 
-  @Test
-  void ratis_is_left_out_even_if_the_result_has_its_figures(@TempDir Path home) throws IOException {
-    ReportFile.write(home.resolve("results"), raft(home, List.of(7.0, 9.0)));
-    assertThat(new ResultPages(home).renewed("<!-- figures:raft throughput 1 -->\n", ENGLISH))
-        .contains("| JRaft 1.4.1 | 8.00 |")
-        .doesNotContain("Ratis", "single round");
-  }
-
   /** Returns a result in which every subject of {@code raft} has the given rounds. */
   private static Report raft(Path home, List<Double> rounds) throws IOException {
     List<Row> rows =
@@ -124,14 +120,31 @@ final class ResultPagesTest {
   @Test
   void published_ratios_are_comparisons_of_the_catalog() throws IOException {
     for (String name : List.of("saga", "raft", "tx")) {
+      Report report = ReportFile.read(HOME.resolve("results"), name, Report.class);
       List<String> pairs =
-          Catalog.named(name).orElseThrow().comparisons().stream()
+          published(report).comparisons().stream()
               .map(each -> each.subject() + " / " + each.baseline())
+              .filter(
+                  pair -> report.conditions() != null || !pair.startsWith("TCC: Quorate, file log"))
               .toList();
-      assertThat(ReportFile.read(HOME.resolve("results"), name, Report.class).ratios())
-          .extracting(ratio -> ratio.name().substring(0, ratio.name().lastIndexOf(", ")))
+      assertThat(
+              report.ratios().stream()
+                  .map(ratio -> ratio.name().substring(0, ratio.name().lastIndexOf(", ")))
+                  .filter(pair -> !pair.endsWith("best peer")))
           .hasSameElementsAs(pairs);
     }
+  }
+
+  /** Returns the subjects that a stored result must have, which depends on its method. */
+  private static Benchmark published(Report report) {
+    Benchmark all = Catalog.named(report.name()).orElseThrow();
+    return report.conditions() == null
+        ? all.only(each -> !each.name().matches(".*(share|1 ms:|MySQL:|Ratis|applyBatch).*"))
+        : all.only(SubjectSpec::byDefault)
+            .only(
+                each ->
+                    report.notEqual().stream()
+                        .noneMatch(note -> note.startsWith("Skipped \"" + each.name() + "\"")));
   }
 
   @Test
@@ -161,7 +174,7 @@ final class ResultPagesTest {
   }
 
   @Test
-  void published_results_have_figures_of_every_subject_except_ratis() throws IOException {
+  void published_results_have_figures_of_every_subject() throws IOException {
 
     for (Benchmark benchmark : Catalog.all()) {
 
@@ -170,17 +183,25 @@ final class ResultPagesTest {
       assertThat(report.rows().stream().map(Row::subject).distinct())
           .as("results/" + benchmark.name() + ".json")
           .containsExactlyInAnyOrderElementsOf(
-              benchmark.subjects().stream()
-                  .map(SubjectSpec::name)
-                  .filter(name -> !name.startsWith("Ratis"))
-                  .toList());
+              published(report).subjects().stream().map(SubjectSpec::name).toList());
     }
   }
 
   @Test
   void changed_figure_is_written_anew(@TempDir Path home) throws IOException {
-    Files.createDirectories(home.resolve("results"));
-    Files.copy(HOME.resolve("results/wal.json"), home.resolve("results/wal.json"));
+    Row row = Row.of("Quorate WriteAheadLog", "throughput@1", "appends/s", List.of(2208.0, 2208.0));
+    ReportFile.write(
+        home.resolve("results"),
+        new Report(
+            "wal",
+            "",
+            false,
+            Machine.here(home),
+            Instant.EPOCH,
+            List.of(row),
+            List.of(),
+            List.of(),
+            Map.of()));
     String page =
         """
         # Results

@@ -13,9 +13,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.infra.BenchmarkParams;
 import org.openjdk.jmh.profile.GCProfiler;
 import org.openjdk.jmh.results.BenchmarkResult;
@@ -39,6 +41,12 @@ public final class JmhRuns {
 
   /** What the profiler calls the bytes that an operation allocates. */
   private static final String ALLOCATED = "gc.alloc.rate.norm";
+
+  /** The name of the command and the result of {@link #hotPaths}. */
+  public static final String HOT_PATHS = "hotpaths";
+
+  private static final String HOT_PATTERN =
+      "\\.RaftBenchmark\\.|\\.(Saga|Tcc|Transaction|Wal)Benchmark\\.([a-zA-Z]+1|steps)$";
 
   private JmhRuns() {}
 
@@ -86,34 +94,57 @@ public final class JmhRuns {
    */
   public static Report run(String pattern, boolean quick, Path work, Machine machine, Instant date)
       throws RunnerException {
+    return report("jmh", options(pattern, quick, work), quick, machine, date);
+  }
+
+  /** Measures time and allocation of the consensus and transaction hot paths, on one thread. */
+  public static Report hotPaths(boolean quick, Path work, Machine machine, Instant date)
+      throws RunnerException {
+    TimeValue iteration = TimeValue.milliseconds(quick ? 200 : 1000);
+    ChainedOptionsBuilder options =
+        options(HOT_PATTERN, quick, work)
+            .mode(Mode.AverageTime)
+            .timeUnit(TimeUnit.NANOSECONDS)
+            .forks(quick ? 1 : 2)
+            .warmupIterations(quick ? 1 : 12)
+            .warmupTime(iteration)
+            .measurementTime(iteration);
+    return report(HOT_PATHS, options, quick, machine, date);
+  }
+
+  private static ChainedOptionsBuilder options(String pattern, boolean quick, Path work) {
     // JMH ends with its forks on a failure, but not on a signal.
     Runtime.getRuntime()
         .addShutdownHook(
             new Thread(
                 () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly),
                 "kill-forks"));
-    ChainedOptionsBuilder options =
-        new OptionsBuilder()
-            .include(pattern)
-            .shouldFailOnError(true)
-            .jvmArgsAppend(
-                "-Xms1g",
-                "-Xmx1g",
-                "-XX:+UseG1GC",
-                "-XX:CICompilerCount=4",
-                "-D" + WORK_PROPERTY + "=" + work)
-            .forks(quick ? 1 : 3)
-            // A coordinator compiles for 5 to 10 s on two cores.
-            .warmupIterations(5)
-            .measurementIterations(quick ? 3 : 5)
-            .warmupTime(TimeValue.seconds(quick ? 1 : 2))
-            .measurementTime(TimeValue.seconds(quick ? 1 : 2))
-            .addProfiler(GCProfiler.class)
-            .addProfiler(CpuProfiler.class)
-            .timeout(TimeValue.minutes(1));
+    return new OptionsBuilder()
+        .include(pattern)
+        .shouldFailOnError(true)
+        .jvmArgsAppend(
+            "-Xms1g",
+            "-Xmx1g",
+            "-XX:+UseG1GC",
+            "-XX:CICompilerCount=4",
+            "-D" + WORK_PROPERTY + "=" + work)
+        .forks(quick ? 1 : 3)
+        // A coordinator compiles for 5 to 10 s on two cores.
+        .warmupIterations(5)
+        .measurementIterations(quick ? 3 : 5)
+        .warmupTime(TimeValue.seconds(quick ? 1 : 2))
+        .measurementTime(TimeValue.seconds(quick ? 1 : 2))
+        .addProfiler(GCProfiler.class)
+        .addProfiler(CpuProfiler.class)
+        .timeout(TimeValue.minutes(1));
+  }
+
+  private static Report report(
+      String name, ChainedOptionsBuilder options, boolean quick, Machine machine, Instant date)
+      throws RunnerException {
     Collection<RunResult> results = new Runner(options.build()).run();
     return new Report(
-        "jmh",
+        name,
         "JMH of the hot paths",
         quick,
         machine,

@@ -2,6 +2,7 @@ package io.quorate.benchmarks.report;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A figure of one subject, its throughput for example, divided by another's.
@@ -11,8 +12,10 @@ import java.util.List;
  *     that falls on a whole round cancels
  * @param min the smallest round's
  * @param max the largest round's
+ * @param interval the confidence interval of the median; {@code null} for fewer than six pairs
  */
-public record Ratio(String name, double value, double min, double max) {
+public record Ratio(
+    String name, double value, double min, double max, @Nullable Interval interval) {
 
   /** Divides, round by round. Both lists have the same length. */
   public static Ratio of(String name, List<Double> dividends, List<Double> divisors) {
@@ -30,6 +33,7 @@ public record Ratio(String name, double value, double min, double max) {
         name,
         Row.rounded(summary.median()),
         Row.rounded(summary.min()),
-        Row.rounded(summary.max()));
+        Row.rounded(summary.max()),
+        Interval.ofMedian(ratios).orElse(null));
   }
 }

@@ -4,11 +4,16 @@ import io.quorate.benchmarks.kit.Load;
 import io.quorate.benchmarks.kit.Sample;
 import io.quorate.benchmarks.run.Benchmark;
 import io.quorate.benchmarks.run.SideBySide;
+import io.quorate.benchmarks.run.SubjectSpec;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All that is known after a benchmark.
@@ -22,6 +27,7 @@ import java.util.function.ToDoubleFunction;
  * @param ratios comparisons of subjects
  * @param notEqual what is not the same for all subjects, one sentence each
  * @param failures subjects without figures, and why
+ * @param conditions {@code null} unless measured in paired turns or by JMH
  */
 public record Report(
     String name,
@@ -32,13 +38,28 @@ public record Report(
     List<Row> rows,
     List<Ratio> ratios,
     List<String> notEqual,
-    Map<String, String> failures) {
+    Map<String, String> failures,
+    @Nullable Conditions conditions) {
 
   public Report {
     rows = List.copyOf(rows);
     ratios = List.copyOf(ratios);
     notEqual = List.copyOf(notEqual);
     failures = Map.copyOf(failures);
+  }
+
+  /** Creates a report without conditions. */
+  public Report(
+      String name,
+      String title,
+      boolean quick,
+      Machine machine,
+      Instant date,
+      List<Row> rows,
+      List<Ratio> ratios,
+      List<String> notEqual,
+      Map<String, String> failures) {
+    this(name, title, quick, machine, date, rows, ratios, notEqual, failures, null);
   }
 
   /** Reports a side-by-side run. */
@@ -67,15 +88,20 @@ public record Report(
         measured.failures());
   }
 
-  /** Returns the number of rounds that every figure has; 0 if there are no figures. */
+  /**
+   * Returns the number of paired turns, or else of the rounds that every figure has; 0 if there are
+   * no figures.
+   */
   public int rounds() {
+    if (conditions != null && conditions.turns() > 0) {
+      return conditions.turns();
+    }
     return rows.stream().mapToInt(row -> row.runs().size()).min().orElse(0);
   }
 
-  /** Returns this report without the rows of a subject. */
-  public Report without(String subject) {
-    List<Row> others = rows.stream().filter(row -> !row.subject().equals(subject)).toList();
-    return new Report(name, title, quick, machine, date, others, ratios, notEqual, failures);
+  /** Returns this report with the conditions of its run. */
+  public Report under(Conditions known) {
+    return new Report(name, title, quick, machine, date, rows, ratios, notEqual, failures, known);
   }
 
   private static List<Row> rows(
@@ -101,6 +127,13 @@ public record Report(
               samples,
               Sample::allocatedBytesEach));
     }
+    rows.add(row(subject, "concurrency", load, "mean", samples, Sample::concurrency));
+    if (samples.stream().noneMatch(sample -> sample.compileNanos() == Sample.NOT_MEASURED)) {
+      rows.add(row(subject, "jit", load, "%", samples, Sample::compilePercent));
+      if (!(load instanceof Load.Cold)) {
+        rows.add(row(subject, "idleCpu", load, "%", samples, Sample::idleCpuPercent));
+      }
+    }
     return rows;
   }
 
@@ -115,27 +148,45 @@ public record Report(
         subject, metric + "@" + load, unit, samples.stream().mapToDouble(figure).boxed().toList());
   }
 
+  /** Divides each pair. A subject with several peers also gets its lowest ratio, as "best peer". */
   private static List<Ratio> ratios(Benchmark benchmark, SideBySide.Measured measured) {
+    List<String> peers =
+        benchmark.subjects().stream()
+            .filter(each -> each.home() instanceof SubjectSpec.Peer)
+            .map(SubjectSpec::name)
+            .toList();
     List<Ratio> ratios = new ArrayList<>();
-    for (Benchmark.Comparison comparison : benchmark.comparisons()) {
-      Map<Load, List<Sample>> subject = measured.samples().get(comparison.subject());
-      Map<Load, List<Sample>> baseline = measured.samples().get(comparison.baseline());
-      if (subject == null || baseline == null) {
-        continue;
+    Map<String, List<Ratio>> againstPeers = new LinkedHashMap<>();
+    for (Benchmark.Comparison pair : benchmark.comparisons()) {
+      Map<Load, List<Sample>> baseline = measured.samples().getOrDefault(pair.baseline(), Map.of());
+      for (var turns : measured.samples().getOrDefault(pair.subject(), Map.of()).entrySet()) {
+        Load load = turns.getKey();
+        List<Sample> divisors = baseline.get(load);
+        if (divisors == null) {
+          continue;
+        }
+        Benchmark.Figure figure = load instanceof Load.Cold ? Benchmark.Figure.CPU : pair.figure();
+        String metric = ", " + figure.metric() + "@" + load;
+        ratios.add(
+            Ratio.of(
+                pair.subject() + " / " + pair.baseline() + metric,
+                figure.of(turns.getValue()),
+                figure.of(divisors)));
+        if (figure == Benchmark.Figure.THROUGHPUT && peers.contains(pair.baseline())) {
+          againstPeers
+              .computeIfAbsent(pair.subject() + " / best peer" + metric, first -> new ArrayList<>())
+              .add(ratios.getLast());
+        }
       }
-      subject.forEach(
-          (load, samples) -> {
-            Benchmark.Figure figure =
-                load instanceof Load.Cold ? Benchmark.Figure.CPU : comparison.figure();
-            ratios.add(
-                Ratio.of(
-                    "%s / %s, %s@%s"
-                        .formatted(
-                            comparison.subject(), comparison.baseline(), figure.metric(), load),
-                    figure.of(samples),
-                    figure.of(baseline.getOrDefault(load, List.of()))));
-          });
     }
+    againstPeers.forEach(
+        (label, all) -> {
+          if (all.size() > 1) {
+            Ratio lowest = Collections.min(all, Comparator.comparingDouble(Ratio::value));
+            ratios.add(
+                new Ratio(label, lowest.value(), lowest.min(), lowest.max(), lowest.interval()));
+          }
+        });
     return ratios;
   }
 }

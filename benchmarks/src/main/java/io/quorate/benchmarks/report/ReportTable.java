@@ -15,7 +15,10 @@ public final class ReportTable {
     StringBuilder text = new StringBuilder();
     line(text, report.name() + ": " + report.title() + (report.quick() ? " (a quick look)" : ""));
     line(text, report.machine().inWords());
-    if (report.machine().loadBefore() > report.machine().cpus() / 2.0) {
+    Conditions conditions = report.conditions();
+    if (conditions != null
+        ? conditions.beganBusy()
+        : report.machine().loadBefore() > report.machine().cpus() / 2.0) {
       line(
           text, "Others kept this machine busy: take the figures for their order, not their size.");
     }
@@ -30,6 +33,12 @@ public final class ReportTable {
     for (Ratio ratio : report.ratios()) {
       String value =
           single ? figure(ratio.value()) : spread(ratio.value(), ratio.min(), ratio.max());
+      Interval interval = ratio.interval();
+      if (interval != null) {
+        value +=
+            String.format(
+                Locale.ROOT, ", 95 %% interval %.3f..%.3f", interval.low(), interval.high());
+      }
       line(text, "  " + ratio.name() + ": " + value);
     }
     if (!report.notEqual().isEmpty()) {
@@ -37,6 +46,9 @@ public final class ReportTable {
     }
     report.notEqual().forEach(sentence -> line(text, "  - " + sentence));
     report.failures().forEach((subject, why) -> line(text, "\nFAILED " + subject + ": " + why));
+    if (conditions != null) {
+      conditions.objections(report).forEach(why -> line(text, "not publishable: " + why));
+    }
     return text.toString();
   }
 

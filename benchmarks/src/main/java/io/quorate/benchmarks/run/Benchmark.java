@@ -1,7 +1,12 @@
 package io.quorate.benchmarks.run;
 
+import io.quorate.benchmarks.kit.Load;
 import io.quorate.benchmarks.kit.Sample;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Subjects that do the same work, measured in one run.
@@ -11,8 +16,7 @@ import java.util.List;
  * @param unit what one unit of work is called, in the plural
  * @param subjects who takes part
  * @param comparisons which figures are divided by which
- * @param full how figures to publish are taken
- * @param quick how a look is taken
+ * @param schedule the loads and turns of a full run
  * @param notEqual one sentence for each thing that is not the same for all subjects
  */
 public record Benchmark(
@@ -21,8 +25,7 @@ public record Benchmark(
     String unit,
     List<SubjectSpec> subjects,
     List<Comparison> comparisons,
-    Schedule full,
-    Schedule quick,
+    Schedule schedule,
     List<String> notEqual) {
 
   /** What is compared. */
@@ -64,8 +67,23 @@ public record Benchmark(
    *
    * @param subject the dividend's name
    * @param baseline the divisor's name
+   * @param cold whether the CPU time of cold starts is compared too
    */
-  public record Comparison(String subject, String baseline, Figure figure) {
+  public record Comparison(String subject, String baseline, Figure figure, boolean cold) {
+    /** Compares warm processes only. */
+    public Comparison(String subject, String baseline, Figure figure) {
+      this(subject, baseline, figure, false);
+    }
+
+    /** Returns this comparison, including cold starts. */
+    public Comparison withCold() {
+      return new Comparison(subject, baseline, figure, true);
+    }
+
+    boolean involves(SubjectSpec one) {
+      return subject.equals(one.name()) || baseline.equals(one.name());
+    }
+
     /** Compares throughputs. */
     public Comparison(String subject, String baseline) {
       this(subject, baseline, Figure.THROUGHPUT);
@@ -96,12 +114,83 @@ public record Benchmark(
       List<SubjectSpec> subjects,
       List<Comparison> comparisons,
       List<String> notEqual) {
-    this(name, title, unit, subjects, comparisons, Schedule.FULL, Schedule.QUICK, notEqual);
+    this(
+        name,
+        title,
+        unit,
+        subjects,
+        comparisons,
+        Schedule.of(Load.platform(1), Load.platform(16), Load.platform(64), Load.virtual(256)),
+        notEqual);
   }
 
-  /** How it is carried out. */
-  public Schedule schedule(boolean look) {
-    return look ? quick : full;
+  /** Returns this benchmark with only the matching subjects and the comparisons among them. */
+  public Benchmark only(Predicate<SubjectSpec> kept) {
+    List<Comparison> rest =
+        comparisons.stream()
+            .filter(each -> subjects.stream().filter(each::involves).allMatch(kept))
+            .toList();
+    return new Benchmark(
+        name, title, unit, subjects.stream().filter(kept).toList(), rest, schedule, notEqual);
+  }
+
+  /** Returns this benchmark without the matching subjects, with a note for each. */
+  public Benchmark skipping(Predicate<SubjectSpec> skipped, String reason) {
+    Benchmark rest = only(skipped.negate());
+    Stream<String> notes =
+        subjects.stream()
+            .filter(skipped)
+            .map(each -> "Skipped \"%s\", because %s.".formatted(each.name(), reason));
+    return new Benchmark(
+        name,
+        title,
+        unit,
+        rest.subjects,
+        rest.comparisons,
+        schedule,
+        Stream.concat(notEqual.stream(), notes).toList());
+  }
+
+  /** Returns this benchmark with a suffix for its result file, and with other comparisons. */
+  public Benchmark variant(String suffix, List<Comparison> others) {
+    return new Benchmark(name + suffix, title, unit, subjects, others, schedule, notEqual);
+  }
+
+  /** Returns a benchmark that compares each of Quorate's subjects with itself on other jars. */
+  public Benchmark against(List<Path> jars, Figure figure) {
+    List<SubjectSpec> both = new ArrayList<>();
+    List<Comparison> pairs = new ArrayList<>();
+    for (SubjectSpec each : subjects) {
+      if (each.name().contains("Quorate")) {
+        both.add(each);
+        both.add(each.withJars(jars));
+        pairs.add(new Comparison(each.name(), both.getLast().name(), figure));
+      }
+    }
+    return new Benchmark(
+        name + "-against",
+        title,
+        unit,
+        both,
+        pairs,
+        schedule,
+        List.of(
+            "Each version runs in one process, so the interval does not cover the choices of its"
+                + " JIT compiler. Repeat the run to confirm a few per cent."));
+  }
+
+  /** Returns the groups of subjects that comparisons connect, which must be alive together. */
+  List<List<SubjectSpec>> groups() {
+    List<List<SubjectSpec>> groups = new ArrayList<>();
+    subjects.forEach(each -> groups.add(List.of(each)));
+    for (Comparison comparison : comparisons) {
+      List<List<SubjectSpec>> joined =
+          groups.stream().filter(group -> group.stream().anyMatch(comparison::involves)).toList();
+      int first = groups.indexOf(joined.getFirst());
+      groups.removeAll(joined);
+      groups.add(first, joined.stream().flatMap(List::stream).toList());
+    }
+    return groups;
   }
 
   /** One unit of work, in the singular. */

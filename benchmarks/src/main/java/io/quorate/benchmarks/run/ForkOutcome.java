@@ -1,21 +1,10 @@
 package io.quorate.benchmarks.run;
 
-import io.quorate.benchmarks.kit.Sample;
-import java.util.List;
-
 /** How a measured process ended. */
 public sealed interface ForkOutcome {
 
-  /**
-   * It did its task.
-   *
-   * @param samples one for each load
-   */
-  record Finished(List<Sample> samples) implements ForkOutcome {
-    public Finished {
-      samples = List.copyOf(samples);
-    }
-  }
+  /** It did its task. */
+  record Finished() implements ForkOutcome {}
 
   /**
    * It did not.

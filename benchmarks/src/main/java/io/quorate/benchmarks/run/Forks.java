@@ -2,8 +2,6 @@ package io.quorate.benchmarks.run;
 
 import io.quorate.benchmarks.kit.ForkMain;
 import io.quorate.benchmarks.kit.ForkSpec;
-import io.quorate.benchmarks.kit.Sample;
-import io.quorate.benchmarks.kit.TurnsMain;
 import io.quorate.harness.ChildProcess;
 import io.quorate.harness.Command;
 import io.quorate.harness.ProcessGroup;
@@ -16,14 +14,12 @@ import java.util.List;
 /** Makes measured processes. */
 public final class Forks {
   /**
-   * The same for every subject: a fixed heap, no file that the JVM itself maps in /tmp, and four
-   * threads to compile on any machine, as two cores would have two and warm up longer.
+   * The same for every subject: a heap with room for cached Raft logs, no file that the JVM itself
+   * maps in /tmp, and four threads to compile on any machine, as two cores would have two and warm
+   * up longer.
    */
   private static final List<String> JVM_FLAGS =
-      List.of("-Xms1g", "-Xmx1g", "-XX:+UseG1GC", "-XX:-UsePerfData", "-XX:CICompilerCount=4");
-
-  /** Includes the warm-up of the servers that a subject starts. */
-  private static final Duration OPENING_MAX = Duration.ofMinutes(4);
+      List.of("-Xms1g", "-Xmx3g", "-XX:+UseG1GC", "-XX:-UsePerfData", "-XX:CICompilerCount=4");
 
   private static final int LOG_LINES_SHOWN = 15;
 
@@ -44,8 +40,7 @@ public final class Forks {
   public ForkOutcome run(
       List<String> prefix, SubjectSpec.Home home, ForkSpec spec, Path log, Duration limit)
       throws IOException, InterruptedException {
-    try (ChildProcess process =
-        processes.start(command(ForkMain.class, home, spec, log).under(prefix))) {
+    try (ChildProcess process = processes.start(command(home, spec, log).under(prefix))) {
       if (!process.awaitExit(limit)) {
         return new ForkOutcome.Failed("no end after " + limit + tail(log));
       }
@@ -53,34 +48,21 @@ public final class Forks {
       if (process.awaitExit() != 0 || !lines.contains(ForkMain.DONE)) {
         return new ForkOutcome.Failed("exit " + process.awaitExit() + tail(log));
       }
-      return new ForkOutcome.Finished(
-          lines.stream()
-              .filter(line -> line.startsWith(ForkMain.SAMPLE))
-              .map(line -> Sample.decode(line.substring(ForkMain.SAMPLE.length())))
-              .toList());
+      return new ForkOutcome.Finished();
     }
   }
 
-  /** Starts a process that measures on request; see {@link TurnsMain}. */
+  /** Starts a process that measures on request; see {@link ForkMain}. */
   ChildProcess takeTurns(SubjectSpec.Home home, ForkSpec spec, Path log) throws IOException {
-    return processes.start(command(TurnsMain.class, home, spec, log));
+    return processes.start(command(home, spec, log));
   }
 
-  private Command command(Class<?> main, SubjectSpec.Home home, ForkSpec spec, Path log)
-      throws IOException {
-    return Command.java(classPaths.of(home), main.getName(), JVM_FLAGS)
+  private Command command(SubjectSpec.Home home, ForkSpec spec, Path log) throws IOException {
+    return Command.java(classPaths.of(home), ForkMain.class.getName(), JVM_FLAGS)
         .with(spec.arguments())
         // Some subjects write to their working directory, whatever their configuration.
         .in(spec.directory())
         .logTo(log);
-  }
-
-  /** The longest that measuring may take. */
-  public static Duration limit(ForkSpec.Measure task) {
-    Duration load = task.warmup().plus(task.measured()).multipliedBy(2);
-    return OPENING_MAX
-        .plus(task.firstWarmup().multipliedBy(2))
-        .plus(load.multipliedBy(task.loads().size()));
   }
 
   /** What the process said last, less the frames of stack traces. */

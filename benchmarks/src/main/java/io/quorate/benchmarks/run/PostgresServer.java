@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One PostgreSQL server for a whole run, on the measured file system, that fsyncs every commit.
- * Stops when it is closed or the JVM shuts down.
+ * One PostgreSQL server, on the measured file system, that fsyncs every commit. Stops when it is
+ * closed or the JVM shuts down.
  */
 public final class PostgresServer implements DatabaseServer, AutoCloseable {
   /** Checked after the start: figures of a server that is not durable would mean nothing. */
@@ -26,7 +26,7 @@ public final class PostgresServer implements DatabaseServer, AutoCloseable {
 
   private static final Map<String, String> SETTINGS =
       Map.of(
-          "max_connections", "300",
+          "max_connections", "600",
           "max_wal_size", "4GB",
           "max_prepared_transactions", "300");
 
@@ -77,7 +77,12 @@ public final class PostgresServer implements DatabaseServer, AutoCloseable {
     return String.join(", ", facts);
   }
 
-  void stopAutovacuum() throws SQLException {
+  /**
+   * Disables autovacuum and timed checkpoints, which would run during another subject's turn.
+   * Analyzing a table that is still small would also leave one subject with plans that scan it.
+   */
+  void stopMaintenance() throws SQLException {
+    server.execute("alter system set checkpoint_timeout = '1d'");
     server.execute("alter system set autovacuum = off");
     server.execute("select pg_reload_conf()");
   }

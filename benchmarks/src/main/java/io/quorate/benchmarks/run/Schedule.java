@@ -1,198 +1,75 @@
 package io.quorate.benchmarks.run;
 
-import static java.util.Objects.requireNonNull;
-
-import io.quorate.benchmarks.kit.ForkSpec;
 import io.quorate.benchmarks.kit.Load;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Random;
-import java.util.stream.Stream;
 
 /**
- * How long a side-by-side run takes.
+ * The loads and durations of a side-by-side run.
  *
- * @param rounds how often each subject runs at most; at least 1
- * @param loads what is put on it each time
- * @param turns who follows whom
- * @param firstWarmup at most, before all loads and under each in turn, until the JIT compiler rests
- *     under all of them
- * @param warmup before each load, under that load
- * @param measured how long each load lasts
- * @param budget no round begins that would probably end later than this; the first always does
+ * @param turns how many turns of each subject count at each load; at least 1
+ * @param spareTurns how many early turns may be replaced while compilation has not settled
+ * @param loads the loads to measure
+ * @param warmupMax the longest warm-up of a subject
+ * @param measured the measured part of a turn, which follows a fifth as much unmeasured load
  */
 public record Schedule(
-    int rounds,
-    List<Load> loads,
-    Turns turns,
-    Duration firstWarmup,
-    Duration warmup,
-    Duration measured,
-    Duration budget) {
+    int turns, int spareTurns, List<Load> loads, Duration warmupMax, Duration measured) {
+  /** The fewest pairs that give a 95 % interval for a median. Each needs new processes. */
+  private static final int COLD_STARTS = 6;
 
-  /** How the order of subjects differs between rounds. */
-  public enum Turns {
-    /** Each round begins one subject further: in as many rounds, each is once in every place. */
-    ROTATED,
-    /** Each round is in an order of its own, so that no subject always follows the same one. */
-    SHUFFLED
-  }
+  private static final int TURNS = 40;
+  private static final int TURNS_QUICK = 6;
 
-  private static final Load COLD = new Load.Cold(1000);
+  // Estimates, which only serve to fit a run into a budget.
+  private static final long START_MILLIS = 3_000;
+  private static final long DRAIN_MILLIS = 60;
 
-  /** An estimate of the time to create a subject's databases, and to start and stop its process. */
-  private static final Duration OVERHEAD = Duration.ofSeconds(3);
-
-  /** Figures to publish: five rounds of four loads. */
-  public static final Schedule FULL =
-      new Schedule(
-          5,
-          List.of(Load.platform(1), Load.platform(16), Load.platform(64), Load.virtual(256)),
-          Duration.ofSeconds(2),
-          Duration.ofSeconds(3),
-          Duration.ofMinutes(30));
-
-  /** A look, in less than a minute. */
-  public static final Schedule QUICK =
-      new Schedule(
-          3,
-          List.of(Load.platform(1), Load.platform(16)),
-          Duration.ofMillis(400),
-          Duration.ofMillis(800),
-          Duration.ofSeconds(50));
-
-  /** Figures to publish: five rounds of a cold start and four loads. */
-  public static final Schedule SAGAS_FULL =
-      new Schedule(
-          5,
-          List.of(COLD, Load.platform(1), Load.platform(16), Load.platform(64), Load.virtual(256)),
-          Turns.ROTATED,
-          Duration.ofSeconds(40),
-          Duration.ofMillis(500),
-          Duration.ofSeconds(3),
-          Duration.ofMinutes(40));
-
-  /** Figures to publish, of many subjects: five rounds of a cold start and five loads. */
-  public static final Schedule TRANSACTIONS_FULL =
-      new Schedule(
-          5,
-          List.of(
-              COLD,
-              Load.platform(1),
-              Load.platform(4),
-              Load.platform(16),
-              Load.platform(64),
-              Load.virtual(256)),
-          Turns.ROTATED,
-          Duration.ofSeconds(40),
-          Duration.ofMillis(500),
-          Duration.ofSeconds(2),
-          Duration.ofMinutes(90));
-
-  /** An estimate for sagas or transactions: one round, in less than five minutes. */
-  public static final Schedule TRANSACTIONS_QUICK =
-      new Schedule(
-          1,
-          List.of(COLD, Load.platform(16), Load.platform(1)),
-          Turns.ROTATED,
-          Duration.ofSeconds(20),
-          Duration.ofMillis(200),
-          Duration.ofMillis(1500),
-          Duration.ofSeconds(280));
-
-  /**
-   * Figures to publish: seven rounds of four windows with small and with larger payloads. With one
-   * proposal in flight a commit takes a third longer if its threads and the disk's interrupts are
-   * on different processors, which changes from process to process: so there are more rounds.
-   */
-  public static final Schedule PROPOSALS_FULL =
-      new Schedule(
-          7,
-          Stream.of(16, 1024)
-              .flatMap(
-                  bytes -> Stream.of(1, 64, 256, 1024).map(window -> Load.window(window, bytes)))
-              .toList(),
-          Turns.SHUFFLED,
-          Duration.ofSeconds(16),
-          Duration.ofMillis(500),
-          Duration.ofSeconds(2),
-          Duration.ofMinutes(25));
-
-  /** A look, in less than three minutes. */
-  public static final Schedule PROPOSALS_QUICK =
-      new Schedule(
-          3,
-          List.of(
-              Load.window(1, 16),
-              Load.window(64, 16),
-              Load.window(1024, 16),
-              Load.window(64, 1024)),
-          Turns.SHUFFLED,
-          Duration.ofSeconds(3),
-          Duration.ofMillis(400),
-          Duration.ofMillis(800),
-          Duration.ofSeconds(150));
-
+  /** Validates the number of turns. */
   public Schedule {
-    if (rounds < 1) {
-      throw new IllegalArgumentException("rounds: " + rounds + " (expected: >= 1)");
+    if (turns < 1) {
+      throw new IllegalArgumentException("turns: " + turns + " (expected: >= 1)");
     }
     loads = List.copyOf(loads);
-    requireNonNull(turns, "turns");
-    requireNonNull(firstWarmup, "firstWarmup");
-    requireNonNull(warmup, "warmup");
-    requireNonNull(measured, "measured");
-    requireNonNull(budget, "budget");
   }
 
-  /** A schedule that rotates and warms each load up by itself only. */
-  public Schedule(
-      int rounds, List<Load> loads, Duration warmup, Duration measured, Duration budget) {
-    this(rounds, loads, Turns.ROTATED, Duration.ZERO, warmup, measured, budget);
+  /** Returns the schedule of a full run. */
+  public static Schedule of(Load... loads) {
+    return new Schedule(
+        TURNS, TURNS, List.of(loads), Duration.ofSeconds(90), Duration.ofMillis(150));
   }
 
-  /**
-   * Returns this schedule with another budget. After a cold start, the first warm-up is shortened,
-   * equally for all subjects, if not even one round would fit.
-   */
-  public Schedule within(Duration another, int subjects) {
-    Duration loaded = warmup.plus(measured).multipliedBy(task().timedLoads().size());
-    Duration left = another.dividedBy(subjects).minus(loaded).minus(OVERHEAD);
-    Duration first =
-        loads.contains(COLD)
-            ? Duration.ofMillis(Math.clamp(left.toMillis(), 0, firstWarmup.toMillis()))
-            : firstWarmup;
-    return new Schedule(rounds, loads, turns, first, warmup, measured, another);
+  /** Returns a schedule for a rough estimate, in which compilation rarely settles. */
+  public Schedule quick() {
+    return new Schedule(TURNS_QUICK, 0, loads, Duration.ofSeconds(3), measured);
   }
 
-  /** What each process is asked to do. */
-  ForkSpec.Measure task() {
-    return new ForkSpec.Measure(loads, firstWarmup, warmup, measured);
+  /** Returns this schedule with other loads and another number of turns. */
+  public Schedule with(List<Load> others, int count) {
+    return new Schedule(count, spareTurns, others, warmupMax, measured);
   }
 
-  /**
-   * The order of one round.
-   *
-   * @param random for orders that are drawn; one for all rounds
-   */
-  <T> List<T> order(List<T> subjects, int round, Random random) {
-    List<T> order = new ArrayList<>(subjects);
-    switch (turns) {
-      case ROTATED -> Collections.rotate(order, -(round % subjects.size()));
-      case SHUFFLED -> Collections.shuffle(order, random);
-    }
-    return order;
+  /** Fits the warm-up and the turns into a budget, of which the turns get at most half. */
+  public Schedule within(Duration budget, int subjects) {
+    long each = Math.max(0, budget.toMillis() / subjects - START_MILLIS);
+    long round =
+        Math.max(1, timedLoads().size()) * (leadIn().plus(measured).toMillis() + DRAIN_MILLIS);
+    int fitting = Math.clamp(each / 2 / round, 1, turns);
+    long warmup = Math.clamp(each - fitting * round, 0, warmupMax.toMillis());
+    int spare = Math.clamp((each - warmup) / round - fitting, 0, spareTurns);
+    return new Schedule(fitting, spare, loads, Duration.ofMillis(warmup), measured);
   }
 
-  /**
-   * Whether there is time for another round.
-   *
-   * @param spent since the start
-   * @param longestRound so far
-   */
-  boolean allowsAnother(Duration spent, Duration longestRound) {
-    return spent.plus(longestRound).compareTo(budget) <= 0;
+  /** Returns the loads that are measured in turns: all but cold starts. */
+  public List<Load> timedLoads() {
+    return loads.stream().filter(load -> !(load instanceof Load.Cold)).toList();
+  }
+
+  int coldStarts() {
+    return Math.min(COLD_STARTS, Math.max(1, turns / 5));
+  }
+
+  Duration leadIn() {
+    return measured.dividedBy(5);
   }
 }

@@ -13,10 +13,34 @@ import java.util.Map;
  * @param className of a {@code Subject}
  * @param options its variant
  * @param home whose class path it runs with
- * @param databases how many PostgreSQL databases it gets: 0 to 2
+ * @param databases how many databases it gets: 0 to 2
+ * @param site where those databases are
+ * @param byDefault whether it runs without being selected by name
  */
 public record SubjectSpec(
-    String name, String className, Map<String, String> options, Home home, int databases) {
+    String name,
+    String className,
+    Map<String, String> options,
+    Home home,
+    int databases,
+    Site site,
+    boolean byDefault) {
+
+  /** The server of a subject's databases. */
+  public enum Site {
+    /** PostgreSQL on loopback. */
+    LOCAL(""),
+    /** PostgreSQL behind a relay that adds a millisecond to each round trip. */
+    DISTANT("1 ms: "),
+    /** The installed MySQL, on loopback. */
+    MYSQL("MySQL: ");
+
+    private final String prefix;
+
+    Site(String prefix) {
+      this.prefix = prefix;
+    }
+  }
 
   /** Where a subject's class path comes from. */
   public sealed interface Home {}
@@ -43,7 +67,7 @@ public record SubjectSpec(
 
   /** A subject of this module that works on files only. */
   public static SubjectSpec ours(String name, Class<?> subject, Map<String, String> options) {
-    return new SubjectSpec(name, subject.getName(), options, new Ours(), 0);
+    return new SubjectSpec(name, subject.getName(), options, new Ours(), 0, Site.LOCAL, true);
   }
 
   /** A subject of another module, loaded by its own process only. */
@@ -54,21 +78,41 @@ public record SubjectSpec(
   /** A variant of a subject of another module. */
   public static SubjectSpec peer(
       String name, String module, String className, Map<String, String> options) {
-    return new SubjectSpec(name, className, options, new Peer(module), 0);
+    return new SubjectSpec(name, className, options, new Peer(module), 0, Site.LOCAL, true);
   }
 
   /** The same subject with a database of its own. */
   public SubjectSpec onPostgres() {
-    return new SubjectSpec(name, className, options, home, 1);
+    return new SubjectSpec(name, className, options, home, 1, site, byDefault);
   }
 
   /** The same subject with two databases in one server, for transactions that span them. */
   public SubjectSpec onTwoDatabases() {
-    return new SubjectSpec(name, className, options, home, 2);
+    return new SubjectSpec(name, className, options, home, 2, site, byDefault);
   }
 
   /** Whether it needs a server. */
   public boolean database() {
     return databases > 0;
+  }
+
+  /** Returns this subject at another site, which becomes the prefix of its name. */
+  public SubjectSpec at(Site other) {
+    return new SubjectSpec(other.prefix + name, className, options, home, databases, other, true);
+  }
+
+  /** Returns this subject under another name. */
+  public SubjectSpec named(String other) {
+    return new SubjectSpec(other, className, options, home, databases, site, byDefault);
+  }
+
+  /** Returns this subject, left out of default runs. */
+  public SubjectSpec optional() {
+    return new SubjectSpec(name, className, options, home, databases, site, false);
+  }
+
+  SubjectSpec withJars(List<Path> jars) {
+    return new SubjectSpec(
+        name + ", other jars", className, options, new OtherJars(jars), databases, site, byDefault);
   }
 }

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The place of one process: an empty directory and, where asked for, an empty database. */
 public final class Trial implements AutoCloseable {
-  private static final String DATABASE = "trial";
-  private static final String SECOND = "trial_2";
+  private static final String SECOND = "_2";
 
+  private final String name;
   private final Forks forks;
   private final SubjectSpec subject;
   private final Path directory;
@@ -28,6 +28,7 @@ public final class Trial implements AutoCloseable {
   private final Map<String, String> options;
 
   private Trial(
+      String name,
       Forks forks,
       SubjectSpec subject,
       Path directory,
@@ -35,6 +36,7 @@ public final class Trial implements AutoCloseable {
       @Nullable DatabaseServer server,
       @Nullable Database database,
       Map<String, String> options) {
+    this.name = name;
     this.forks = forks;
     this.subject = subject;
     this.directory = directory;
@@ -52,21 +54,28 @@ public final class Trial implements AutoCloseable {
   public static Trial open(
       Forks forks, SubjectSpec subject, Path work, @Nullable DatabaseServer server)
       throws IOException, SQLException {
-    Path directory = WorkDirectory.emptied(work.resolve("trial"));
-    Path log = work.resolve("trial.log");
+    return open("trial", forks, subject, work, server);
+  }
+
+  /** Opens one of several concurrent trials, whose directory and databases have the given name. */
+  static Trial open(
+      String name, Forks forks, SubjectSpec subject, Path work, @Nullable DatabaseServer server)
+      throws IOException, SQLException {
+    Path directory = WorkDirectory.emptied(work.resolve(name));
+    Path log = work.resolve(name + ".log");
     WorkDirectory.delete(log);
     if (!subject.database()) {
-      return new Trial(forks, subject, directory, log, null, null, subject.options());
+      return new Trial(name, forks, subject, directory, log, null, null, subject.options());
     }
     if (server == null) {
       throw new IllegalStateException(subject.name() + " needs a database, and no server runs");
     }
-    Database database = server.create(DATABASE);
+    Database database = server.create(name);
     Map<String, String> options = new HashMap<>(subject.options());
     if (subject.databases() > 1) {
-      options.put(Banks.SECOND, server.create(SECOND).url());
+      options.put(Banks.SECOND, server.create(name + SECOND).url());
     }
-    return new Trial(forks, subject, directory, log, server, database, options);
+    return new Trial(name, forks, subject, directory, log, server, database, options);
   }
 
   /** Runs the subject's process to its end. */
@@ -99,15 +108,15 @@ public final class Trial implements AutoCloseable {
       throw new IllegalStateException(subject.name() + " has no database");
     }
     return postgres.countersAfterLeaving(
-        subject.databases() > 1 ? List.of(DATABASE, SECOND) : List.of(DATABASE));
+        subject.databases() > 1 ? List.of(name, name + SECOND) : List.of(name));
   }
 
   @Override
   public void close() throws IOException, SQLException {
     if (server != null) {
-      server.drop(DATABASE);
+      server.drop(name);
       if (subject.databases() > 1) {
-        server.drop(SECOND);
+        server.drop(name + SECOND);
       }
     }
     WorkDirectory.delete(directory);

@@ -6,13 +6,16 @@ import io.quorate.benchmarks.kit.Subject;
 import io.quorate.benchmarks.kit.SubjectContext;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 
 /**
- * The TCC protocol of dtm as the SQL that its server and its participants commit: with two
- * branches, eleven commits for a transaction that goes well. Without its network calls, its
- * recovery and its cancels.
+ * The SQL that dtm's server and participants send for a successful TCC transaction with two
+ * branches: 11 commits in 42 round trips. It follows {@code dtmsvr/api.go}, {@code
+ * dtmsvr/storage/sql/sql.go} and {@code client/dtmcli/barrier.go} at commit 18146ee, with the
+ * default {@code UpdateBranchSync}. Go sends BEGIN in a round trip of its own, so this class does
+ * too.
  */
 public final class DtmStatements implements Subject {
   private static final String BARRIER =
@@ -51,61 +54,99 @@ public final class DtmStatements implements Subject {
   public void run(long n) throws SQLException {
     String gid = "tcc-" + n;
     int account = Reserving.account(n);
-    commit("insert into trans_global values (?, 'prepared')", gid);
+    saveGlobal(gid, 1);
     for (Branch branch : branches) {
-      commit(
-          """
-          insert into trans_branch_op
-          select ?, ?, op, 'prepared' from (values ('cancel'), ('confirm')) as ops (op)
-          """,
+      saveBranch(
           gid,
-          branch.name);
-      long out = Math.max(0, -branch.cents);
-      perform(branch, gid, "try", account, -out, Math.abs(branch.cents));
+          branch,
+          2,
+          "insert into trans_branch_op select ?, ?, op, 'prepared' from (values ('cancel'),"
+              + " ('confirm')) as ops (op)");
+      perform(branch, gid, "try", account, Math.min(0, branch.cents), Math.abs(branch.cents));
     }
-    commit("update trans_global set status = 'submitted' where gid = ?", gid);
-    for (Branch branch : branches) {
-      long in = Math.max(0, branch.cents);
-      perform(branch, gid, "confirm", account, in, -Math.abs(branch.cents));
-      commit(
-          """
-          update trans_branch_op set status = 'succeed'
-          where gid = ? and branch = ? and op = 'confirm'
-          """,
+    // Submitting tries the insert again, and reads the transaction after the conflict.
+    saveGlobal(gid, 0);
+    autocommit(1, "select * from trans_global where gid = ?", gid);
+    autocommit(1, "update trans_global set status = 'submitted' where gid = ?", gid);
+    autocommit(4, "select * from trans_branch_op where gid = ?", gid);
+    for (Branch branch : branches.reversed()) {
+      perform(branch, gid, "confirm", account, Math.max(0, branch.cents), -Math.abs(branch.cents));
+      saveBranch(
           gid,
-          branch.name);
+          branch,
+          1,
+          "update trans_branch_op set status = 'succeed' where gid = ? and branch = ? and op ="
+              + " 'confirm'");
     }
-    commit("update trans_global set status = 'succeed' where gid = ?", gid);
+    autocommit(1, "update trans_global set status = 'succeed' where gid = ?", gid);
   }
 
-  private void commit(String statement, String... values) throws SQLException {
+  /** Replays dtm's {@code MaySaveNewTrans}. */
+  private void saveGlobal(String gid, int rows) throws SQLException {
     try (Connection connection = store.borrow()) {
-      execute(connection, statement, values);
+      execute(connection, 0, "begin");
+      execute(
+          connection,
+          rows,
+          "insert into trans_global values (?, 'prepared') on conflict do nothing",
+          gid);
+      execute(connection, 0, rows == 0 ? "rollback" : "commit");
     }
   }
 
-  private static void execute(Connection connection, String statement, String... values)
-      throws SQLException {
-    try (PreparedStatement prepared = connection.prepareStatement(statement)) {
-      for (int i = 0; i < values.length; i++) {
-        prepared.setString(i + 1, values[i]);
-      }
-      if (prepared.executeUpdate() < 1) {
-        throw new SQLException(List.of(values) + ": nothing changed");
-      }
+  /** Replays dtm's {@code LockGlobalSaveBranches}. */
+  private void saveBranch(String gid, Branch branch, int rows, String sql) throws SQLException {
+    try (Connection connection = store.borrow()) {
+      execute(connection, 0, "begin");
+      execute(connection, 1, "select * from trans_global where gid = ? for update", gid);
+      execute(connection, rows, sql, gid, branch.name);
+      execute(connection, 0, "commit");
     }
   }
 
-  /** Barrier and business in one local transaction. */
+  private void autocommit(int rows, String sql, String gid) throws SQLException {
+    try (Connection connection = store.borrow()) {
+      execute(connection, rows, sql, gid);
+    }
+  }
+
+  /** Replays dtm's {@code CallWithDB}: the barrier and the business change in one transaction. */
   private static void perform(
       Branch branch, String gid, String op, int account, long free, long held) throws SQLException {
     try (Connection connection = branch.bank.borrow()) {
-      connection.setAutoCommit(false);
+      execute(connection, 0, "begin");
       execute(
-          connection, "insert into barrier values (?, ?, ?, '01', ?)", gid, branch.name, op, op);
+          connection,
+          1,
+          "insert into barrier values (?, ?, ?, '01', ?) on conflict do nothing",
+          gid,
+          branch.name,
+          op,
+          op);
       Reserving.change(connection, account, free, held);
-      connection.commit();
-      connection.setAutoCommit(true);
+      execute(connection, 0, "commit");
+    }
+  }
+
+  private static void execute(Connection connection, int expectedRows, String sql, String... values)
+      throws SQLException {
+    try (PreparedStatement prepared = connection.prepareStatement(sql)) {
+      for (int i = 0; i < values.length; i++) {
+        prepared.setString(i + 1, values[i]);
+      }
+      int rows = 0;
+      if (prepared.execute()) {
+        try (ResultSet result = prepared.getResultSet()) {
+          while (result.next()) {
+            rows++;
+          }
+        }
+      } else {
+        rows = prepared.getUpdateCount();
+      }
+      if (rows != expectedRows) {
+        throw new SQLException("%s: %d rows (expected: %d)".formatted(sql, rows, expectedRows));
+      }
     }
   }
 

@@ -14,9 +14,7 @@ import io.quorate.etcd.api.RangeResponse;
 import io.quorate.etcdsim.process.Nodes;
 import io.quorate.etcdsim.process.Program;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Semaphore;
 
 /** Three etcd nodes, each a process with its own files, whose leader is asked by plain stubs. */
 public final class EtcdRequests implements Subject {
@@ -27,7 +25,6 @@ public final class EtcdRequests implements Subject {
   public static final String OPERATION = "operation";
 
   private static final int KEYS = 1_000;
-  private static final int WARM_UP_IN_FLIGHT = 64;
 
   private static final ByteString VALUE = ByteString.copyFrom(new byte[100]);
 
@@ -70,17 +67,6 @@ public final class EtcdRequests implements Subject {
     for (int i = 0; i < KEYS; i++) {
       put(i).get();
     }
-    JitCpu.warmUp(this::requestFor);
-  }
-
-  private void requestFor(Duration time) throws Exception {
-    Semaphore free = new Semaphore(WARM_UP_IN_FLIGHT);
-    long end = System.nanoTime() + time.toNanos();
-    for (long n = 0; System.nanoTime() - end < 0; n++) {
-      free.acquire();
-      request(n).addListener(free::release, Runnable::run);
-    }
-    free.acquire(WARM_UP_IN_FLIGHT);
   }
 
   private static ByteString key(long n) {

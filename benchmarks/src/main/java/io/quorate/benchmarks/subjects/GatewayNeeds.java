@@ -63,11 +63,9 @@ public final class GatewayNeeds {
    * Adds them to a report.
    *
    * @param benchmark with variants of {@link GatewayRequests}
-   * @param rounds of cold starts
    * @param progress gets a line for each process
    */
-  public static Report added(
-      Report report, Benchmark benchmark, int rounds, Path work, PrintStream progress)
+  public static Report added(Report report, Benchmark benchmark, Path work, PrintStream progress)
       throws Exception {
     GatewayNeeds needs = new GatewayNeeds(work.resolve("needs"));
     List<SubjectSpec> all =
@@ -75,13 +73,12 @@ public final class GatewayNeeds {
             .filter(each -> !report.failures().containsKey(each.name()))
             .filter(each -> PROTOCOLS.contains(each.options().get(GatewayRequests.PROTOCOL)))
             .toList();
-    for (int round = 0; round < rounds; round++) {
-      for (SubjectSpec each : all) {
-        progress.printf("a cold start, %d of %d: %s%n", round + 1, rounds, each.name());
-        needs.start(each, "cold", Map.of());
-        if (each.options().containsValue(GatewayProcess.QUORATE.name())) {
-          needs.start(each, "noArchive", NO_ARCHIVE);
-        }
+
+    for (SubjectSpec each : all) {
+      progress.printf("a cold start: %s%n", each.name());
+      needs.start(each, "cold", Map.of());
+      if (each.options().containsValue(GatewayProcess.QUORATE.name())) {
+        needs.start(each, "noArchive", NO_ARCHIVE);
       }
     }
     for (SubjectSpec each : all) {

@@ -178,9 +178,14 @@ public enum GatewayProcess {
             .formatted(listen, service));
   }
 
+  /** Makes the launcher build the gateway now, so that no build runs during a measurement. */
+  public static void build() throws IOException {
+    // All tools share one build, which --help skips. This one only prints its usage afterwards.
+    var unused = Command.of(root().resolve("quorate"), "wal").run();
+  }
+
   private static Command fromClassPath(Path config) throws IOException {
-    // This process lacks the gateway's libraries. The launcher resolves them.
-    String unused = Command.of(root().resolve("quorate"), "gateway", "--help").runSuccessfully();
+    // This process lacks the gateway's libraries. build() has resolved them.
     String libraries = Files.readString(root().resolve("tools/cli/target/classpath.txt")).strip();
     String own =
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))

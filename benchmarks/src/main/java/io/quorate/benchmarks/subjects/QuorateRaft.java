@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Three of our nodes in this process: logs in our write-ahead log, fsynced, checksums on; messages
- * over gRPC on loopback. Defaults except for the election timeout.
+ * over gRPC on loopback. Defaults except for the election timeout and native sockets.
  */
 public final class QuorateRaft implements RaftSubject {
   private static final String HOST = "127.0.0.1";

@@ -47,7 +47,11 @@ final class ReportTest {
         4_000,
         operations * 5_000,
         serverCpuNanos,
-        serverCpuNanos < 0 ? Sample.NOT_MEASURED : operations * 96);
+        serverCpuNanos < 0 ? Sample.NOT_MEASURED : operations * 96,
+        16_000_000_000L,
+        Sample.NOT_MEASURED,
+        Sample.NOT_MEASURED,
+        1);
   }
 
   private static Report report() {
@@ -65,7 +69,7 @@ final class ReportTest {
         true,
         MACHINE,
         Instant.parse("2026-11-23T00:00:00Z"),
-        new SideBySide.Measured(3, samples, Map.of("broken", "exit 1")));
+        new SideBySide.Measured(samples, Map.of("broken", "exit 1"), List.of()));
   }
 
   @Test
@@ -88,12 +92,14 @@ final class ReportTest {
     assertThat(report().rows())
         .filteredOn(row -> row.subject().equals("slow"))
         .extracting(Row::metric)
-        .containsExactly("throughput@16", "p50@16", "p99@16", "p999@16", "max@16", "cpu@16");
+        .containsExactly(
+            "throughput@16", "p50@16", "p99@16", "p999@16", "max@16", "cpu@16", "concurrency@16");
   }
 
   @Test
   void comparison_with_a_subject_that_failed_is_left_out() {
-    assertThat(report().ratios()).containsExactly(new Ratio("fast / slow, throughput@16", 3, 1, 4));
+    assertThat(report().ratios())
+        .containsExactly(new Ratio("fast / slow, throughput@16", 3, 1, 4, null));
   }
 
   @Test
@@ -151,7 +157,7 @@ final class ReportTest {
   void table_of_a_single_round_has_no_median_and_no_range() {
     Map<Load, List<Sample>> once = Map.of(Load.platform(16), List.of(sample(100, -1)));
     SideBySide.Measured measured =
-        new SideBySide.Measured(1, Map.of("fast", once, "slow", once), Map.of());
+        new SideBySide.Measured(Map.of("fast", once, "slow", once), Map.of(), List.of());
     assertThat(ReportTable.of(Report.of(BENCHMARK, true, MACHINE, Instant.EPOCH, measured)))
         .contains("single round", "fast / slow, throughput@16: 1.00\n")
         .doesNotContain("median", "..");
@@ -165,9 +171,9 @@ final class ReportTest {
             demo: two subjects (a quick look)
             2 × Some CPU · 1024 MiB · Vendor 25 · Linux 6 amd64 · ext4 · load before 0.5 · PG 18
 
-            load 16  throughput sagas/s  p50 us  p99 us  p999 us  max us  cpu us/saga  serverCpu us/saga  alloc B/saga
-            fast         200 (100..300)    1.00    2.00     3.00    4.00         5.00               7.00         96.00
-            slow       100 (50.00..100)    1.00    2.00     3.00    4.00         5.00                  -             -
+            load 16  throughput sagas/s  p50 us  p99 us  p999 us  max us  cpu us/saga  serverCpu us/saga  alloc B/saga  concurrency mean
+            fast         200 (100..300)    1.00    2.00     3.00    4.00         5.00               7.00         96.00             16.00
+            slow       100 (50.00..100)    1.00    2.00     3.00    4.00         5.00                  -             -             16.00
 
             ratios, median of rounds (min..max)
               fast / slow, throughput@16: 3.00 (1.00..4.00)
@@ -177,5 +183,12 @@ final class ReportTest {
 
             FAILED broken: exit 1
             """);
+  }
+
+  @Test
+  void utilization_counts_everything_but_idle_time() {
+    assertThat(
+            Conditions.busyBetween("cpu  5 0 5 100 0 0 0 0 0 0", "cpu  25 0 15 250 10 0 0 10 9 0"))
+        .isEqualTo(25);
   }
 }

@@ -17,14 +17,23 @@ public final class ResultFormat {
     JsonNode result = JsonMapper.shared().readTree(json);
     assertThat(result.propertyNames())
         .containsExactly(
-            "name", "title", "quick", "machine", "date", "rows", "ratios", "notEqual", "failures");
+            "name",
+            "title",
+            "quick",
+            "machine",
+            "date",
+            "rows",
+            "ratios",
+            "notEqual",
+            "failures",
+            "conditions");
     assertThat(result.get("name").asString()).isNotBlank();
     assertThat(result.get("quick").isBoolean()).isTrue();
     assertThat(Instant.parse(result.get("date").asString())).isNotNull();
     checkMachine(result.get("machine"));
     checkRows(result.get("rows"));
     for (JsonNode ratio : result.get("ratios")) {
-      assertThat(ratio.propertyNames()).containsExactly("name", "value", "min", "max");
+      assertThat(ratio.propertyNames()).containsExactly("name", "value", "min", "max", "interval");
       assertThat(ratio.get("value").isNumber()).isTrue();
     }
     result.get("notEqual").forEach(sentence -> assertThat(sentence.asString()).endsWith("."));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class SummaryTest {
@@ -45,7 +46,7 @@ final class SummaryTest {
     // Round 2 was slow for both: divided by itself it says 2 like the others.
     List<Double> subject = List.of(200.0, 20.0, 210.0);
     List<Double> baseline = List.of(100.0, 10.0, 70.0);
-    assertThat(Ratio.of("r", subject, baseline)).isEqualTo(new Ratio("r", 2, 2, 3));
+    assertThat(Ratio.of("r", subject, baseline)).isEqualTo(new Ratio("r", 2, 2, 3, null));
     assertThat(Summary.of(subject).median() / Summary.of(baseline).median()).isNotEqualTo(2);
   }
 
@@ -54,5 +55,14 @@ final class SummaryTest {
     assertThatThrownBy(() -> Ratio.of("a / b", List.of(1.0), List.of(1.0, 2.0)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("a / b: 1 and 2 rounds (expected: the same number)");
+  }
+
+  @Test
+  void interval_of_a_median_has_the_ranks_of_the_binomial_distribution() {
+    List<Double> ranks = IntStream.rangeClosed(1, 100).asDoubleStream().boxed().toList();
+    assertThat(Interval.ofMedian(ranks.subList(0, 5))).isEmpty();
+    assertThat(Interval.ofMedian(ranks.subList(0, 6))).contains(new Interval(1, 6));
+    assertThat(Interval.ofMedian(ranks.subList(0, 30))).contains(new Interval(10, 21));
+    assertThat(Interval.ofMedian(ranks.reversed())).contains(new Interval(40, 61));
   }
 }

@@ -12,7 +12,6 @@ import io.quorate.benchmarks.report.Ratio;
 import io.quorate.benchmarks.report.Report;
 import io.quorate.benchmarks.report.ReportFile;
 import io.quorate.benchmarks.report.ResultFormat;
-import io.quorate.core.time.Ticker;
 import io.quorate.harness.ChildProcess;
 import io.quorate.harness.Command;
 import io.quorate.harness.ProcessGroup;
@@ -50,11 +49,7 @@ final class SideBySideTest {
 
   private static final Schedule SCHEDULE =
       new Schedule(
-          2,
-          List.of(Load.platform(1), Load.virtual(4)),
-          Duration.ofMillis(50),
-          Duration.ofMillis(150),
-          Duration.ofHours(1));
+          2, 1, List.of(Load.platform(1), Load.virtual(4)), ForkMain.SLICE, Duration.ofMillis(150));
 
   @TempDir Path work;
 
@@ -64,25 +59,20 @@ final class SideBySideTest {
   void cold_start_runs_a_fixed_number_of_units_and_is_compared_by_cpu_time() throws Exception {
     Load cold = new Load.Cold(2000);
     Schedule once =
-        new Schedule(
-            1,
-            List.of(cold, Load.platform(1)),
-            Duration.ZERO,
-            Duration.ofMillis(20),
-            Duration.ZERO);
+        new Schedule(1, 0, List.of(cold, Load.platform(1)), Duration.ZERO, Duration.ofMillis(20));
     Benchmark benchmark =
         new Benchmark(
             "cold",
             "a cold start",
             "pauses",
             List.of(SHORT),
-            List.of(new Benchmark.Comparison("short", "short")),
+            List.of(new Benchmark.Comparison("short", "short").withCold()),
             List.of());
     SideBySide.Measured measured;
     try (ProcessGroup processes = ProcessGroup.guarded()) {
       measured =
-          new SideBySide(forks(processes), Ticker.system(), work, new PrintStream(progress, true))
-              .run(benchmark, once, null);
+          new SideBySide(forks(processes), work, new PrintStream(progress, true))
+              .run(benchmark, once);
     }
 
     assertThat(measured.samples())
@@ -103,25 +93,22 @@ final class SideBySideTest {
             "subjects whose behaviour is known",
             "pauses",
             List.of(SHORT, FAILING, LONG),
-            List.of(new Benchmark.Comparison("short", "long")),
+            List.of(
+                new Benchmark.Comparison("short", "long"),
+                new Benchmark.Comparison("short", "failing")),
             List.of("Nothing is equal."));
     SideBySide.Measured measured;
     try (ProcessGroup processes = ProcessGroup.guarded()) {
-      SideBySide run =
-          new SideBySide(forks(processes), Ticker.system(), work, new PrintStream(progress, true));
-      measured = run.run(benchmark, SCHEDULE, null);
+      SideBySide run = new SideBySide(forks(processes), work, new PrintStream(progress, true));
+      measured = run.run(benchmark, SCHEDULE);
       assertThat(processes.running()).isZero();
     }
-    assertThat(progress.toString(StandardCharsets.UTF_8).lines().filter(l -> l.startsWith("round")))
-        .containsExactly(
-            "round 1 of 2: short",
-            "round 1 of 2: failing",
-            "round 1 of 2: long",
-            "round 2 of 2: long",
-            "round 2 of 2: short");
+    assertThat(
+            progress.toString(StandardCharsets.UTF_8).lines().filter(l -> l.startsWith("starting")))
+        .containsExactly("starting: short", "starting: long", "starting: failing");
     assertThat(measured.failures()).containsOnlyKeys("failing");
     assertThat(measured.failures().get("failing")).contains("exit 1", "third unit");
-    assertThat(work.resolve("trial")).doesNotExist();
+    assertThat(work.resolve("trial0")).doesNotExist();
     checkFile(
         Report.of(
             benchmark, true, Machine.here(work), Instant.parse("2026-11-23T00:00:00Z"), measured));
@@ -133,7 +120,7 @@ final class SideBySideTest {
     List<String> figures = new ArrayList<>();
     for (JsonNode row : result.get("rows")) {
       String metric = row.get("metric").asString();
-      assertThat(row.get("runs").size()).isEqualTo(SCHEDULE.rounds());
+      assertThat(row.get("runs").size()).isEqualTo(SCHEDULE.turns());
       if (metric.startsWith("throughput")) {
         figures.add(row.get("subject").asString() + " " + metric);
       }
@@ -163,16 +150,13 @@ final class SideBySideTest {
     Schedule windows =
         new Schedule(
             1,
+            0,
             List.of(Load.window(1, 16), Load.window(64, 1024)),
-            Schedule.Turns.SHUFFLED,
-            Duration.ofMillis(50),
-            Duration.ofMillis(20),
-            Duration.ofMillis(100),
-            Duration.ofMinutes(1));
+            Duration.ZERO,
+            Duration.ofMillis(100));
     try (ProcessGroup processes = ProcessGroup.guarded()) {
-      SideBySide run =
-          new SideBySide(forks(processes), Ticker.system(), work, new PrintStream(progress, true));
-      SideBySide.Measured measured = run.run(benchmark, windows, null);
+      SideBySide run = new SideBySide(forks(processes), work, new PrintStream(progress, true));
+      SideBySide.Measured measured = run.run(benchmark, windows);
       assertThat(measured.failures()).containsOnlyKeys("straggler");
       assertThat(measured.failures().get("straggler")).contains("third node: 0 of ");
       Report report =
@@ -187,21 +171,13 @@ final class SideBySideTest {
   }
 
   @Test
-  void no_round_begins_after_the_budget_but_the_first_is_always_whole() throws Exception {
+  void one_turn_is_taken_whatever_the_budget() throws Exception {
     Benchmark benchmark =
         new Benchmark("smoke", "x", "pauses", List.of(SHORT), List.of(), List.of());
-    Schedule noTime =
-        new Schedule(
-            9,
-            List.of(Load.platform(1)),
-            Duration.ofMillis(1),
-            Duration.ofMillis(1),
-            Duration.ZERO);
+    Schedule noTime = SCHEDULE.within(Duration.ZERO, 1);
     try (ProcessGroup processes = ProcessGroup.guarded()) {
-      SideBySide run =
-          new SideBySide(forks(processes), Ticker.system(), work, new PrintStream(progress, true));
-      SideBySide.Measured measured = run.run(benchmark, noTime, null);
-      assertThat(measured.rounds()).isEqualTo(1);
+      SideBySide run = new SideBySide(forks(processes), work, new PrintStream(progress, true));
+      SideBySide.Measured measured = run.run(benchmark, noTime);
       assertThat(measured.samples().getOrDefault("short", Map.of()).get(Load.platform(1)))
           .hasSize(1);
     }

@@ -39,24 +39,24 @@ final class TwoVersionsTest {
             SubjectSpec.ours("floor", TrialSubjects.Pause.class, pause),
             SubjectSpec.ours("Quorate pause", TrialSubjects.Pause.class, pause));
     Benchmark pairs =
-        TwoVersions.of(
-            new Benchmark("smoke", "title", "units", subjects, List.of(), List.of()), List.of(jar));
+        new Benchmark("smoke", "title", "units", subjects, List.of(), List.of())
+            .against(List.of(jar), Benchmark.Figure.THROUGHPUT);
     Load load = Load.platform(1);
     Duration turn = Duration.ofMillis(20);
     SideBySide.Measured measured;
     try (ProcessGroup processes = ProcessGroup.guarded()) {
       measured =
-          new TwoVersions(
+          new SideBySide(
                   new Forks(new ClassPaths(work), processes),
-                  new TwoVersions.Place(work.resolve("ours"), null),
-                  new TwoVersions.Place(work.resolve("others"), null),
+                  work,
                   new PrintStream(OutputStream.nullOutputStream()))
-              .run(pairs, new Schedule(3, List.of(load), turn, turn, Duration.ofHours(1)));
+              .run(pairs, new Schedule(3, 0, List.of(load), Duration.ZERO, turn));
       assertThat(processes.running()).isZero();
     }
     assertThat(measured.failures()).containsOnlyKeys("Quorate log, other jars");
     assertThat(measured.failures().get("Quorate log, other jars")).contains("ClassFormatError");
-    assertThat(measured.samples()).containsOnlyKeys("Quorate pause", "Quorate pause, other jars");
+    assertThat(measured.samples())
+        .containsOnlyKeys("Quorate log", "Quorate pause", "Quorate pause, other jars");
     assertThat(measured.samples().values())
         .allSatisfy(byLoad -> assertThat(byLoad.get(load)).hasSize(3));
   }

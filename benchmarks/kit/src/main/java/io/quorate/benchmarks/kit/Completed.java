@@ -6,7 +6,7 @@ import org.HdrHistogram.Histogram;
 /**
  * What a closed loop has done.
  *
- * @param latency of each unit of work, in nanoseconds
+ * @param latency of each unit of work, in nanoseconds; valid until the next loop starts
  * @param elapsedNanos from the beginning of the first to the end of the last
  */
 record Completed(Histogram latency, long elapsedNanos) {

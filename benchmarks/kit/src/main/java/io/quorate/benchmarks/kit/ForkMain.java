@@ -1,30 +1,42 @@
 package io.quorate.benchmarks.kit;
 
+import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 
 /**
  * The entry point of a measured process.
  *
- * <p>Standard output carries lines for the parent only: {@value #SAMPLE} and a {@link
- * Sample#encoded()} for each load, then {@value #DONE}; what the subject prints goes to standard
- * error. Standard input carries nothing: its end means that the parent is gone, and this process
- * ends at once, so that none is left behind.
+ * <p>The parent sends one request per line: {@value #WARM}, {@value #DONE}, or the {@link Load} of
+ * a turn. The responses go to standard output, and the subject's own output to standard error. The
+ * process exits immediately when its input is closed, so that it never outlives the parent.
  */
 public final class ForkMain {
+  /** Reports that the subject is open and accepts requests. */
+  public static final String READY = "ready";
+
+  /** Requests a slice of warm-up, and precedes the JIT compilers' nanoseconds in the response. */
+  public static final String WARM = "warm ";
+
+  /** The duration of a slice of warm-up. */
+  public static final Duration SLICE = Duration.ofSeconds(1);
+
   /** Starts a line with a sample. */
   public static final String SAMPLE = "sample ";
 
-  /** The last line of a task that was carried out. */
+  /** Requests the final check of the work, and reports that it has passed. */
   public static final String DONE = "done";
 
-  static final Duration GRACE = Duration.ofSeconds(20);
+  private static final Duration GRACE = Duration.ofSeconds(20);
   private static final int EXIT_FAILED = 1;
   private static final int EXIT_ABANDONED = 3;
 
@@ -35,10 +47,11 @@ public final class ForkMain {
     PrintStream parent =
         new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
     System.setOut(System.err);
-    Thread.ofPlatform().daemon().name("parent-watch").start(ForkMain::endWithParent);
+    BlockingQueue<String> requests = new LinkedBlockingQueue<>();
+    Thread.ofPlatform().daemon().name("parent-watch").start(() -> readUntilClosed(requests));
     int exit = 0;
     try {
-      run(ForkSpec.parse(List.of(arguments)), parent);
+      run(ForkSpec.parse(List.of(arguments)), requests, parent);
       parent.println(DONE);
     } catch (Throwable failed) {
       failed.printStackTrace();
@@ -48,27 +61,38 @@ public final class ForkMain {
     System.exit(exit);
   }
 
-  private static void run(ForkSpec spec, PrintStream parent) throws Exception {
+  private static void run(ForkSpec spec, BlockingQueue<String> requests, PrintStream parent)
+      throws Exception {
     try (Subject subject = open(spec)) {
       LoadGenerator generator = new LoadGenerator(subject, spec.database(), GRACE);
       switch (spec.task()) {
         case ForkSpec.Measure measure -> {
-          Duration warmup = measure.firstWarmup();
-          if (measure.loads().getFirst() instanceof Load.Cold cold) {
-            Sample sample = generator.measure(cold, Duration.ZERO, Duration.ZERO);
-            parent.println(SAMPLE + sample.encoded());
-            warmup = warmup.minusNanos(sample.elapsedNanos());
-          }
-          generator.warmUpUntilCompiled(measure.warming(), warmup);
-          for (Load load : measure.timedLoads()) {
-            Sample sample = generator.measure(load, measure.warmup(), measure.measured());
-            parent.println(SAMPLE + sample.encoded());
+          parent.println(READY);
+          while (true) {
+            parent.println(respond(requests.take(), measure, generator));
           }
         }
         case ForkSpec.Count count -> generator.count(count.operations());
       }
       generator.requireAllApplied();
     }
+  }
+
+  private static String respond(String request, ForkSpec.Measure task, LoadGenerator generator)
+      throws Exception {
+    if (request.equals(WARM)) {
+      return WARM + generator.warmUpSlice(task);
+    }
+    if (request.equals(DONE)) {
+      generator.requireAllApplied();
+      return DONE;
+    }
+    Load load = Load.parse(request);
+    Sample sample =
+        generator.measure(
+            load, load instanceof Load.Cold ? Duration.ZERO : task.warmup(), task.measured());
+    generator.drain();
+    return SAMPLE + sample.encoded();
   }
 
   /** By reflection, because the parent names a class that is on this process's class path only. */
@@ -83,12 +107,16 @@ public final class ForkMain {
     }
   }
 
-  private static void endWithParent() {
-    try {
-      while (System.in.read() >= 0) {}
+  private static void readUntilClosed(BlockingQueue<String> requests) {
+    try (BufferedReader input =
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
+      for (String line = input.readLine(); line != null; line = input.readLine()) {
+        requests.add(line);
+      }
     } catch (IOException brokenPipe) {
       // The same as an end.
     }
+    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
     Runtime.getRuntime().halt(EXIT_ABANDONED);
   }
 }

@@ -35,22 +35,18 @@ public record ForkSpec(
   }
 
   /**
-   * Put loads on it, one after the other. Only the first may be {@link Load.Cold}; its time counts
-   * towards {@code firstWarmup}.
+   * Take turns on request; see {@link ForkMain}.
    *
-   * @param firstWarmup at most, before all loads and under {@link #warming}, until little is left
-   *     to compile; may be zero
-   * @param warmup before each load, under that load
-   * @param measured how long each load lasts
+   * @param loads the loads to warm up with; the deepest determines the size of connection pools
+   * @param warmup the unmeasured start of each turn
+   * @param measured the measured part of each turn
    */
-  public record Measure(List<Load> loads, Duration firstWarmup, Duration warmup, Duration measured)
-      implements Task {
+  public record Measure(List<Load> loads, Duration warmup, Duration measured) implements Task {
     public Measure {
       loads = List.copyOf(loads);
       if (loads.isEmpty()) {
         throw new IllegalArgumentException("loads: none (expected: at least one)");
       }
-      requireNonNull(firstWarmup, "firstWarmup");
       requireNonNull(warmup, "warmup");
       requireNonNull(measured, "measured");
     }
@@ -58,28 +54,6 @@ public record ForkSpec(
     @Override
     public int concurrencyMax() {
       return deepest().inFlight();
-    }
-
-    /**
-     * The loads to warm up with, in turn: all numbers of callers, as what is compiled under one is
-     * compiled again where another takes ways that it never took. Of windows, each depth with the
-     * payload of the deepest, which comes first: it runs the most code in a short warm-up.
-     */
-    List<Load> warming() {
-      if (!(deepest() instanceof Load.Window deepest)) {
-        return timedLoads();
-      }
-      return loads.stream()
-          .map(Load::inFlight)
-          .distinct()
-          .sorted(Comparator.reverseOrder())
-          .<Load>map(inFlight -> Load.window(inFlight, deepest.payloadBytes()))
-          .toList();
-    }
-
-    /** Returns the loads that follow the warm-up. */
-    public List<Load> timedLoads() {
-      return loads.getFirst() instanceof Load.Cold ? loads.subList(1, loads.size()) : loads;
     }
 
     /** The load with the most in flight; of several the first. */
@@ -122,7 +96,6 @@ public record ForkSpec(
       case Measure measure -> {
         arguments.add(
             "loads=" + String.join(",", measure.loads.stream().map(Load::toString).toList()));
-        arguments.add("firstWarmup=" + measure.firstWarmup);
         arguments.add("warmup=" + measure.warmup);
         arguments.add("measured=" + measure.measured);
       }
@@ -173,7 +146,6 @@ public record ForkSpec(
     }
     return new Measure(
         List.of(required(values, "loads").split(",")).stream().map(Load::parse).toList(),
-        Duration.parse(required(values, "firstWarmup")),
         Duration.parse(required(values, "warmup")),
         Duration.parse(required(values, "measured")));
   }

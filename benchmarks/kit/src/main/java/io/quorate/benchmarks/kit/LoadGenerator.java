@@ -2,10 +2,8 @@ package io.quorate.benchmarks.kit;
 
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.ThreadMXBean;
-import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -13,6 +11,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.HdrHistogram.AtomicHistogram;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
@@ -27,22 +28,32 @@ final class LoadGenerator {
 
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-  private static final CompilationMXBean COMPILER = ManagementFactory.getCompilationMXBean();
+  /** Longer than the 20 ms after which Quorate's logs flush lazy records. */
+  private static final Duration QUIET = Duration.ofMillis(25);
 
-  /** How long one load warms up before the next one does. */
-  private static final Duration SLICE = Duration.ofSeconds(2);
+  /** The CPU time within {@link #QUIET} that heartbeats and polls may use. */
+  private static final Duration QUIET_CPU = Duration.ofMillis(5);
 
-  /** The JIT compiler is at rest in a slice of which it took at most one part in so many. */
-  private static final int RESTING = 20;
-
-  /** After how many such slices in a row it is believed; more where there are more loads. */
-  private static final int BELIEVED = 3;
+  private static final int DRAIN_CHECKS_MAX = 40;
 
   private final Subject subject;
   private final @Nullable Database database;
   private final Duration grace;
   private final @Nullable ProposalDriver proposals;
   private final AtomicLong next = new AtomicLong();
+
+  /** Reused, so that it does not count as the subject's allocation. */
+  private final Histogram latencies =
+      new AtomicHistogram(
+          Completed.RESOLUTION_NANOS, Completed.LATENCY_MAX.toNanos(), Completed.DIGITS);
+
+  private final List<ProcessHandle> children = ProcessHandle.current().descendants().toList();
+  private final List<ProcessHandle> own =
+      Stream.concat(Stream.of(ProcessHandle.current()), children.stream()).toList();
+  private List<ProcessHandle> server = List.of();
+  private CpuTimes compiled = CpuTimes.ofCompilers(own);
+  private CpuTimes atRest = CpuTimes.ofOtherThreads(own);
+  private long restingSince = System.nanoTime();
 
   /**
    * @param database whose server's CPU time is measured too, if there is one
@@ -55,17 +66,39 @@ final class LoadGenerator {
     proposals = subject instanceof RaftSubject group ? new ProposalDriver(group, grace) : null;
   }
 
-  /** Puts loads on the subject in turn until its JIT compiler rests under each, or that long. */
-  void warmUpUntilCompiled(List<Load> loads, Duration atMost) throws Exception {
-    Duration left = atMost;
-    int resting = 0;
-    for (int i = 0; left.isPositive() && resting < Math.max(loads.size(), BELIEVED); i++) {
-      long before = COMPILER.getTotalCompilationTime();
-      warmUp(loads.get(i % loads.size()), left.compareTo(SLICE) < 0 ? left : SLICE);
-      left = left.minus(SLICE);
-      long compiled = COMPILER.getTotalCompilationTime() - before;
-      resting = compiled > SLICE.toMillis() / RESTING ? 0 : resting + 1;
+  /**
+   * Warms up under all loads, mostly under the deepest, which runs the most code.
+   *
+   * @return the CPU time of the JIT compilers since the previous slice, in nanoseconds
+   */
+  long warmUpSlice(ForkSpec.Measure task) throws Exception {
+    Duration half = ForkMain.SLICE.dividedBy(2);
+    warmUp(task.deepest(), half);
+    for (Load load : task.loads()) {
+      warmUp(load, half.dividedBy(task.loads().size()));
     }
+    CpuTimes before = compiled;
+    compiled = CpuTimes.ofCompilers(own);
+    return compiled.since(before);
+  }
+
+  /**
+   * Waits for about a second at most until the subject and its database are idle, so that their
+   * background work does not slow the next subject's turn. It does not wait for Raft followers to
+   * apply the last entries, whose commit some libraries announce only with the next heartbeat.
+   */
+  void drain() {
+    List<ProcessHandle> all = Stream.concat(own.stream(), server.stream()).toList();
+    atRest = CpuTimes.ofOtherThreads(all);
+    for (int i = 0; i < DRAIN_CHECKS_MAX; i++) {
+      CpuTimes before = atRest;
+      LockSupport.parkNanos(QUIET.toNanos());
+      atRest = CpuTimes.ofOtherThreads(all);
+      if (atRest.since(before) <= QUIET_CPU.toNanos()) {
+        break;
+      }
+    }
+    restingSince = System.nanoTime();
   }
 
   /** Puts a load on the subject and measures nothing. */
@@ -77,17 +110,22 @@ final class LoadGenerator {
 
   /** Warms up under the load itself, then measures. */
   Sample measure(Load load, Duration warmup, Duration measured) throws Exception {
+    long idleCpuNanos = CpuTimes.ofOtherThreads(own).since(atRest);
+    long idleNanos = System.nanoTime() - restingSince;
+    server = CpuTimes.server(database);
     warmUp(load, warmup);
-    OthersCpu serverBefore = OthersCpu.of(database);
-    OthersCpu childrenBefore = OthersCpu.ofChildren();
+    CpuTimes serverBefore = CpuTimes.of(server);
+    CpuTimes childrenBefore = CpuTimes.of(children);
+    CpuTimes compilersBefore = CpuTimes.ofCompilers(own);
     long allocatedBefore = THREADS.getTotalThreadAllocatedBytes();
     long cpuBefore = PROCESS.getProcessCpuTime();
     Completed completed = run(load, measured);
     long cpuNanos = PROCESS.getProcessCpuTime() - cpuBefore;
     long allocatedBytes = THREADS.getTotalThreadAllocatedBytes() - allocatedBefore;
-    long childrenNanos = OthersCpu.ofChildren().since(childrenBefore);
+    long compileNanos = CpuTimes.ofCompilers(own).since(compilersBefore);
+    long childrenNanos = CpuTimes.of(children).since(childrenBefore);
     long serverCpuNanos =
-        database == null ? childrenNanos : OthersCpu.of(database).since(serverBefore);
+        database == null ? childrenNanos : CpuTimes.of(server).since(serverBefore);
     Histogram latency = completed.latency();
     return new Sample(
         load,
@@ -99,10 +137,15 @@ final class LoadGenerator {
         latency.getMaxValue(),
         cpuNanos + (childrenNanos == Sample.NOT_MEASURED ? 0 : childrenNanos),
         serverCpuNanos,
-        allocatedBefore < 0 ? Sample.NOT_MEASURED : allocatedBytes);
+        allocatedBefore < 0 ? Sample.NOT_MEASURED : allocatedBytes,
+        Math.round(latency.getMean() * latency.getTotalCount()),
+        compileNanos,
+        idleCpuNanos,
+        idleNanos);
   }
 
   private Completed run(Load load, Duration duration) throws Exception {
+    latencies.reset();
     return switch (load) {
       case Load.Callers callers -> closedLoops(callers, duration);
       case Load.Cold cold -> oneAfterAnother(cold.units());
@@ -111,19 +154,13 @@ final class LoadGenerator {
   }
 
   private Completed oneAfterAnother(int units) throws Exception {
-    Histogram latency = histogram();
     long startedAt = System.nanoTime();
     for (int i = 0; i < units; i++) {
       long begin = System.nanoTime();
       subject.run(next.getAndIncrement());
-      latency.recordValue(Completed.recordable(System.nanoTime() - begin));
+      latencies.recordValue(Completed.recordable(System.nanoTime() - begin));
     }
-    return new Completed(latency, System.nanoTime() - startedAt);
-  }
-
-  private static Histogram histogram() {
-    return new Histogram(
-        Completed.RESOLUTION_NANOS, Completed.LATENCY_MAX.toNanos(), Completed.DIGITS);
+    return new Completed(latencies, System.nanoTime() - startedAt);
   }
 
   private ProposalDriver requireProposals(Load load) {
@@ -150,18 +187,14 @@ final class LoadGenerator {
   }
 
   private Completed closedLoops(Load.Callers load, Duration duration) throws Exception {
-    List<Histogram> latencies = new ArrayList<>();
-    for (int i = 0; i < load.threads(); i++) {
-      latencies.add(histogram());
-    }
     AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     CountDownLatch start = new CountDownLatch(1);
     ExecutorService callers = Executors.newThreadPerTaskExecutor(load.threadFactory());
     try {
       // Set before the latch opens, which publishes it to the callers.
       long[] deadline = new long[1];
-      for (Histogram latency : latencies) {
-        callers.execute(() -> loop(start, deadline, latency, failure));
+      for (int i = 0; i < load.threads(); i++) {
+        callers.execute(() -> loop(start, deadline, failure));
       }
       long startedAt = System.nanoTime();
       deadline[0] = startedAt + duration.toNanos();
@@ -179,26 +212,21 @@ final class LoadGenerator {
             "load %s: units of work still run after %s (expected: an end within %s)"
                 .formatted(load, limit, grace));
       }
-      Histogram all = latencies.getFirst();
-      latencies.stream().skip(1).forEach(all::add);
-      return new Completed(all, elapsedNanos);
+      return new Completed(latencies, elapsedNanos);
     } finally {
       callers.shutdownNow();
     }
   }
 
   private void loop(
-      CountDownLatch start,
-      long[] deadline,
-      Histogram latency,
-      AtomicReference<@Nullable Throwable> failure) {
+      CountDownLatch start, long[] deadline, AtomicReference<@Nullable Throwable> failure) {
     try {
       start.await();
       long begin = System.nanoTime();
       do {
         subject.run(next.getAndIncrement());
         long end = System.nanoTime();
-        latency.recordValue(Completed.recordable(end - begin));
+        latencies.recordValue(Completed.recordable(end - begin));
         begin = end;
       } while (begin < deadline[0] && failure.get() == null);
     } catch (Throwable failed) {

@@ -20,6 +20,9 @@ final class ProposalDriver {
 
   private final RaftSubject group;
   private final Duration grace;
+  private final AtomicHistogram latencies =
+      new AtomicHistogram(
+          Completed.RESOLUTION_NANOS, Completed.LATENCY_MAX.toNanos(), Completed.DIGITS);
   private long proposed;
 
   /**
@@ -52,12 +55,9 @@ final class ProposalDriver {
    * @throws IllegalStateException when a proposal fails or does not end
    */
   Completed run(Load.Window window, Duration duration) throws Exception {
+    latencies.reset();
     Flight flight =
-        new Flight(
-            new Semaphore(window.inFlight()),
-            new AtomicHistogram(
-                Completed.RESOLUTION_NANOS, Completed.LATENCY_MAX.toNanos(), Completed.DIGITS),
-            new AtomicReference<>());
+        new Flight(new Semaphore(window.inFlight()), latencies, new AtomicReference<>());
     long startedAt = System.nanoTime();
     long firstWindowEnd = proposed + window.inFlight();
     boolean open = true;

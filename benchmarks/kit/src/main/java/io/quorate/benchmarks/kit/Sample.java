@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.util.Arrays;
 
 /**
- * What one load did to one subject in one process. All times in nanoseconds.
+ * What one load did to one subject in one turn. All times in nanoseconds.
  *
  * @param load what was put on it
  * @param operations units of work finished
@@ -19,6 +19,12 @@ import java.util.Arrays;
  *     the subject's children, or {@value #NOT_MEASURED}
  * @param allocatedBytes on the heap by all threads of the subject's process, or {@value
  *     #NOT_MEASURED}
+ * @param latencySumNanos the sum of the latencies of all units
+ * @param compileNanos CPU time of the JIT compilers in the process and its children, or {@value
+ *     #NOT_MEASURED}
+ * @param idleCpuNanos CPU time that they used while waiting for this turn, or {@value
+ *     #NOT_MEASURED}
+ * @param idleNanos the duration of that wait
  */
 public record Sample(
     Load load,
@@ -30,12 +36,16 @@ public record Sample(
     long maxNanos,
     long cpuNanos,
     long serverCpuNanos,
-    long allocatedBytes) {
+    long allocatedBytes,
+    long latencySumNanos,
+    long compileNanos,
+    long idleCpuNanos,
+    long idleNanos) {
 
   /** A figure that was not measured. */
   public static final long NOT_MEASURED = -1;
 
-  private static final int FIELDS = 10;
+  private static final int FIELDS = 14;
 
   public Sample {
     requireNonNull(load, "load");
@@ -67,6 +77,21 @@ public record Sample(
     return (double) allocatedBytes / operations;
   }
 
+  /** Returns the mean number of units in flight, by Little's law. */
+  public double concurrency() {
+    return (double) latencySumNanos / elapsedNanos;
+  }
+
+  /** Returns the CPU time of the JIT compilers, as a percentage of one core. */
+  public double compilePercent() {
+    return 100.0 * compileNanos / elapsedNanos;
+  }
+
+  /** Returns the CPU time used while waiting for this turn, as a percentage of one core. */
+  public double idleCpuPercent() {
+    return 100.0 * idleCpuNanos / idleNanos;
+  }
+
   /** One line of text, for the pipe between two processes. */
   public String encoded() {
     return String.join(
@@ -80,7 +105,11 @@ public record Sample(
         Long.toString(maxNanos),
         Long.toString(cpuNanos),
         Long.toString(serverCpuNanos),
-        Long.toString(allocatedBytes));
+        Long.toString(allocatedBytes),
+        Long.toString(latencySumNanos),
+        Long.toString(compileNanos),
+        Long.toString(idleCpuNanos),
+        Long.toString(idleNanos));
   }
 
   /** The opposite of {@link #encoded}. */
@@ -101,6 +130,10 @@ public record Sample(
         figures[5],
         figures[6],
         figures[7],
-        figures[8]);
+        figures[8],
+        figures[9],
+        figures[10],
+        figures[11],
+        figures[12]);
   }
 }

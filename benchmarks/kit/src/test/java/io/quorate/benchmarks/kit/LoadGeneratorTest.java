@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -126,6 +127,16 @@ final class LoadGeneratorTest {
   }
 
   @Test
+  void slice_warms_up_under_every_load() throws Exception {
+    Set<Boolean> kinds = ConcurrentHashMap.newKeySet();
+    Work work = n -> kinds.add(Thread.currentThread().isVirtual());
+    new LoadGenerator(work, null, GRACE)
+        .warmUpSlice(
+            new ForkSpec.Measure(List.of(Load.platform(1), Load.virtual(2)), SHORT, SHORT));
+    assertThat(kinds).containsExactlyInAnyOrder(true, false);
+  }
+
+  @Test
   void proposals_to_what_takes_none_are_refused() {
     assertThatThrownBy(() -> measured(n -> {}, Load.window(4, 16)))
         .isInstanceOf(IllegalStateException.class)
@@ -136,7 +147,7 @@ final class LoadGeneratorTest {
   @Test
   void cpu_time_of_a_server_is_measured_by_its_pid() throws Exception {
     Database self = new Database("jdbc:none", "nobody", ProcessHandle.current().pid());
-    OthersCpu before = OthersCpu.of(self);
+    CpuTimes before = CpuTimes.of(CpuTimes.server(self));
     long burnt = 0;
     long target = cpuNanos() + Duration.ofMillis(100).toNanos();
     while (cpuNanos() < target) {
@@ -144,9 +155,9 @@ final class LoadGeneratorTest {
     }
     assertThat(burnt).isPositive();
     // Two readings may each be off by a clock tick.
-    assertThat(OthersCpu.of(self).since(before))
+    assertThat(CpuTimes.of(CpuTimes.server(self)).since(before))
         .isGreaterThanOrEqualTo(Duration.ofMillis(80).toNanos());
-    assertThat(OthersCpu.of(null).since(before)).isEqualTo(Sample.NOT_MEASURED);
+    assertThat(CpuTimes.of(CpuTimes.server(null)).since(before)).isEqualTo(Sample.NOT_MEASURED);
   }
 
   private static long cpuNanos() {

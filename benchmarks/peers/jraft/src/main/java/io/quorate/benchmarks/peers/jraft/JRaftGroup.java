@@ -19,7 +19,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Three JRaft nodes in this process: logs in RocksDB, each write of it synchronous, messages over
- * Bolt on loopback. Defaults except for the election timeout; no snapshots.
+ * Bolt on loopback. Defaults except for the election timeout and the option {@code applyBatch}; no
+ * snapshots.
  */
 public final class JRaftGroup implements RaftSubject {
   private static final String GROUP = "bench";
@@ -37,8 +38,11 @@ public final class JRaftGroup implements RaftSubject {
           Files.createDirectories(context.directory().resolve(Integer.toString(peer.getPort())));
       Counter counter = new Counter();
       counters.add(counter);
-      RaftGroupService service =
-          new RaftGroupService(GROUP, peer, options(directory, peers, counter));
+      NodeOptions options = options(directory, peers, counter);
+      options
+          .getRaftOptions()
+          .setApplyBatch(Integer.parseInt(context.options().getOrDefault("applyBatch", "32")));
+      RaftGroupService service = new RaftGroupService(GROUP, peer, options);
       services.add(service);
       nodes.add(service.start());
     }

@@ -10,10 +10,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
@@ -26,6 +31,10 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 /**
  * Three Ratis servers in this process: segmented logs, fsynced, messages over gRPC on loopback. The
  * leader is asked as its own client's requests would, after their decoding.
+ *
+ * <p>{@code RaftServer.submitClientRequestAsync} hands a request to a cached thread pool and blocks
+ * until the group's division has accepted it, which would throttle the driver. This class makes the
+ * same hand-off without blocking, so each concurrent request has a submitter.
  */
 public final class RatisGroup implements RaftSubject {
   private static final String HOST = "127.0.0.1:";
@@ -36,8 +45,15 @@ public final class RatisGroup implements RaftSubject {
   private final RaftServer leader;
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
+  private final ExecutorService submitters = Executors.newCachedThreadPool();
+  private final RaftClientAsynchronousProtocol division;
+
+  /** Sent with the next request, as Ratis's client does, to release entries of the retry cache. */
+  private final BlockingQueue<Long> replied = new LinkedBlockingQueue<>();
 
   public RatisGroup(SubjectContext context) throws Exception {
+    Duration appendWait =
+        Duration.ofMillis(Long.parseLong(context.options().getOrDefault("waitMillis", "0")));
     List<Integer> ports = Ports.reserve(NODES);
     List<RaftPeer> peers =
         ports.stream()
@@ -53,7 +69,11 @@ public final class RatisGroup implements RaftSubject {
               .setGroup(group)
               .setServerId(peers.get(i).getId())
               .setProperties(
-                  Settings.of(directory, ports.get(i), Duration.ofMillis(ELECTION_TIMEOUT_MILLIS)))
+                  Settings.of(
+                      directory,
+                      ports.get(i),
+                      Duration.ofMillis(ELECTION_TIMEOUT_MILLIS),
+                      appendWait))
               .setStateMachine(counter)
               .setOption(RaftStorage.StartupOption.FORMAT)
               .build();
@@ -61,6 +81,7 @@ public final class RatisGroup implements RaftSubject {
       server.start();
     }
     leader = Await.until("leader", LEADER_MAX, this::findLeader);
+    division = (RaftClientAsynchronousProtocol) leader.getDivision(group.getGroupId());
   }
 
   private Optional<RaftServer> findLeader() throws IOException {
@@ -73,23 +94,37 @@ public final class RatisGroup implements RaftSubject {
   }
 
   @Override
-  public CompletableFuture<?> propose(byte[] payload) throws IOException {
+  public CompletableFuture<?> propose(byte[] payload) {
+    List<Long> acknowledged = new ArrayList<>();
+    replied.drainTo(acknowledged);
     RaftClientRequest request =
         RaftClientRequest.newBuilder()
             .setClientId(client)
             .setServerId(leader.getId())
             .setGroupId(group.getGroupId())
             .setCallId(calls.incrementAndGet())
+            .setRepliedCallIds(acknowledged)
             .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(payload)))
             .setType(RaftClientRequest.writeRequestType())
             .build();
-    return leader.submitClientRequestAsync(request).thenApply(RatisGroup::requireSuccess);
+    return CompletableFuture.completedFuture(request)
+        .thenComposeAsync(this::submit, submitters)
+        .thenApply(this::requireSuccess);
   }
 
-  private static RaftClientReply requireSuccess(RaftClientReply reply) {
+  private CompletableFuture<RaftClientReply> submit(RaftClientRequest request) {
+    try {
+      return division.submitClientRequestAsync(request);
+    } catch (IOException refused) {
+      return CompletableFuture.failedFuture(refused);
+    }
+  }
+
+  private RaftClientReply requireSuccess(RaftClientReply reply) {
     if (!reply.isSuccess()) {
       throw new IllegalStateException("not committed: " + reply, reply.getException());
     }
+    replied.add(reply.getCallId());
     return reply;
   }
 
@@ -100,6 +135,7 @@ public final class RatisGroup implements RaftSubject {
 
   @Override
   public void close() throws IOException {
+    submitters.shutdown();
     for (RaftServer server : servers) {
       server.close();
     }

@@ -14,8 +14,8 @@ import org.apache.ratis.util.TimeDuration;
  * as written ({@code unsafe-flush} and {@code async-flush} stay off; the latter, in 3.3.0, may
  * count entries as fsynced that were written after the fsync began).
  *
- * <p>The pause of up to a millisecond between two appends to a follower stays as it is: without it
- * each append carries fewer entries.
+ * <p>The minimum wait between two appends to a follower is a variant: Apache Ozone sets 0
+ * (HDDS-9784), whereas the default of 1 ms makes larger batches.
  */
 final class Settings {
   /**
@@ -27,7 +27,8 @@ final class Settings {
 
   private Settings() {}
 
-  static RaftProperties of(Path directory, int port, Duration electionTimeout) {
+  static RaftProperties of(
+      Path directory, int port, Duration electionTimeout, Duration appendWait) {
     RaftProperties properties = new RaftProperties();
     RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
     GrpcConfigKeys.Server.setPort(properties, port);
@@ -42,6 +43,9 @@ final class Settings {
     RaftServerConfigKeys.Log.setForceSyncNum(properties, FORCE_AFTER_ENTRIES);
     // By default each advance of the commit index is logged too, to restart faster.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
+    RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, duration(appendWait));
+    // Composing appends slowed Ozone's writes (HDDS-14874).
+    RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
     return properties;
   }
 

@@ -1,0 +1,94 @@
+package io.quorate.benchmarks;
+
+import io.quorate.benchmarks.kit.Load;
+import io.quorate.benchmarks.run.Benchmark;
+import io.quorate.benchmarks.run.Schedule;
+import io.quorate.benchmarks.run.SubjectSpec;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a benchmark that the command line selects.
+ *
+ * @param subjects a regular expression to find in the subjects' names; {@code null} for the default
+ *     ones
+ * @param loads empty for the benchmark's own
+ * @param turns {@code null} for the schedule's own
+ * @param budget {@code null} for no limit
+ */
+record Selection(
+    @Nullable String subjects,
+    List<Load> loads,
+    @Nullable Integer turns,
+    @Nullable Duration budget) {
+  static final Selection DEFAULT = new Selection(null, List.of(), null, null);
+
+  /** Returns the selected subjects. A partial run never replaces the published result. */
+  Benchmark of(Benchmark all) {
+    return withLoads(
+        matching(all, SubjectSpec::byDefault),
+        subjects == null && loads.isEmpty() ? "" : "-selected");
+  }
+
+  /** Returns the selected subjects of Quorate, each paired with itself on other jars. */
+  Benchmark against(Benchmark all, List<Path> jars) {
+    boolean isGateway = all.equals(Gateways.BENCHMARK);
+    Benchmark ours =
+        (isGateway ? Gateways.onClassPath() : all)
+            .only(each -> each.name().contains("Quorate") && !each.equals(Catalog.CONTROL));
+    return withLoads(
+        matching(ours, each -> each.site() == SubjectSpec.Site.LOCAL)
+            .against(jars, isGateway ? Benchmark.Figure.SERVER_CPU : Benchmark.Figure.THROUGHPUT),
+        "");
+  }
+
+  Schedule schedule(Benchmark selected, boolean quick) {
+    Schedule base = quick ? selected.schedule().quick() : selected.schedule();
+    Schedule whole =
+        base.with(loads.isEmpty() ? base.loads() : loads, turns == null ? base.turns() : turns);
+    return budget == null ? whole : whole.within(budget, selected.subjects().size());
+  }
+
+  private Benchmark matching(Benchmark all, Predicate<SubjectSpec> byDefault) {
+    if (subjects == null) {
+      return all.only(byDefault);
+    }
+    String wrong =
+        "--subjects: %s (expected: a regular expression found in one of: %s)"
+            .formatted(
+                subjects,
+                all.subjects().stream().map(SubjectSpec::name).collect(Collectors.joining("; ")));
+    try {
+      Pattern pattern = Pattern.compile(subjects);
+      Benchmark found = all.only(each -> pattern.matcher(each.name()).find());
+      if (found.subjects().isEmpty()) {
+        throw new IllegalArgumentException(wrong);
+      }
+      return found;
+    } catch (PatternSyntaxException malformed) {
+      throw new IllegalArgumentException(wrong, malformed);
+    }
+  }
+
+  /** Validates the loads. A cold start that is requested explicitly applies to every pair. */
+  private Benchmark withLoads(Benchmark benchmark, String suffix) {
+    Load usual = benchmark.schedule().loads().getLast();
+    for (Load load : loads) {
+      if (load instanceof Load.Window && !(usual instanceof Load.Window)) {
+        throw new IllegalArgumentException(
+            "--loads: %s (expected: a number of callers, such as %s)".formatted(load, usual));
+      }
+    }
+    return benchmark.variant(
+        suffix,
+        benchmark.comparisons().stream()
+            .map(each -> loads.isEmpty() ? each : each.withCold())
+            .toList());
+  }
+}

@@ -1,0 +1,102 @@
+package io.quorate.benchmarks.run;
+
+import io.quorate.benchmarks.kit.Database;
+import io.quorate.harness.MySql;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The database servers of one group of subjects, started on demand. */
+final class Servers implements AutoCloseable {
+  private final Cleanup cleanup = new Cleanup();
+  private final Map<String, DatabaseServer> running = new HashMap<>();
+  private final Path work;
+  private final Set<String> descriptions;
+
+  private record Distant(PostgresServer server, DelayRelay relay) implements DatabaseServer {
+    @Override
+    public Database create(String name) throws SQLException {
+      Database direct = server.create(name);
+      return new Database(
+          direct.url().replace(":" + server.port() + "/", ":" + relay.port() + "/"),
+          direct.user(),
+          direct.serverPid());
+    }
+
+    @Override
+    public void drop(String name) throws SQLException {
+      server.drop(name);
+    }
+  }
+
+  /** Adds the version and settings of each server that it starts to {@code descriptions}. */
+  Servers(Path work, Set<String> descriptions) {
+    this.work = work;
+    this.descriptions = descriptions;
+  }
+
+  /**
+   * Returns a subject's server, if it needs one. Subjects share it, except those with two
+   * databases, because the names of their prepared transactions could collide.
+   */
+  @Nullable DatabaseServer of(SubjectSpec subject)
+      throws IOException, InterruptedException, SQLException {
+    if (!subject.database()) {
+      return null;
+    }
+    String key = subject.databases() > 1 ? subject.name() : subject.site().name();
+    if (!running.containsKey(key)) {
+      running.put(key, start(subject.site(), work.resolve("server-" + running.size())));
+    }
+    return running.get(key);
+  }
+
+  private DatabaseServer start(SubjectSpec.Site site, Path directory)
+      throws IOException, InterruptedException, SQLException {
+    if (site == SubjectSpec.Site.MYSQL) {
+      MySqlDatabases mysql =
+          new MySqlDatabases(cleanup.add(MySql.start(MySql.Product.MYSQL, directory)));
+      descriptions.add(mysql.describe());
+      return mysql;
+    }
+    PostgresServer postgres = cleanup.add(PostgresServer.start(directory));
+    postgres.stopMaintenance();
+    descriptions.add(postgres.describe());
+    if (site == SubjectSpec.Site.LOCAL) {
+      return postgres;
+    }
+    Distant distant =
+        new Distant(postgres, cleanup.add(new DelayRelay(postgres.port(), Duration.ofMillis(1))));
+    descriptions.add("relay RTT " + medianRoundTripMicros(distant.create("probe")) + " us");
+    return distant;
+  }
+
+  /** Measures the actual round trip, to which timers and thread switches add. */
+  private static long medianRoundTripMicros(Database database) throws SQLException {
+    long[] nanos = new long[500];
+    try (Connection connection = DriverManager.getConnection(database.url(), database.user(), "")) {
+      for (int i = 0; i < nanos.length; i++) {
+        long begin = System.nanoTime();
+        if (!connection.isValid(0)) {
+          throw new SQLException("relay: connection lost (expected: a response)");
+        }
+        nanos[i] = System.nanoTime() - begin;
+      }
+    }
+    Arrays.sort(nanos);
+    return nanos[nanos.length / 2] / 1_000;
+  }
+
+  @Override
+  public void close() throws IOException {
+    cleanup.close();
+  }
+}
