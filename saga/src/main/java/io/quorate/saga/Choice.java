@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -84,10 +85,7 @@ final class Choice {
    * step.
    */
   byte @Nullable [] resultAtExpiry(String earliest) {
-    Step<?, ?> option = options.get(earliest);
-    if (option == null) {
-      return null;
-    }
+    Step<?, ?> option = option(earliest);
     byte[] value = option.role() == StepRole.SLEEP ? new byte[0] : option.fallback();
     return value == null ? null : encode(new Winner(option, value));
   }
@@ -96,6 +94,22 @@ final class Choice {
   static @Nullable String winnerOf(byte @Nullable [] result) {
     Matcher stored = STORED.matcher(result == null ? "" : new String(result, ISO_8859_1));
     return stored.matches() ? stored.group(1) : null;
+  }
+
+  /**
+   * Returns the option that decides when the wait expires. If a deployment has removed the recorded
+   * one, that is the only option with a timeout; the result is empty if there are several.
+   */
+  Optional<String> expiring(SagaFact.@Nullable Choosing recorded) {
+    if (recorded != null && options.containsKey(recorded.earliest())) {
+      return Optional.of(recorded.earliest());
+    }
+    List<String> timed =
+        options.values().stream()
+            .filter(option -> option.waitTime().compareTo(Step.DURABLE_WAIT_MAX) < 0)
+            .map(Step::name)
+            .toList();
+    return timed.size() == 1 ? Optional.of(timed.getFirst()) : Optional.empty();
   }
 
   private byte[] encode(Winner winner) {

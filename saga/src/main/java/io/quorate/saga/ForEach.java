@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.core.internal.tx.CallbackFailures;
 import io.quorate.core.tx.codec.Codec;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,10 @@ record ForEach<I, E>(
     } catch (Throwable raw) {
       Throwable invalid = CallbackFailures.printable(raw);
       throw new IllegalArgumentException(
-          "forEach %s: %s".formatted(name, invalid.getMessage()), invalid);
+          "forEach %s: %s"
+              .formatted(
+                  name, Objects.requireNonNullElse(invalid.getMessage(), invalid.toString())),
+          invalid);
     }
   }
 

@@ -168,6 +168,12 @@ final class SagaRequests<I> {
             || awaitsReader(ledger.step(step))
             || SagaWaits.lacksEndTime(ledger.step(step));
     if (!awaits.contains(step)) {
+      String list = step.substring(0, Math.max(0, step.lastIndexOf(Nesting.SEPARATOR)));
+      if (ledger.forward() && ledger.isGated(list) && ledger.flow(list).items() == null) {
+        return "the items of "
+            + list
+            + " do not exist yet (expected: sent after the list is computed)";
+      }
       return "no step awaits it (expected: one of " + awaits + ")";
     }
     if (!isOpen && ledger.flow(step).timeouts() > 0) {

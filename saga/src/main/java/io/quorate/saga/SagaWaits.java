@@ -6,6 +6,7 @@ import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.machine.RequestRefusedException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 
 /** Starts and completes the steps that call no participant: timers, signals and list ends. */
 final class SagaWaits<I> {
@@ -150,11 +151,19 @@ final class SagaWaits<I> {
     String reason = "timed out: no signal by " + builder.state().ledger().flow(name).until();
     builder.note(new SagaFact.TimedOut(name));
     Choice choice = step.choice();
-    SagaFact.Choosing recorded = builder.state().ledger().flow(name).choice();
-    byte[] fallback =
-        choice == null || recorded == null
-            ? step.fallback()
-            : choice.resultAtExpiry(recorded.earliest());
+    byte[] fallback = step.fallback();
+    if (choice != null) {
+      Optional<String> option = choice.expiring(builder.state().ledger().flow(name).choice());
+      if (option.isEmpty()) {
+        builder.park(
+            name,
+            Phase.TRY,
+            1,
+            reason + ", and the option that was to expire then is no longer in the definition");
+        return;
+      }
+      fallback = choice.resultAtExpiry(option.get());
+    }
     if (fallback != null) {
       complete(name, fallback);
     } else if (step.kind() == StepKind.RETRIABLE) {

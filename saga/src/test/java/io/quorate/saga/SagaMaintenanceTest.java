@@ -4,12 +4,15 @@ import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.core.internal.tx.SharedLog;
+import io.quorate.core.internal.tx.SignalStore;
 import io.quorate.core.internal.tx.console.TimelineEvent;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.runtime.Operator;
 import io.quorate.core.tx.search.TxQuery;
 import io.quorate.core.tx.search.VersionUsage;
+import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -22,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Inventory, repairs, fairness and the durability of computed steps, on every kind of log. */
 @Tag("integration")
@@ -201,5 +205,44 @@ class SagaMaintenanceTest extends LongRunning {
     assertThat(calls)
         .isNotEmpty()
         .noneMatch(sql -> sql.startsWith("insert") && sql.contains("inbox"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_renamed_timer_still_wins_its_choice_or_parks_it_if_that_is_ambiguous(boolean isAmbiguous)
+      throws Exception {
+    var signal = isAmbiguous ? approval : steps.await("approval", String.class);
+    start(
+        Setup.FILE,
+        saga(1, hold, steps.firstOf("decision", signal, steps.sleep("old", Duration.ofDays(1)))));
+    awaitWaiting(ID);
+    restart(
+        saga(1, hold, steps.firstOf("decision", signal, steps.sleep("new", Duration.ofDays(1)))));
+    advance(Duration.ofDays(1));
+    assertThat(awaitOutcome(ID))
+        .isInstanceOf(isAmbiguous ? Outcome.Parked.class : Outcome.Done.class);
+    assertThat(calls).containsExactly("hold");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"H2", "REPLICAS"})
+  void a_stored_signal_overtakes_a_burst_for_another_definition(Setup setup) throws Exception {
+    var campaign = SagaDefinition.named("campaign", 1, String.class).then(approval).build();
+    TxId other = new TxId("campaign");
+    start(setup, saga(1, approval));
+    stop();
+    SignalStore store = ((SharedLog) ownersLog()).signals();
+    try (Connection connection = source().getConnection()) {
+      connection.setAutoCommit(false);
+      owner().startWithin(campaign, other, "", connection);
+      for (int i = 0; i <= 500; i++) {
+        store.putIfAbsent(connection, i < 500 ? other : ID, "#" + i, new byte[] {1});
+      }
+      connection.commit();
+    }
+    assertThat(store.takeDue(8, FORTNIGHT))
+        .hasSize(8)
+        .extracting(SignalStore.Entry::tx)
+        .contains(ID);
   }
 }

@@ -12,23 +12,33 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The {@link SignalStore} of a JDBC log. */
 final class SignalTable implements SignalStore {
+
+  /** The number of messages that are compared at each end of a backlog. */
+  private static final int WINDOW = 200;
 
   private record Key(String tx, String slot) {}
 
   private final String shard;
   private final String table;
   private final Dialect dialect;
+  private final VersionedHeads heads;
   private final Database database;
   private final InstantSource clock;
 
   SignalTable(String shard, TableNames names, Database database, InstantSource clock) {
     this.shard = shard;
     this.table = names.signal();
+    this.heads = new VersionedHeads(shard, names);
     this.dialect = names.dialect();
     this.database = database;
     this.clock = clock;
@@ -137,22 +147,13 @@ final class SignalTable implements SignalStore {
   public List<Entry> takeDue(int limit, Duration retryAfter) {
     BigDecimal now = Columns.seconds(clock.instant());
     BigDecimal retryAt = now.add(Columns.seconds(retryAfter));
-    String find =
-        "select tx, slot from "
-            + table
-            + " where shard = ? and pending = true and due <= ? order by due "
-            + dialect.limit("?");
     List<Key> due =
         database.autocommit(
             "signals",
-            on ->
-                Statements.query(
-                    on,
-                    find,
-                    row -> new Key(row.getString(1), row.getString(2)),
-                    shard,
-                    now,
-                    limit));
+            on -> {
+              List<Key> oldest = findDue(on, now, "due", limit + 1);
+              return oldest.size() > limit ? selectFairly(on, now, limit) : oldest;
+            });
     if (due.isEmpty()) {
       return List.of();
     }
@@ -173,6 +174,47 @@ final class SignalTable implements SignalStore {
           }
           return taken;
         });
+  }
+
+  private List<Key> findDue(Connection connection, BigDecimal now, String order, int limit)
+      throws SQLException {
+    String sql =
+        "select tx, slot from "
+            + table
+            + " where shard = ? and pending = true and due <= ? order by "
+            + order
+            + " "
+            + dialect.limit("?");
+    return Statements.query(
+        connection, sql, row -> new Key(row.getString(1), row.getString(2)), shard, now, limit);
+  }
+
+  /**
+   * Selects messages from their definitions in turn, among the oldest and the newest of a backlog.
+   * A new message for one definition thus overtakes a burst for another, at a cost that does not
+   * depend on the burst's size.
+   */
+  private List<Key> selectFairly(Connection connection, BigDecimal now, int limit)
+      throws SQLException {
+    Set<Key> candidates =
+        new LinkedHashSet<>(findDue(connection, now, "due", Math.max(limit, WINDOW)));
+    candidates.addAll(findDue(connection, now, "due desc", WINDOW).reversed());
+    List<Object> ids = new ArrayList<>();
+    String isCandidate =
+        dialect.oneOf("tx", candidates.stream().map(Key::tx).toArray(String[]::new), ids);
+    Map<String, String> definitions = new HashMap<>();
+    heads
+        .query(connection, "primary", isCandidate, ids)
+        .forEach(head -> definitions.put(head.tx(), String.valueOf(head.definition())));
+    Map<String, Integer> counts = new HashMap<>();
+    Map<Key, Integer> turns = new HashMap<>();
+    for (Key key : candidates) {
+      turns.put(key, counts.merge(definitions.getOrDefault(key.tx(), ""), 1, Integer::sum));
+    }
+    return candidates.stream()
+        .sorted(Comparator.comparingInt(key -> turns.getOrDefault(key, 0)))
+        .limit(limit)
+        .collect(Collectors.toCollection(ArrayList::new));
   }
 
   @Override
