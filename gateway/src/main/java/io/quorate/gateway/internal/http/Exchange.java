@@ -286,7 +286,7 @@ public abstract sealed class Exchange implements Response permits Http1Exchange,
 
   /** Records the gRPC status with which the response is about to end. */
   public void endsWith(Status.Code code) {
-    grpcStatus = code == Status.Code.OK ? "0" : Integer.toString(code.value());
+    grpcStatus = Integer.toString(code.value());
   }
 
   /** Returns the recorded dimensions, together with the status of the response. */

@@ -73,7 +73,7 @@ final class Http2Exchange extends Exchange {
   }
 
   void onClosed(ResetBudget resets) {
-    resets.streamClosed(!isResponseComplete, isResponseComplete ? 0 : ticker.nanos() - begunNanos);
+    resets.streamClosed(!isResponseComplete, ticker.nanos() - begunNanos);
     receiveWindow.release();
     unsent.unreserve();
     if (linger != null) {
@@ -119,7 +119,9 @@ final class Http2Exchange extends Exchange {
   @Override
   void acceptMore(int bytes) {
     try {
-      if (!isRequestComplete && !isResponseComplete && receiveWindow.consume(bytes, ticker)) {
+      if (!isRequestComplete
+          && !isResponseComplete
+          && receiveWindow.consume(bytes, ticker.nanos())) {
         owner.flushSoon();
       }
     } catch (Http2Exception e) {

@@ -3,7 +3,6 @@ package io.quorate.gateway.internal.http;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
-import io.quorate.core.time.Ticker;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -37,9 +36,9 @@ final class ReceiveWindow {
   }
 
   /** Returns bytes to the client's window, and whether a frame may have been written. */
-  boolean consume(int count, Ticker ticker) throws Http2Exception {
+  boolean consume(int count, long now) throws Http2Exception {
     consumedBytes += count;
-    boolean isResized = consumedBytes >= bytes / 2 && resize(ticker.nanos());
+    boolean isResized = consumedBytes >= bytes / 2 && resize(now);
     boolean isUpdated = flow.consumeBytes(stream, count);
     chargeCredit();
     return isResized || isUpdated;
@@ -65,9 +64,7 @@ final class ReceiveWindow {
    * Charges the unused credit above the initial window. Received bytes are charged by their holder.
    */
   void chargeCredit() {
-    if (bytes > INITIAL_BYTES || credit.bytes() > 0) {
-      credit.set(Math.max(0, flow.windowSize(stream) - INITIAL_BYTES));
-    }
+    credit.set(Math.max(0, flow.windowSize(stream) - INITIAL_BYTES));
   }
 
   /** Opens the window wide for a body that is discarded, and so needs no memory. */

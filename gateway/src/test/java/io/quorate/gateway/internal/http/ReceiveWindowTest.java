@@ -45,7 +45,7 @@ class ReceiveWindowTest {
       int bytes = flow.windowSize(stream);
       nanos += TimeUnit.MILLISECONDS.toNanos(millis);
       flow.receiveFlowControlledFrame(stream, Unpooled.wrappedBuffer(new byte[bytes]), 0, false);
-      window.consume(bytes, () -> nanos);
+      window.consume(bytes, nanos);
     }
     return flow.windowSize(stream);
   }
