@@ -294,7 +294,7 @@ public final class Gateway implements AutoCloseable {
                   new UpstreamErrors(channel.authority(), HttpLimits.defaults().messageBytes())),
               filters);
       Backend backend = new Backend(filtered, guards.of(GuardRules.none(service.getFullName())));
-      var unused = new RouteTable.Builder(JsonSettings.defaults()).add(service, backend, List.of());
+      new RouteTable.Builder(JsonSettings.defaults()).add(service, backend, List.of());
       services.put(service, backend);
       return this;
     }

@@ -114,7 +114,7 @@ final class EndpointValue {
   }
 
   private static JsonObject parse(String text) {
-    var unused = STRICT.decode(text.getBytes(UTF_8));
+    STRICT.decode(text.getBytes(UTF_8));
     return JsonParser.parseString(text).getAsJsonObject();
   }
 

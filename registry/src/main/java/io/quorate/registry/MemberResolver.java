@@ -110,8 +110,7 @@ final class MemberResolver extends NameResolver {
   private void report(StatusOr<List<EquivalentAddressGroup>> addresses) {
     isResolving = false;
     if (listener != null) {
-      var unused =
-          listener.onResult2(ResolutionResult.newBuilder().setAddressesOrError(addresses).build());
+      listener.onResult2(ResolutionResult.newBuilder().setAddressesOrError(addresses).build());
     }
   }
 

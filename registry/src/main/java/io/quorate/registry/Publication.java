@@ -225,15 +225,14 @@ final class Publication {
     }
     if (watcher == null && !isWatchScheduled) {
       isWatchScheduled = true;
-      var unused =
-          loop.after(
-              WATCH_DELAY,
-              () -> {
-                isWatchScheduled = false;
-                if (!isClosed && watcher == null) {
-                  watch(revision + 1);
-                }
-              });
+      loop.after(
+          WATCH_DELAY,
+          () -> {
+            isWatchScheduled = false;
+            if (!isClosed && watcher == null) {
+              watch(revision + 1);
+            }
+          });
     }
     if (isChanged) {
       publish();

@@ -527,7 +527,6 @@ public final class Registry implements AutoCloseable {
                             saved.whenComplete((all, saveFailure) -> closed.complete(null));
                       });
         });
-    var unused =
-        closed.completeOnTimeout(null, CLOSE_SECONDS, TimeUnit.SECONDS).thenRun(cleanup).join();
+    closed.completeOnTimeout(null, CLOSE_SECONDS, TimeUnit.SECONDS).thenRun(cleanup).join();
   }
 }

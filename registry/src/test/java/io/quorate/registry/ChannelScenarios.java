@@ -209,7 +209,7 @@ abstract class ChannelScenarios {
   private long calls(KVGrpc.KVBlockingStub client, Duration between) {
     long count = 0;
     while (!isStopped || count < 2) {
-      var unused = client.range(RangeRequest.getDefaultInstance());
+      client.range(RangeRequest.getDefaultInstance());
       count++;
       LockSupport.parkNanos(between.toNanos());
     }
@@ -410,7 +410,7 @@ abstract class ChannelScenarios {
   /** Makes a call, and returns its error message or an empty string on success. */
   private static String callError(KVGrpc.KVBlockingStub client) {
     try {
-      var unused = client.range(RangeRequest.getDefaultInstance());
+      client.range(RangeRequest.getDefaultInstance());
       return "";
     } catch (StatusRuntimeException failed) {
       return String.valueOf(failed.getMessage());

@@ -58,7 +58,7 @@ class EventOrderTest {
       callbacks.isBusy = false;
       // Adding a listener runs the queued reads on the event loop, so both finish before either
       // result is published.
-      var unused = view.onChange(snapshot -> {});
+      view.onChange(snapshot -> {});
       world.await(() -> assertThat(view.current().rejected()).isPresent());
       assertThat(view.current().value()).contains(2);
     }

@@ -197,8 +197,8 @@ class JetcdAddressTest {
       ByteString key = ByteString.copyFromUtf8("b");
       ByteString zero = ByteString.fromHex("00");
       PutRequest put = PutRequest.newBuilder().setKey(key).build();
-      var unused = KVGrpc.newBlockingStub(etcd.channel()).put(put);
-      unused = KVGrpc.newBlockingStub(inside).put(put);
+      KVGrpc.newBlockingStub(etcd.channel()).put(put);
+      KVGrpc.newBlockingStub(inside).put(put);
 
       RangeRequest all = RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero).build();
       assertThat(KVGrpc.newBlockingStub(inside).range(all).getKvsList())

@@ -111,7 +111,7 @@ class MetricsTest {
     try (Scope current = request.makeCurrent()) {
       assertThat(current).isNotNull();
       registry.lock("jobs").join().close();
-      var unused = registry.configuration("limits").change(now -> Map.of("low", "1")).join();
+      registry.configuration("limits").change(now -> Map.of("low", "1")).join();
     }
     assertThat(spans.getFinishedSpanItems().stream().map(SpanData::getName))
         .containsExactly("registry lock", "registry configure");

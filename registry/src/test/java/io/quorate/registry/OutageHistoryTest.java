@@ -55,9 +55,8 @@ class OutageHistoryTest {
   }
 
   static void revoke(World world, long lease) {
-    var unused =
-        LeaseGrpc.newBlockingStub(world.channel())
-            .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
+    LeaseGrpc.newBlockingStub(world.channel())
+        .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
   }
 
   private static void run(SeededRandom random) {

@@ -267,7 +267,7 @@ abstract class RegistrationScenarios {
     register(1);
     LeaseRevokeRequest request =
         LeaseRevokeRequest.newBuilder().setID(leases().getFirst().getID()).build();
-    var unused = LeaseGrpc.newBlockingStub(world.channel()).leaseRevoke(request);
+    LeaseGrpc.newBlockingStub(world.channel()).leaseRevoke(request);
     world.await(() -> assertThat(events).hasSize(2));
     assertThat(key().getVersion()).isEqualTo(1);
     assertThat(leases()).hasSize(1);

@@ -328,7 +328,7 @@ abstract class ViewScenarios {
           .setKey(ByteString.copyFromUtf8(KEYS + i))
           .setValue(ByteString.copyFromUtf8("{\"host\":\"h\"}"));
     }
-    var unused = world.keys().txn(request.build());
+    world.keys().txn(request.build());
     world.await(() -> assertThat(seen).hasSize(2));
     assertThat(seen.getLast().instances()).hasSize(100);
   }

@@ -115,7 +115,7 @@ abstract class World implements AutoCloseable {
             .range(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build())
             .getHeader()
             .getRevision();
-    var unused = keys().compact(CompactionRequest.newBuilder().setRevision(revision).build());
+    keys().compact(CompactionRequest.newBuilder().setRevision(revision).build());
   }
 
   @Override

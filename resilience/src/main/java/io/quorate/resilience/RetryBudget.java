@@ -79,11 +79,11 @@ final class RetryBudget {
   private boolean tryMinimum(long now) {
     while (intervalNanos > 0) {
       long used = usedUntil.get();
-      long unused = Math.min(now - used, reserveNanos);
-      if (unused < intervalNanos) {
+      long available = Math.min(now - used, reserveNanos);
+      if (available < intervalNanos) {
         break;
       }
-      if (usedUntil.compareAndSet(used, now - unused + intervalNanos)) {
+      if (usedUntil.compareAndSet(used, now - available + intervalNanos)) {
         return true;
       }
     }

@@ -85,11 +85,10 @@ class EndpointBreakersTest {
           args.getSynchronizationContext()
               .execute(
                   () -> {
-                    var unused =
-                        listener.onResult2(
-                            ResolutionResult.newBuilder()
-                                .setAddressesOrError(StatusOr.fromValue(all))
-                                .build());
+                    listener.onResult2(
+                        ResolutionResult.newBuilder()
+                            .setAddressesOrError(StatusOr.fromValue(all))
+                            .build());
                   });
         }
 

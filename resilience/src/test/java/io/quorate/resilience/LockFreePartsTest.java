@@ -113,7 +113,7 @@ class LockFreePartsTest {
 
     @Operation(runOnce = true)
     public void acquireForAnother() {
-      var unused = limiter.tryAcquire("other");
+      limiter.tryAcquire("other");
     }
   }
 

@@ -68,7 +68,7 @@ final class RedisContainerTest {
             .pollInterval(Duration.ofMillis(10))
             .until(
                 () -> {
-                  boolean unused = limiter.tryAcquire("probe-" + probes.getAndIncrement());
+                  limiter.tryAcquire("probe-" + probes.getAndIncrement());
                   return responses.get() > before;
                 });
         // The local limit has never seen this key, and would grant it permits.

@@ -43,7 +43,7 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
   /** The facts of the first record, which start with {@link SagaFact.Began}. */
   static List<SagaFact> firstFacts(LogRecord first) throws UnreadableHistoryException {
     ByteBuffer body = ByteBuffer.wrap(first.body());
-    ProtocolId unused = ProtocolId.decode(body);
+    ProtocolId.decode(body);
     List<SagaFact> facts = FactCodec.decode(first.body(), body.position());
     if (facts.isEmpty() || !(facts.getFirst() instanceof SagaFact.Began)) {
       throw new UnreadableHistoryException("saga %s has no begin record".formatted(first.tx()));

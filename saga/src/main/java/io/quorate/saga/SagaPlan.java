@@ -10,7 +10,6 @@ import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -138,7 +137,9 @@ final class SagaPlan<I> {
     }
     try {
       boolean runs = step.isSelected(state.contextOf(step.name()), state.requireInput());
-      Optional<String> unused = runs ? step.lockFor(state.requireInput()) : Optional.empty();
+      if (runs) {
+        step.lockFor(state.requireInput());
+      }
       builder.note(new SagaFact.Selected(step.name(), runs));
       return runs;
     } catch (Throwable failed) {

@@ -144,7 +144,7 @@ final class SagaProtocol<I>
    * effect.
    */
   private Start<I> start(TxId tx, byte[] input, Instant now) {
-    TxId unusedKey = KeyNamespace.qualify(definition.namespace(), tx);
+    KeyNamespace.qualify(definition.namespace(), tx);
     I decoded = definition.input().decode(input);
     SagaDefinition<I> own = definition;
     List<SagaFact.Items> items = List.of();
@@ -156,7 +156,9 @@ final class SagaProtocol<I>
     }
     for (Step<I, ?> step : own.steps()) {
       // The input may lack the name of a lock exactly when its step is skipped.
-      Optional<String> unused = step.isConditional() ? Optional.empty() : step.lockFor(decoded);
+      if (!step.isConditional()) {
+        step.lockFor(decoded);
+      }
     }
     Instant deadline = definition.deadline().map(now::plus).orElse(null);
     return new Start<>(
@@ -276,7 +278,7 @@ final class SagaProtocol<I>
                 Optional.ofNullable(step.result()).ifPresent(value -> values.put(name, value)));
     for (var known : values.entrySet()) {
       try {
-        Object unused = state.definitionOf(known.getKey()).decode(known.getValue());
+        state.definitionOf(known.getKey()).decode(known.getValue());
       } catch (PayloadException unreadable) {
         throw new UnreadableHistoryException(
             "saga %s: the result of %s cannot be read as that of %s: %s"
@@ -495,7 +497,7 @@ final class SagaProtocol<I>
           .toVerdict();
     }
     try {
-      Object unused = step.codec().decode(result);
+      step.codec().decode(result);
       return verdict;
     } catch (PayloadException unreadable) {
       String cause =

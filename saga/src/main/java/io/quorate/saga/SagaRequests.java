@@ -113,7 +113,7 @@ final class SagaRequests<I> {
       throw refused(tx, signal, obstacle);
     }
     try {
-      Object unused = codec.decode(signal.value());
+      codec.decode(signal.value());
       return true;
     } catch (PayloadException undecodable) {
       throw refused(tx, signal, "the value cannot be decoded: " + undecodable.getMessage());

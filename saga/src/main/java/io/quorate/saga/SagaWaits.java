@@ -130,7 +130,7 @@ final class SagaWaits<I> {
     switch (verdict) {
       case Verdict.Ok(byte[] request) -> {
         try {
-          boolean unused = new SagaRequests<>(builder, plan, true).take(request);
+          new SagaRequests<>(builder, plan, true).take(request);
         } catch (RequestRefusedException undecodable) {
           builder.park(step.name(), Phase.TRY, 0, UNREADABLE_SIGNAL + undecodable.getMessage());
         }

@@ -128,9 +128,7 @@ final class Signals implements SignalPort {
     AddressedSignal target = AddressedSignal.of(tx, history, definitions, signal, codec);
     boolean isRepeated = needsSlots(target) && target.repeatsAnyOf(store.contents(connection, tx));
     if (!isRepeated && target.isNew()) {
-      byte[] unused =
-          target.requireWon(
-              store.putIfAbsent(connection, tx, target.slot(), target.offer(log.now())));
+      target.requireWon(store.putIfAbsent(connection, tx, target.slot(), target.offer(log.now())));
     }
   }
 

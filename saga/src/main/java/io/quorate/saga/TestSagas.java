@@ -115,8 +115,7 @@ public final class TestSagas implements AutoCloseable {
       earlier.stream()
           .filter(change -> change.id().equals(id))
           .forEach(change -> slots.putAll(change.slots()));
-      byte[] unused =
-          target.requireWon(slots.computeIfAbsent(target.slot(), slot -> target.offer(now())));
+      target.requireWon(slots.computeIfAbsent(target.slot(), slot -> target.offer(now())));
     }
     return new UncommittedChange(
         id, List.of(), slots, () -> coordinator.signals().send(id, signal, step.codec()));

@@ -11,7 +11,6 @@ import io.quorate.core.tx.Verdict;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -68,7 +67,7 @@ class MigratedWaitTest extends LongRunning {
               throw new Refusal("no");
             });
     start(Setup.H2, saga(1, first, approval, second, refuses));
-    Instant unused = awaitWaiting(ID);
+    awaitWaiting(ID);
 
     restart(
         next.then(first.at("one"))
@@ -96,7 +95,7 @@ class MigratedWaitTest extends LongRunning {
     start(
         Setup.H2,
         SagaDefinition.named("order", 1, String.class).forEach("line", List::of, request).build());
-    Instant unused = awaitWaiting(ID);
+    awaitWaiting(ID);
     restart(
         next.forEach("item", List::of, request).migrate(migration.rename("line", "item")).build());
 

@@ -59,7 +59,7 @@ public final class HeldSweeper implements AutoCloseable {
             "quorate-held-sweeper",
             lease,
             () -> {
-              int unused = sweep();
+              sweep();
               return lease;
             },
             (failure, isFirst) -> LOGGER.warn("sweep failed", failure));

@@ -74,7 +74,7 @@ final class Interaction {
     // The request is rejected if the whole transaction is being cancelled, which includes this
     // scope.
     try {
-      Standing unused = runtime.request(tx, new Ask.LetGo(scope).encode()).join();
+      runtime.request(tx, new Ask.LetGo(scope).encode()).join();
     } catch (CompletionException | CoordinatorStoppedException cancelled) {
       cause.addSuppressed(cancelled);
     }

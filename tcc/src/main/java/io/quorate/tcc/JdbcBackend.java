@@ -184,7 +184,7 @@ final class JdbcBackend implements Backend {
    */
   private void undoLate(BranchRef ref, byte[] input, byte[] response) throws Exception {
     try {
-      byte[] unused = code.run(cancelOf(ref), input, response, null);
+      code.run(cancelOf(ref), input, response, null);
     } catch (Throwable stranded) {
       LOGGER.error("late reservation not undone: undo it by hand ref={}", ref, stranded);
       throw stranded;

@@ -108,7 +108,7 @@ public final class ParticipantKinds<I, R> {
 
           @Override
           public void requireReadable(byte[] body, byte @Nullable [] held) {
-            I unused = input.decode(body);
+            input.decode(body);
           }
         },
         false);
@@ -120,7 +120,7 @@ public final class ParticipantKinds<I, R> {
    */
   private Verdict checked(Phase phase, Verdict verdict) {
     if (phase == Phase.TRY && verdict instanceof Verdict.Ok(byte[] bytes)) {
-      R unused = answer.decode(Payloads.bounded(bytes));
+      answer.decode(Payloads.bounded(bytes));
     }
     return verdict;
   }

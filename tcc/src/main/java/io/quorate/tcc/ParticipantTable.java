@@ -113,7 +113,7 @@ final class ParticipantTable implements Participants {
     long bytes = 0;
     List<BranchPlan> plans = new ArrayList<>(reservations.length);
     for (Reservation<?> reservation : reservations) {
-      Participant<?, ?> unused = get(reservation.participant().name());
+      get(reservation.participant().name());
       BranchPlan plan = reservation.within(scope);
       Participant.requireBranch(plan.name());
       plans.add(plan);

@@ -58,9 +58,9 @@ record Payloads<I, R>(Codec<I> input, Codec<R> answer, Resource<I, R> resource) 
   }
 
   void requireReadable(byte[] bytes, byte @Nullable [] held) {
-    Object unused = input.decode(bytes);
+    input.decode(bytes);
     if (held != null) {
-      unused = answer.decode(held);
+      answer.decode(held);
     }
   }
 

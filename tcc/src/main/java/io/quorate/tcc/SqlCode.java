@@ -19,7 +19,7 @@ record SqlCode<I, R>(SqlResource<I, R> resource) implements Resource<I, R> {
 
   private void run(TccCall<R> call, I input) throws SQLException {
     BranchRef branch = call.branch();
-    byte[] unused = changes(branch.phase(), call, input).on(call.connection());
+    changes(branch.phase(), call, input).on(call.connection());
   }
 
   @Override

@@ -212,7 +212,7 @@ class LeaseTest {
       Inquiry overtaken =
           tx -> {
             Inquiry.Finding finding = second.ask(tx);
-            var unused = bankA.handler().handle(again, payload());
+            bankA.handler().handle(again, payload());
             return finding;
           };
       try (var sweeper = HeldSweeper.start(overtaken, LEASE, bankA)) {
@@ -234,7 +234,7 @@ class LeaseTest {
   void an_unknown_outcome_from_an_older_epoch_is_ignored() throws Exception {
     Epoch newer = new Epoch("newer", 9);
     BranchRef held = new BranchRef(TX, "bank-a", Phase.TRY, 1, newer, Instant.EPOCH);
-    var unused = bankA.handler().handle(held, payload());
+    bankA.handler().handle(held, payload());
     Inquiry.Finding old = new Inquiry.Finding(Inquiry.Fate.UNKNOWN, 8);
     try (var sweeper = sweeper(tx -> old)) {
       assertThat(sweeper.sweep()).isZero();
@@ -248,7 +248,7 @@ class LeaseTest {
   @Test
   void a_reservation_of_a_committed_transaction_is_left_to_an_operator() throws Exception {
     BranchRef held = new BranchRef(TX, "bank-a", Phase.TRY, 1, new Epoch("one", 1), Instant.EPOCH);
-    var unused = bankA.handler().handle(held, payload());
+    bankA.handler().handle(held, payload());
     try (var sweeper = sweeper(tx -> new Inquiry.Finding(Inquiry.Fate.DONE, 1))) {
       assertThat(sweeper.sweep()).isZero();
       assertThat(a.held()).isEqualTo(300);

@@ -187,7 +187,7 @@ class RemoteTest {
   void a_sweeper_queries_the_coordinator_over_http_and_cancels_an_orphan() throws Exception {
     Participant<Move, String> bankA = a.participant();
     BranchRef held = new BranchRef(TX, "bank-a", Phase.TRY, 1, new Epoch("one", 1), Instant.EPOCH);
-    var unused = bankA.handler().handle(held, Codec.of(Move.class).encode(Move.from("alice", 9)));
+    bankA.handler().handle(held, Codec.of(Move.class).encode(Move.from("alice", 9)));
     try (var tcc = TccCoordinator.open(log, bankA)) {
       // #region tcc-asking
       server.createContext("/tx/", TxHttp.inquiry(tcc::outcome, tcc.epoch()));

@@ -40,12 +40,8 @@ class TelemetryTest {
               TccConfig.defaults().withRuntime(traced),
               flights.participant(),
               hotels.participant())) {
-        var unused =
-            tcc.run(
-                new TxId("trip/1"),
-                Duration.ofMinutes(5),
-                flights.with("LIS"),
-                hotels.with("Avenida"));
+        tcc.run(
+            new TxId("trip/1"), Duration.ofMinutes(5), flights.with("LIS"), hotels.with("Avenida"));
       }
       List<SpanData> all = spans.getFinishedSpanItems();
       assertThat(all)

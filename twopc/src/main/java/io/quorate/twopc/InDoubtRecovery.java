@@ -90,7 +90,7 @@ final class InDoubtRecovery {
   /** Rolls back a transaction whose first record never reached the log, and so has no decision. */
   private void rollBackUnlogged(TwoPhaseTransaction tx) {
     for (EnlistedBranch part : tx.parts()) {
-      Verdict unused = part.perform(Phase.CANCEL, 1);
+      part.perform(Phase.CANCEL, 1);
     }
     tx.releaseReaders(false);
     branches.live().remove(tx.id());

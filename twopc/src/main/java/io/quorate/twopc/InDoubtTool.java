@@ -209,7 +209,7 @@ public final class InDoubtTool {
   private int finish() throws EpochHeldException {
     for (Participant participant : participants) {
       try {
-        int unused = list(participant);
+        list(participant);
       } catch (SQLException unreachable) {
         out.printf("%s does not answer yet: %s%n", participant, unreachable.getMessage());
       }

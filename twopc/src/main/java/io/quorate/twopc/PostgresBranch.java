@@ -249,12 +249,11 @@ final class PostgresBranch implements Branch {
     }
     String server = store.servers().remembered(rawConnection());
     try (Statement statement = rawConnection().createStatement()) {
-      boolean unused =
-          statement.execute(
-              "select pg_current_xact_id()"
-                  + (server == null ? ", pg_backend_pid(), " + ServerIdentity.START : "")
-                  + "; "
-                  + prepare);
+      statement.execute(
+          "select pg_current_xact_id()"
+              + (server == null ? ", pg_backend_pid(), " + ServerIdentity.START : "")
+              + "; "
+              + prepare);
       rawConnection().setAutoCommit(true);
       try (ResultSet row = statement.getResultSet()) {
         row.next();

@@ -83,7 +83,7 @@ record PostgresResource(XAResource driver) {
   }
 
   void restoreAutosave() {
-    boolean unused = changeAutosave("CONSERVATIVE", "ALWAYS");
+    changeAutosave("CONSERVATIVE", "ALWAYS");
   }
 
   private boolean changeAutosave(String from, String to) {

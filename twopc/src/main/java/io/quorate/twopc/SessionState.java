@@ -198,8 +198,7 @@ final class SessionState {
   }
 
   private void set(String name, String value, boolean isLocal) throws SQLException {
-    String unused =
-        Statements.value(connection, "select set_config(?, ?, " + isLocal + ")", name, value);
+    Statements.value(connection, "select set_config(?, ?, " + isLocal + ")", name, value);
   }
 
   /**

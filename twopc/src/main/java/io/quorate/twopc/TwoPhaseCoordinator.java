@@ -71,7 +71,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
     this.sessions = new Sessions(runtime, log, config, branches);
     if (runtime.active().isPresent()) {
       try {
-        Sessions.Session unused = sessions.current(); // Rejects a reused epoch now.
+        sessions.current(); // Rejects a reused epoch now.
       } catch (LogUnavailableException noIdentity) {
         runtime.close(); // Otherwise the runtime would keep renewing its lease.
         throw noIdentity;
@@ -381,13 +381,12 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
             + Math.min(config.callTimeout().toNanos(), SWEEP_WAIT_MAX.toNanos());
     runtime.close();
     awaitRecovery(deadline);
-    boolean unused =
-        BoundedWait.run(
-            "quorate-twopc-close",
-            DISCONNECT_MAX,
-            () -> {
-              sessions.handOverEarlyCommits();
-              branches.participants().forEach(participant -> participant.store().close());
-            });
+    BoundedWait.run(
+        "quorate-twopc-close",
+        DISCONNECT_MAX,
+        () -> {
+          sessions.handOverEarlyCommits();
+          branches.participants().forEach(participant -> participant.store().close());
+        });
   }
 }

@@ -179,7 +179,11 @@ final class XaBranch implements Branch {
   @Override
   public void release(boolean commit) {
     if (isReader && !isReleased.getAndSet(true)) {
-      Verdict unused = commit ? commitOnePhase() : finish(false, 1);
+      if (commit) {
+        commitOnePhase();
+      } else {
+        finish(false, 1);
+      }
     }
   }
 
@@ -197,7 +201,7 @@ final class XaBranch implements Branch {
       if (isOnePhase && enlisted == null && postgres != null) {
         // After an error that the application has ignored, the driver's commit is a rollback that
         // reports success. The query for prepared branches fails in such a transaction.
-        boolean unused = XaErrors.holds(postgres.driver(), id);
+        XaErrors.holds(postgres.driver(), id);
       }
       return null;
     } catch (XAException failed) {
@@ -207,7 +211,7 @@ final class XaBranch implements Branch {
     } catch (Throwable failed) {
       refusal = failed.toString();
     }
-    Verdict unused = rollback(1);
+    rollback(1);
     return new Verdict.No(refusal);
   }
 
@@ -227,7 +231,7 @@ final class XaBranch implements Branch {
         return NOTHING;
       }
     } catch (SQLException failed) {
-      Verdict unused = rollback(1);
+      rollback(1);
       return new Verdict.No(String.valueOf(failed.getMessage()));
     }
     Verdict refused = endWork(false);

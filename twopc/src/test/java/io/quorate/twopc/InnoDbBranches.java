@@ -73,7 +73,7 @@ abstract class InnoDbBranches {
   void commits_and_rolls_back_together_with_postgres() throws Exception {
     assertThat(coordinator.run(tx -> insert(tx, 1))).isInstanceOf(Outcome.Done.class);
     try (TwoPhaseTransaction tx = coordinator.begin()) {
-      String unused = insert(tx, 2);
+      insert(tx, 2);
     }
     for (DataSource each : new DataSource[] {maria, postgres}) {
       assertThat(Sql.number(each, "select count(*) from entry")).isEqualTo(1);
@@ -117,7 +117,7 @@ abstract class InnoDbBranches {
   void a_statement_that_would_commit_is_rejected_and_the_transaction_rolls_back(String sql)
       throws Exception {
     TwoPhaseTransaction tx = coordinator.begin();
-    String unused = insert(tx, 1);
+    insert(tx, 1);
     assertThatThrownBy(() -> Sql.execute(tx.connection(atMaria), sql))
         .hasMessageContaining("the coordinator ends it");
     assertThat(tx.commit()).isInstanceOf(Outcome.Undone.class);

@@ -225,13 +225,12 @@ class RecoveryTest {
         () -> {
           try {
             Sql.execute(banks.a, "alter database " + name + " allow_connections false");
-            long unused =
-                Sql.number(
-                    banks.a,
-                    "select count(pg_terminate_backend(pid)) from pg_stat_activity"
-                        + " where datname = '"
-                        + name
-                        + "'");
+            Sql.number(
+                banks.a,
+                "select count(pg_terminate_backend(pid)) from pg_stat_activity"
+                    + " where datname = '"
+                    + name
+                    + "'");
           } catch (SQLException e) {
             throw new AssertionError(e);
           }

@@ -44,7 +44,7 @@ class TransactionGuardTest {
 
   private static Outcome<TxId> transfer(Banks banks, Use use) throws SQLException {
     TwoPhaseTransaction tx = banks.coordinator.begin();
-    String unused = banks.work(tx, 10);
+    banks.work(tx, 10);
     use.of(tx.connection(banks.atA));
     return tx.commit();
   }
@@ -63,7 +63,7 @@ class TransactionGuardTest {
             c -> c.unwrap(Connection.class).setAutoCommit(true));
     for (Use way : ways) {
       try (TwoPhaseTransaction tx = banks.coordinator.begin()) {
-        String unused = banks.work(tx, 10);
+        banks.work(tx, 10);
         assertThatThrownBy(() -> way.of(tx.connection(banks.atA)))
             .hasMessageContaining("the coordinator ends it");
       }
@@ -80,7 +80,7 @@ class TransactionGuardTest {
       Outcome<String> outcome =
           banks.coordinator.run(
               tx -> {
-                String unused = banks.work(tx, 10);
+                banks.work(tx, 10);
                 tx.connection(banks.atA).unwrap(PgConnection.class).commit();
                 throw thrown;
               });

@@ -161,7 +161,7 @@ class TwoPhaseCoordinatorTest {
   @Tag("trap-20")
   void a_timed_out_transaction_rolls_back_and_reports_the_reason() throws Exception {
     TwoPhaseTransaction tx = banks.coordinator.begin(Duration.ofSeconds(5));
-    String unused = banks.work(tx, 10);
+    banks.work(tx, 10);
     banks.nanos.addAndGet(Duration.ofSeconds(6).toNanos());
     banks.coordinator.runMaintenance();
 
@@ -178,7 +178,7 @@ class TwoPhaseCoordinatorTest {
             .unstarted(
                 () -> {
                   try (TwoPhaseTransaction tx = banks.coordinator.begin()) {
-                    String unused = banks.work(tx, 10);
+                    banks.work(tx, 10);
                     Thread.currentThread().interrupt();
                     assertThat(tx.commit()).isInstanceOf(Outcome.Done.class);
                     assertThat(Thread.interrupted()).isTrue();

@@ -70,7 +70,7 @@ class XaDatabaseTest {
       assertThat(coordinator.run(tx -> insert(tx, id))).isInstanceOf(Outcome.Done.class);
     }
     try (TwoPhaseTransaction tx = coordinator.begin()) {
-      String unused = insert(tx, 4);
+      insert(tx, 4);
     }
     assertBoth(3);
     try (Connection outside = atH2.connection()) {

@@ -53,7 +53,7 @@ class XaStoreTest {
       return proxy(
           XADataSource.class,
           (self, method, arguments) -> {
-            ScriptedXaResource unused = requireAvailable();
+            requireAvailable();
             open.incrementAndGet();
             return connection();
           });

@@ -46,7 +46,7 @@ final class TrainingRun {
   /** Takes no arguments. */
   public static void main(String[] arguments) throws IOException {
     GatewayTool.setProperties();
-    List<String> unused = answers();
+    answers();
     System.exit(0);
   }
 

@@ -272,7 +272,7 @@ public final class EventLoop implements Executor, AutoCloseable {
    */
   @Override
   public void close() {
-    boolean unused = closeWithin(Long.MAX_VALUE);
+    closeWithin(Long.MAX_VALUE);
   }
 
   /**

@@ -39,7 +39,7 @@ final class AddressBook {
   record Entry(String node, String address, long version) {
     Entry {
       NodeIds.requireNode(Long.parseUnsignedLong(node));
-      PeerAddress unused = PeerAddress.parse(address);
+      PeerAddress.parse(address);
     }
 
     long id() {

@@ -65,7 +65,7 @@ final class CallWindow {
     boolean interrupted = false;
     while (isFull() && deadline.leftNanos() > 0) {
       try {
-        long unused = notFull.awaitNanos(deadline.leftNanos());
+        notFull.awaitNanos(deadline.leftNanos());
       } catch (InterruptedException e) {
         interrupted = true;
       }

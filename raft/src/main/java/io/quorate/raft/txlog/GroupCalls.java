@@ -189,10 +189,7 @@ final class GroupCalls {
     }
     Deadline deadline = Deadline.after(patience);
     try {
-      Object unused =
-          await(
-              current.thenCompose(window -> window.client().close()).handle((a, b) -> ""),
-              deadline);
+      await(current.thenCompose(window -> window.client().close()).handle((a, b) -> ""), deadline);
     } catch (LogUnavailableException timedOut) {
       // Harmless: the session is eventually evicted as new ones are opened.
     }

@@ -171,11 +171,10 @@ final class LogClock {
 
   /** Waits for the commit uninterruptibly, preserving the interrupt flag. */
   private static void await(CompletableFuture<@Nullable Void> pendingCommit) {
-    Void unused =
-        pendingCommit
-            .copy()
-            .completeOnTimeout(null, COMMIT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
-            .join();
+    pendingCommit
+        .copy()
+        .completeOnTimeout(null, COMMIT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+        .join();
   }
 
   private Instant nextTime() {

@@ -109,7 +109,7 @@ public final class RaftTransactionLog implements TransactionLog {
     RaftTransactionLog log = new RaftTransactionLog(node, table, config);
     try {
       log.clock.advancePastReserved(log.calls.read(table::stats).latest());
-      Outcome unused = log.call(new TableCommand.Tick(log.clock.reading()));
+      log.call(new TableCommand.Tick(log.clock.reading()));
       return log;
     } catch (RuntimeException | Error e) {
       log.timers.close();
@@ -166,7 +166,7 @@ public final class RaftTransactionLog implements TransactionLog {
   private void releaseQuietly(Epoch epoch) {
     acquired.remove(epoch);
     try {
-      Outcome unused = call(new TableCommand.Release(clock.reading(), epoch.number()));
+      call(new TableCommand.Release(clock.reading(), epoch.number()));
     } catch (LogUnavailableException unavailable) {
       LOG.warn(
           "epoch not released: group={} epoch={} cause={}",

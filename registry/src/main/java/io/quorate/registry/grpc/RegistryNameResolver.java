@@ -142,17 +142,16 @@ final class RegistryNameResolver extends NameResolver {
   public void start(Listener2 listener) {
     activeListener = listener;
     AtomicReference<String> lastFailure = new AtomicReference<>("");
-    var unused = view.onChange(snapshot -> resolveAndReport(listener));
-    var unusedToo =
-        view.onFailure(
-            why -> {
-              // Report a failure only once: gRPC logs each error, and refreshes with its own
-              // backoff.
-              if (!why.equals(lastFailure.getAndSet(why))
-                  && view.current().serving().stream().noneMatch(target::accepts)) {
-                resolveAndReport(listener);
-              }
-            });
+    view.onChange(snapshot -> resolveAndReport(listener));
+    view.onFailure(
+        why -> {
+          // Report a failure only once: gRPC logs each error, and refreshes with its own
+          // backoff.
+          if (!why.equals(lastFailure.getAndSet(why))
+              && view.current().serving().stream().noneMatch(target::accepts)) {
+            resolveAndReport(listener);
+          }
+        });
   }
 
   /** Resolves the host names again, since an unreachable server may have a new address. */
@@ -200,12 +199,11 @@ final class RegistryNameResolver extends NameResolver {
         () -> {
           if (sequence > lastReported) { // A newer resolution may have finished first.
             lastReported = sequence;
-            var unused =
-                listener.onResult2(
-                    ResolutionResult.newBuilder()
-                        .setAddressesOrError(result)
-                        .setServiceConfig(serviceConfig)
-                        .build());
+            listener.onResult2(
+                ResolutionResult.newBuilder()
+                    .setAddressesOrError(result)
+                    .setServiceConfig(serviceConfig)
+                    .build());
           }
         });
   }

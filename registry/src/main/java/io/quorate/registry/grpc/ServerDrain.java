@@ -74,7 +74,7 @@ public final class ServerDrain extends ServerStreamTracer.Factory {
         TimeUnit.NANOSECONDS.sleep(left.toNanos());
       }
       server.shutdown();
-      boolean unused = server.awaitTermination(DRAIN_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      server.awaitTermination(DRAIN_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } finally {
       server.shutdownNow();
       registration.close();

@@ -148,7 +148,7 @@ public final class RegistryTool {
   private void requireConnection(String service)
       throws InterruptedException, ExecutionException, TimeoutException {
     try {
-      var unused = await(registry.services());
+      await(registry.services());
     } catch (ExecutionException failed) {
       if (Status.fromThrowable(failed).getCode() != Status.Code.PERMISSION_DENIED) {
         throw failed;
@@ -157,7 +157,7 @@ public final class RegistryTool {
       try (ServiceView view = registry.view(service)) {
         CompletableFuture<ServiceSnapshot> first = view.first();
         view.onFailure(why -> first.completeExceptionally(failed.getCause()));
-        var unused = await(first);
+        await(first);
       }
     }
   }

@@ -16,7 +16,7 @@ class ServerDrainTest {
     assertThat(drain.left(since)).isEqualTo(Duration.ofSeconds(2));
     for (int i = 0; i < 14; i++) {
       world.advance(Duration.ofSeconds(1));
-      var unused = drain.newServerStreamTracer("Range", new Metadata());
+      drain.newServerStreamTracer("Range", new Metadata());
     }
     assertThat(drain.left(since)).isEqualTo(Duration.ofSeconds(1));
     world.advance(Duration.ofSeconds(1));

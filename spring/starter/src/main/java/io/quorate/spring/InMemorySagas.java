@@ -11,7 +11,6 @@ import io.quorate.saga.SagaResults;
 import io.quorate.saga.Step;
 import io.quorate.saga.TestSagas;
 import io.quorate.spring.internal.LogSources;
-import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -90,7 +89,7 @@ final class InMemorySagas extends DelegatingSagas {
       return List.of();
     }
     if (!sources.isEmpty()) {
-      Connection unused = sources.join(id);
+      sources.join(id);
     }
     if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
       throw new LogUnavailableException("saga " + id + ": the transaction is read-only");

@@ -109,7 +109,7 @@ final class SagasEndpoint {
           TxId tx = find(id).id();
           Optional<byte[]> encoded = Optional.ofNullable(value).map(text -> text.getBytes(UTF_8));
           Command command = new Command(tx, action, Optional.ofNullable(step), encoded, by, why);
-          Standing unused = command.run(sagas.operator());
+          command.run(sagas.operator());
           return detail(find(id));
         });
   }

@@ -19,12 +19,11 @@ final class StrictBinding {
 
   static void requireKnownKeys(Environment environment) {
     for (RecordComponent group : QuorateProperties.class.getRecordComponents()) {
-      var unused =
-          Binder.get(environment)
-              .bind(
-                  "quorate." + DataObjectPropertyName.toDashedForm(group.getName()),
-                  Bindable.of(ResolvableType.forType(group.getGenericType())),
-                  strict());
+      Binder.get(environment)
+          .bind(
+              "quorate." + DataObjectPropertyName.toDashedForm(group.getName()),
+              Bindable.of(ResolvableType.forType(group.getGenericType())),
+              strict());
     }
   }
 

@@ -123,8 +123,7 @@ class ClientTest {
   /** Registers an instance at each port, and starts the application. */
   private TestSagas start(List<Integer> ports, String... properties) {
     for (int port : ports) {
-      var unused =
-          registry.register(Instance.of("payments", "127.0.0.1").id("i" + port).port("http", port));
+      registry.register(Instance.of("payments", "127.0.0.1").id("i" + port).port("http", port));
     }
     registry.view("payments").when(now -> now.serving().size() == ports.size()).join();
     context =

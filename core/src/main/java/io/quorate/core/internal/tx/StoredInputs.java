@@ -16,7 +16,7 @@ public final class StoredInputs {
       return true;
     }
     try {
-      Object unused = codec.decode(stored);
+      codec.decode(stored);
       return false;
     } catch (PayloadException unreadable) {
       return true;

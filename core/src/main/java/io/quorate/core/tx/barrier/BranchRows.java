@@ -110,7 +110,7 @@ final class BranchRows {
     } else {
       try (PreparedStatement statement = connection.prepareStatement(insertAndMark)) {
         bind(statement, ref, state);
-        boolean unused = statement.execute();
+        statement.execute();
         if (statement.getUpdateCount() != 1) {
           return Created.THERE_IS_ONE;
         }
@@ -234,7 +234,7 @@ final class BranchRows {
     try (PreparedStatement statement =
         connection.prepareStatement(resultUpdate(ref).thenCommit())) {
       bind(statement, ref, result);
-      boolean unused = statement.execute();
+      statement.execute();
     } catch (SQLException failure) {
       throw BarrierDialect.NOT_ONE.equals(failure.getSQLState())
           ? rolledBackDuringWork(ref)

@@ -68,9 +68,9 @@ final class SingleRoundTrip {
         statement.setString(3, ref.tx().value());
         statement.setString(4, ref.branch());
         statement.setLong(END_VALUES, ref.epoch().number());
-        int unused = bind(statement, END_VALUES + 1, work.all());
+        bind(statement, END_VALUES + 1, work.all());
       }
-      boolean unused = statement.execute();
+      statement.execute();
     }
   }
 
@@ -81,7 +81,7 @@ final class SingleRoundTrip {
     int first = Math.min(1, changes.size());
     int next = bind(statement, ROW_VALUES + 1, changes.subList(0, first));
     statement.setLong(next, BranchRows.micros(ref.startedAt()));
-    int unused = bind(statement, next + 1, changes.subList(first, changes.size()));
+    bind(statement, next + 1, changes.subList(first, changes.size()));
   }
 
   private static int bind(PreparedStatement statement, int from, List<SqlChanges.Change> changes)

@@ -65,7 +65,7 @@ public final class SqlChanges implements SqlWork<byte[]> {
 
     private void run(Connection connection) throws SQLException {
       try (PreparedStatement statement = connection.prepareStatement(sql)) {
-        int unused = bind(statement, 1);
+        bind(statement, 1);
         int rows = statement.executeUpdate();
         if (rows == 0 && refusal != null) {
           throw new Refusal(refusal);

@@ -103,7 +103,7 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
       if (!names.add(branch.name())) {
         throw new IllegalArgumentException("branch: " + branch.name() + " twice (expected: once)");
       }
-      Terms unused = participants.terms(branch.participant());
+      participants.terms(branch.participant());
     }
   }
 
@@ -131,7 +131,7 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
     try {
       ByteBuffer body = ByteBuffer.wrap(record.body());
       if (record.seq() == 0) {
-        ProtocolId unused = ProtocolId.decode(body);
+        ProtocolId.decode(body);
       }
       return FactCodec.decode(record.body(), body.position());
     } catch (RuntimeException garbled) {
@@ -149,7 +149,7 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
       }
       if (!draft.isEnded()) {
         for (BranchState branch : draft.branches) {
-          Terms unused = participants.terms(branch.plan().participant());
+          participants.terms(branch.plan().participant());
         }
       }
     } catch (IllegalArgumentException invalid) {

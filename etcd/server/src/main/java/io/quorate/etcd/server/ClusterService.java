@@ -116,7 +116,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
           if (request.getID() != members.localMember().getID()) {
             // Wait until this node has applied the removal, which is committed even if the read
             // fails.
-            boolean unused = group.read(() -> true).exceptionally(failed -> false).join();
+            group.read(() -> true).exceptionally(failed -> false).join();
           }
           return MemberRemoveResponse.newBuilder()
               .setHeader(calls.header(0))

@@ -84,8 +84,7 @@ final class Descriptors {
       // Validate the descriptor before accepting it: its annotations may be invalid, or it may
       // have dropped a method or field that the route's rules use.
       List<HttpRule> rules = known.containsKey(key) ? route.rules() : List.of();
-      var unused =
-          new RouteTable.Builder(JsonSettings.defaults()).add(now.descriptor(), backend, rules);
+      new RouteTable.Builder(JsonSettings.defaults()).add(now.descriptor(), backend, rules);
       known.put(key, now);
       failing.remove(key);
     } catch (IOException | StatusException | IllegalArgumentException e) {

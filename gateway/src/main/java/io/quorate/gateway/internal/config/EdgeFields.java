@@ -98,7 +98,7 @@ final class EdgeFields {
     // Loaded here as well, so that an invalid file is reported with its line.
     Stream.concat(Stream.of(certificates), clients.stream())
         .forEach(each -> each.parse(text -> TlsIdentity.certificates(each.path())));
-    var unused = key.parse(text -> TlsIdentity.read(certificates.path(), key.path()));
+    key.parse(text -> TlsIdentity.read(certificates.path(), key.path()));
     return new TlsFiles(certificates.path(), key.path(), clients.map(YamlValue::path));
   }
 

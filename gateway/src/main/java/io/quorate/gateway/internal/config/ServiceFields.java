@@ -154,7 +154,7 @@ final class ServiceFields {
    * Validates a path template while the file is read, because the descriptor may arrive only later.
    */
   private static String template(YamlValue path) {
-    var unused = path.parse(PathTemplate::parse);
+    path.parse(PathTemplate::parse);
     return path.text();
   }
 }

@@ -84,7 +84,7 @@ final class IssuerKeys {
             new DefaultResourceRetriever(SOCKET_TIMEOUT_MILLIS, SOCKET_TIMEOUT_MILLIS, BYTES_MAX);
         source = () -> JWKSet.parse(http.retrieveResource(url).getContent());
       } else {
-        var unused = JWKSet.load(new File(place));
+        JWKSet.load(new File(place));
         source = () -> JWKSet.load(new File(place));
       }
       return new IssuerKeys(issuer.name(), source, Ticker.system());

@@ -69,8 +69,8 @@ final class Discovery {
 
   void start(Listener listener) {
     if (view != null) {
-      var unused = view.onChange(snapshot -> changes.release());
-      var unusedToo = view.onFailure(why -> changes.release());
+      view.onChange(snapshot -> changes.release());
+      view.onFailure(why -> changes.release());
     } else if (target.addresses().stream()
         .allMatch(
             each -> NetUtil.createByteArrayFromIpAddressString(each.getHostString()) != null)) {
@@ -86,7 +86,7 @@ final class Discovery {
       do {
         changes.drainPermits();
         report(listener);
-        var unused = changes.tryAcquire(refresh.toNanos(), TimeUnit.NANOSECONDS);
+        changes.tryAcquire(refresh.toNanos(), TimeUnit.NANOSECONDS);
       } while (!isClosed);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

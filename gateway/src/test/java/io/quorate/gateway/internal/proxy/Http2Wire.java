@@ -57,7 +57,7 @@ final class Http2Wire {
 
   Http2Wire data(String data, boolean isEnd) throws IOException {
     while (Math.min(windows[0], windows[1]) < data.length()) {
-      var unused = read();
+      read();
     }
     windows[0] -= data.length();
     windows[1] -= data.length();

@@ -75,7 +75,7 @@ class UpstreamDiscoveryTest {
     answers.put(List.of());
     assertThat(Stream.generate(next).limit(2)).containsOnly(loopback(3));
     upstream.close();
-    var unused = answers.offer(List.of());
+    answers.offer(List.of());
   }
 
   @Test

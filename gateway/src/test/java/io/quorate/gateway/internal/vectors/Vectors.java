@@ -107,7 +107,7 @@ public final class Vectors {
   /** Returns the message types that the cases use. Skips the test if the vectors are missing. */
   public static Map<String, Descriptor> messages()
       throws IOException, DescriptorValidationException {
-    Path unused = file("protos"); // The build compiles the descriptors from these.
+    file("protos"); // The build compiles the descriptors from these.
     Map<String, FileDescriptor> files = new HashMap<>();
     Map<String, Descriptor> messages = new HashMap<>();
     try (InputStream in = Files.newInputStream(Path.of("target", "vectors.pb"))) {

@@ -111,7 +111,7 @@ final class Inbox {
         boolean entriesWerePaused = resumeAll(entries);
         if (controlWasPaused || entriesWerePaused) {
           // If a message comes meanwhile, the paused links are retried early, which is harmless.
-          var unused = changed.awaitNanos(RETRY_DELAY_NANOS);
+          changed.awaitNanos(RETRY_DELAY_NANOS);
         } else {
           changed.await();
         }

@@ -15,7 +15,7 @@ final class RegistryDiscoveryClient implements DiscoveryClient {
 
   RegistryDiscoveryClient(ServiceViews views) {
     this.views = views;
-    var unused = views.names(); // Prefetches the names for getServices.
+    views.names(); // Prefetches the names for getServices.
   }
 
   @Override

@@ -61,11 +61,10 @@ record RegistryProperties(
       throw new IllegalArgumentException("drain: %s (expected: >= 0)".formatted(drain));
     }
     if (!etcd.isEmpty()) {
-      var unused = EtcdAddress.of(etcd.toArray(String[]::new));
+      EtcdAddress.of(etcd.toArray(String[]::new));
     }
-    var unused = RegistryConfig.defaults().namespace(namespace).ttl(ttl);
-    var unusedInstance =
-        Instance.of(service == null ? "any" : service, host == null ? "any" : host).weight(weight);
+    RegistryConfig.defaults().namespace(namespace).ttl(ttl);
+    Instance.of(service == null ? "any" : service, host == null ? "any" : host).weight(weight);
   }
 
   EtcdAddress address() {

@@ -71,11 +71,10 @@ final class RegistryPropertySource
 
   private static Map<String, String> first(
       ConfigView<Map<String, String>> view, String name, Duration timeout) {
-    boolean unused =
-        view.first()
-            .thenApply(first -> true)
-            .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
-            .join();
+    view.first()
+        .thenApply(first -> true)
+        .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
+        .join();
     return view.current()
         .value()
         .orElseThrow(
@@ -95,7 +94,7 @@ final class RegistryPropertySource
   @Override
   public void afterSingletonsInstantiated() {
     if (view != null) {
-      var unused = view.onChange(snapshot -> snapshot.value().ifPresent(this::apply));
+      view.onChange(snapshot -> snapshot.value().ifPresent(this::apply));
     }
   }
 

@@ -39,7 +39,7 @@ class ShutdownTest {
   @AfterEach
   void close() {
     applications.close();
-    var unused = threads.shutdownNow();
+    threads.shutdownNow();
   }
 
   @Tag("integration")
@@ -59,7 +59,7 @@ class ShutdownTest {
             () -> {
               long count = 0;
               while (!isStopped.get()) {
-                var unused = Applications.call(client);
+                Applications.call(client);
                 count++;
               }
               return count;
@@ -69,7 +69,7 @@ class ShutdownTest {
     orders.when(now -> now.serving().size() == 1).join();
     RestClient late = RestClient.create("http://127.0.0.1:" + Applications.port(first));
     for (int i = 0; i < 100; i++) {
-      var unused = late.get().retrieve().toBodilessEntity();
+      late.get().retrieve().toBodilessEntity();
     }
     end.join();
     isStopped.set(true);
@@ -114,8 +114,7 @@ class ShutdownTest {
           stoppedNanos.add(System.nanoTime());
           String serverState;
           try {
-            var unused =
-                RestClient.create("http://127.0.0.1:" + port).get().retrieve().toBodilessEntity();
+            RestClient.create("http://127.0.0.1:" + port).get().retrieve().toBodilessEntity();
             serverState = "answers";
           } catch (ResourceAccessException refused) {
             serverState = "is gone";

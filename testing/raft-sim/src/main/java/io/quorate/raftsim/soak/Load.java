@@ -151,7 +151,7 @@ final class Load {
           if (ticker.nanos() - began > timeout.toNanos()) {
             return false;
           }
-          var unused = new CountDownLatch(1).await(20, TimeUnit.MILLISECONDS);
+          new CountDownLatch(1).await(20, TimeUnit.MILLISECONDS);
           words = read(node, key);
         }
         writeChecker.checkFinalVersion(key, Long.parseLong(words[1]));

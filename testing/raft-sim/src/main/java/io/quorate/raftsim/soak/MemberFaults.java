@@ -114,7 +114,7 @@ final class MemberFaults {
     try {
       for (BooleanSupplier step : steps) {
         while (!step.getAsBoolean()) {
-          var unused = never.await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+          never.await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
         }
       }
       completed.complete(null);

@@ -174,7 +174,7 @@ final class Nemesis {
   }
 
   private void waitMillis(long millis) throws InterruptedException {
-    var unused = never.await(millis, TimeUnit.MILLISECONDS);
+    never.await(millis, TimeUnit.MILLISECONDS);
   }
 
   private boolean awaitProgress(String description) throws InterruptedException {

@@ -57,7 +57,7 @@ final class NodeConnection implements AutoCloseable {
     } catch (IOException e) {
       // Closed by either end.
     } finally {
-      var unused = responses.offer(END);
+      responses.offer(END);
     }
   }
 

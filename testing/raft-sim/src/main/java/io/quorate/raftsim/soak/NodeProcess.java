@@ -160,7 +160,7 @@ final class NodeProcess {
     child = null;
     if (killed != null) {
       killed.mayEnd.set(true);
-      var unused = killed.process.destroyForcibly().onExit().join();
+      killed.process.destroyForcibly().onExit().join();
     }
     if (closed != null) {
       closed.toFile().delete();

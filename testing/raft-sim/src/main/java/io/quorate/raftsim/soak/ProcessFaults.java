@@ -38,7 +38,7 @@ final class ProcessFaults {
     return Healing.of(
         () -> {
           for (Process each : pauses) {
-            var unused = each.waitFor();
+            each.waitFor();
           }
         });
   }

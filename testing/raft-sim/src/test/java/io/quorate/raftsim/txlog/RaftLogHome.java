@@ -54,7 +54,7 @@ final class RaftLogHome implements LogHome {
 
   private static boolean isClosed(TransactionLog log) {
     try {
-      Instant unused = log.now();
+      log.now();
       return false;
     } catch (IllegalStateException closed) {
       return true;

@@ -62,9 +62,8 @@ final class InnoDbLocksTest {
   private Connection uncommitted(int order, Phase phase) throws SQLException {
     Connection open = pool.getConnection();
     open.setAutoCommit(false);
-    var unused =
-        barrier.<byte[]>run(
-            open, ref(order, phase, NOW), bytes -> bytes, bytes -> bytes, SqlChanges.none());
+    barrier.<byte[]>run(
+        open, ref(order, phase, NOW), bytes -> bytes, bytes -> bytes, SqlChanges.none());
     return open;
   }
 

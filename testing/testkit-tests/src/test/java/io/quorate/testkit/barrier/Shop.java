@@ -41,7 +41,7 @@ record Shop(DataSource dataSource, String table) {
 
   /** Records the call's effect and moves one unit of money. */
   void effect(Connection connection, BranchRef ref) throws SQLException {
-    byte[] unused = effect(ref).on(connection);
+    effect(ref).on(connection);
   }
 
   /** Returns the statements that record the call's effect and move one unit of money. */

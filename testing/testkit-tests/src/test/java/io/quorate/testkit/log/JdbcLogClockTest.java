@@ -79,7 +79,7 @@ final class JdbcLogClockTest {
 
   @Test
   void callers_share_a_ceiling_update_that_is_in_flight() throws Exception {
-    Instant unused = nowWithNoRaiseInFlight();
+    nowWithNoRaiseInFlight();
     CountDownLatch committing = new CountDownLatch(1);
     CountDownLatch mayCommit = new CountDownLatch(1);
     source.onCommit(
@@ -160,7 +160,7 @@ final class JdbcLogClockTest {
 
   @Test
   void a_failed_ceiling_update_does_not_fail_the_next_append() throws Exception {
-    Instant unused = nowWithNoRaiseInFlight();
+    nowWithNoRaiseInFlight();
     nanos.addAndGet(BEYOND.toNanos());
     source.onStatement(
         (connection, sql) -> {

@@ -248,7 +248,7 @@ final class JdbcLogDamageTest {
               log.append(epoch, List.of(record));
               return null;
             });
-    Thread unused = Thread.ofVirtual().start(append);
+    Thread.ofVirtual().start(append);
     return append;
   }
 

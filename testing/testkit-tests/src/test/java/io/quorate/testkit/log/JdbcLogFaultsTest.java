@@ -335,7 +335,7 @@ final class JdbcLogFaultsTest {
               log.append(epoch, List.of(record));
               return null;
             });
-    Thread unused = Thread.ofVirtual().start(append);
+    Thread.ofVirtual().start(append);
     return append;
   }
 

@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -226,7 +225,7 @@ final class JdbcLogLivenessTest {
     assertThatThrownBy(() -> second.acquire("second", Duration.ofHours(1)))
         .isInstanceOf(EpochHeldException.class);
     home.advance(Duration.ofSeconds(10));
-    Instant unused = second.now();
+    second.now();
 
     assertThat(statements).isNotEmpty().noneMatch(sql -> sql.contains("update"));
   }

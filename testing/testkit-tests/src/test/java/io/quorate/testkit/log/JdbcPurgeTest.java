@@ -113,7 +113,7 @@ final class JdbcPurgeTest {
       FutureTask<Void> overtaking =
           new FutureTask<>(
               () -> {
-                int unused = log.purge(10);
+                log.purge(10);
                 log.append(epoch, List.of(begin(again)));
                 return null;
               });
@@ -121,7 +121,7 @@ final class JdbcPurgeTest {
           .onStatement(
               (connection, sql) -> {
                 if (sql.matches("delete from \\S*tx_log .*")) {
-                  Thread unused = Thread.ofVirtual().start(overtaking);
+                  Thread.ofVirtual().start(overtaking);
                   await().until(() -> overtaking.isDone() || lockWaiters(home) > 0);
                 } else if (sql.matches("delete from \\S*tx_head .*")) {
                   assertThat(log.read(again)).as("a reader sees all or nothing").hasSize(2);

@@ -147,7 +147,7 @@ final class SimProcess<S> {
         at,
         tx,
         () -> {
-          var unused = log.head(tx); // Like any query of a poll, this flushes LAZY records.
+          log.head(tx); // Like any query of a poll, this flushes LAZY records.
           stepped.retryIfScheduled(tx);
         });
   }

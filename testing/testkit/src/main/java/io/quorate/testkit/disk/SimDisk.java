@@ -343,7 +343,7 @@ public final class SimDisk implements Disk {
   }
 
   private void perform(Kind kind, String file, Change change) throws IOException {
-    Fault unused = admit(kind, file, 0, 0);
+    admit(kind, file, 0, 0);
     lock.lock();
     try {
       change.run();

@@ -191,7 +191,7 @@ public final class OperatorCommands {
 
   private boolean fits(TxId tx, Resolution resolution) {
     try {
-      Standing unused = resolve(tx, resolution);
+      resolve(tx, resolution);
       return true;
     } catch (ResolutionRefusedException doesNotFit) {
       return false;

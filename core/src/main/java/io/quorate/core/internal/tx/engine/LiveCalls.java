@@ -140,14 +140,14 @@ final class LiveCalls<S> {
   private void applyReply(Call call, Verdict verdict)
       throws FencedException, SequenceConflictException, LogFullException {
     try {
-      boolean unused = live.step(new Input.Reply(call, verdict, live.now()));
+      live.step(new Input.Reply(call, verdict, live.now()));
     } catch (LogWriter.RejectedException rejected) {
       if (!(verdict instanceof Verdict.Ok(byte[] result) && result.length > 0)) {
         throw rejected;
       }
       // Logs have size limits of their own. Skipping the transaction would repeat the call forever.
       Verdict unstorable = new UnstorableResultException(rejected).toVerdict();
-      boolean unused = live.step(new Input.Reply(call, unstorable, live.now()));
+      live.step(new Input.Reply(call, unstorable, live.now()));
     }
   }
 

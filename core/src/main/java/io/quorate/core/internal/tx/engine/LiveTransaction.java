@@ -119,7 +119,7 @@ public final class LiveTransaction<S> {
     LiveTransaction<S> live =
         new LiveTransaction<>(with, protocol, point.history().getFirst().tx(), point.epoch());
     live.onIdle = onIdle;
-    boolean unused = live.enqueue(() -> live.resume(point), () -> {});
+    live.enqueue(() -> live.resume(point), () -> {});
     return live;
   }
 
@@ -465,7 +465,7 @@ public final class LiveTransaction<S> {
 
   private void onTimer() throws FencedException, SequenceConflictException, LogFullException {
     timer = null;
-    boolean unused = step(new Input.Tick(now()));
+    step(new Input.Tick(now()));
   }
 
   private void cancelTimer() {

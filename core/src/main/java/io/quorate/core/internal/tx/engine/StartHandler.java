@@ -57,7 +57,7 @@ final class StartHandler {
     LiveTransaction<?> created =
         new LiveTransaction<>(collaborators, start.protocol(), start.tx(), token);
     // Queued before the transaction is visible, so that no other job can precede it.
-    boolean unused = created.enqueue(() -> beginInScope(start, created), () -> retry(start));
+    created.enqueue(() -> beginInScope(start, created), () -> retry(start));
     LiveTransaction<?> existing = table.putIfAbsent(created);
     if (existing != null) {
       attach(start, existing);

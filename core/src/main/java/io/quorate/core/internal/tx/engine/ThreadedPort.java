@@ -114,7 +114,7 @@ public final class ThreadedPort implements RuntimePort {
 
   @Override
   public void quiesce(Duration timeout) {
-    Timers.Timer unused = after(timeout.dividedBy(2), calls::drain);
+    after(timeout.dividedBy(2), calls::drain);
     Ticker ticker = Ticker.system();
     long deadline = ticker.nanos() + timeout.toNanos();
     Duration left = timeout;

@@ -298,7 +298,7 @@ public final class RecoveryLoop implements Ownership {
       }
       // Probes whether the failure affects only this transaction. If the whole log is unavailable,
       // the query throws and ends this poll.
-      var unused = log.due(epoch, 1);
+      log.due(epoch, 1);
     } catch (Throwable broken) {
       engine.events().onFailure(tx, broken);
     } finally {

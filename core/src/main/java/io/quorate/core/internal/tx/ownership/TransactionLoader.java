@@ -117,7 +117,7 @@ final class TransactionLoader {
     } catch (UnreadableHistoryException unreadable) {
       if (isOfAnotherKind(history.getFirst()) && shared.quarantineReason(tx) == null) {
         // Logged only at the next attempt: the coordinator of that kind may be about to open.
-        boolean unused = quarantine.put(tx, unreadable.getMessage() + " yet", false);
+        quarantine.put(tx, unreadable.getMessage() + " yet", false);
       } else {
         engine.events().onFailure(tx, unreadable);
       }

@@ -225,7 +225,7 @@ final class AppendQueue {
           return drain();
         }
         try {
-          long unused = hasWork.awaitNanos(wait);
+          hasWork.awaitNanos(wait);
         } catch (InterruptedException spurious) {
           // Interrupts are not used to stop the writer, so this is treated as a spurious wake-up.
         }

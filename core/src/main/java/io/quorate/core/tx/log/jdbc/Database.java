@@ -166,7 +166,7 @@ final class Database implements AutoCloseable {
     Runnable run =
         () -> {
           try {
-            Object unused = once(tables.writerUse(), work);
+            once(tables.writerUse(), work);
             result.complete(null);
           } catch (SQLException | RuntimeException | Error failure) {
             result.completeExceptionally(failure);
@@ -250,7 +250,7 @@ final class Database implements AutoCloseable {
   private void settle(Connection connection) throws SQLException {
     Work<?> pending = settlement.get();
     if (pending != null) {
-      Object unused = pending.on(connection);
+      pending.on(connection);
       settlement.compareAndSet(pending, null);
     }
   }

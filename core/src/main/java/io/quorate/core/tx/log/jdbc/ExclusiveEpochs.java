@@ -73,7 +73,7 @@ final class ExclusiveEpochs {
     clock.hold(taken.time());
     queue.forgetHeads();
     acquired.add(taken.epoch());
-    Instant unused = clock.now(database::update); // Raises the ceiling before any caller needs it.
+    clock.now(database::update); // Raises the ceiling before any caller needs it.
     LOG.info("epoch acquired: shard={} epoch={} lease={}", shard, taken.epoch(), length);
     return taken.epoch();
   }

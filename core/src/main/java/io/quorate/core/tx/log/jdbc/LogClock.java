@@ -344,8 +344,7 @@ final class LogClock {
     // Unlike get, join is uninterruptible and preserves the interrupt status.
     long leftNanos = current.sinceNanos() + RAISE_TIMEOUT.toNanos() - Database.nanos();
     if (!probing && leftNanos > 0) {
-      Void unused =
-          current.finished().copy().completeOnTimeout(null, leftNanos, TimeUnit.NANOSECONDS).join();
+      current.finished().copy().completeOnTimeout(null, leftNanos, TimeUnit.NANOSECONDS).join();
     }
   }
 

@@ -54,7 +54,7 @@ final class PoolWait implements AutoCloseable {
       throw failed;
     } finally {
       timer.cancel();
-      boolean unused = waiter.end();
+      waiter.end();
     }
   }
 

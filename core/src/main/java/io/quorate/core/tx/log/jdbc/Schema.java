@@ -75,7 +75,7 @@ final class Schema {
       throws SQLException {
     SqlScript.requireIdentifier("tablePrefix", tablePrefix);
     // Checked first, so that no table is recreated which a newer release has dropped.
-    boolean unused = TableVersion.check(connection, new TableNames(dialect, tablePrefix));
+    TableVersion.check(connection, new TableNames(dialect, tablePrefix));
     script(dialect.schema(), tablePrefix).run(connection);
     boolean autoCommit = connection.getAutoCommit();
     if (!autoCommit) {

@@ -135,7 +135,7 @@ final class WriterSession implements AutoCloseable {
   /** The batch that follows a failed raise must not commit a part of it. */
   private void raise(Connection connection, Database.Work<?> update) throws SQLException {
     try {
-      Object unused = update.on(connection);
+      update.on(connection);
     } catch (SQLException failure) {
       rollBack(connection);
       throw failure;

@@ -30,7 +30,7 @@ final class BarrierCleanup implements AutoCloseable {
             "quorate-barrier-cleanup",
             INTERVAL,
             () -> {
-              long unused = collect();
+              collect();
               return INTERVAL;
             },
             (failure, isFirst) -> {

@@ -53,7 +53,7 @@ record BranchFilter(BranchRoutes routes) implements Filter {
       chain.doFilter(request, earlier == null ? held : response);
     } finally {
       // Caches the route now, because a later error dispatch has a different path.
-      BranchRoutes.Kind unused = exchange.route();
+      exchange.route();
     }
     if (held.isFinal()) {
       return;

@@ -98,7 +98,7 @@ public final class BranchMethods
     if (inspected.add(type) && AnnotationUtils.isCandidateClass(type, Branch.class)) {
       for (Method method : declaredMethods(type)) {
         if (AnnotatedElementUtils.hasAnnotation(method, Branch.class)) {
-          BranchMethod unused = get(method, type);
+          get(method, type);
         }
       }
     }
@@ -116,7 +116,7 @@ public final class BranchMethods
   @Override
   public void afterSingletonsInstantiated() {
     for (BranchMethod method : methods.values()) {
-      BranchRunner unused = runners.getObject().get(method.manager());
+      runners.getObject().get(method.manager());
     }
   }
 }

@@ -40,7 +40,7 @@ public final class RegistryLocator implements ServiceInterceptor.Locator, AutoCl
       return List.of();
     }
     Followed service = services.computeIfAbsent(name, this::follow);
-    Object unused = service.first().join();
+    service.first().join();
     ServiceSnapshot now = service.view().current();
     if (!now.instances().isEmpty()) {
       service.isKnown().set(true);

@@ -72,7 +72,7 @@ final class NamespaceLinksTest {
 
   private void assertConnectionSurvivesCut(Link link) throws IOException {
     BufferedReader one = caller(1, 2);
-    var unused = caller(2, 1);
+    caller(2, 1);
     call(TIMEOUT_MILLIS);
     assertThat(one.readLine()).isEqualTo("heard");
 

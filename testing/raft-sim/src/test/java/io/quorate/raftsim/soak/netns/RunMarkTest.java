@@ -28,7 +28,7 @@ final class RunMarkTest {
       // The mark must stay reachable: a garbage collection would release its lock.
       try (RunMark mark = RunMark.make(Path.of(arguments[0]))) {
         System.out.println(mark.name());
-        var unused = System.in.read();
+        System.in.read();
       }
     }
   }
