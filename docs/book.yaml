@@ -54,6 +54,7 @@ navigation:
     kind: guide
     collapsed: true
     pages:
+      - { page: docs/architecture.md }
       - { page: docs/raft-safety.md }
       - { page: docs/traps.md }
       - { page: testing/testkit/README.md }
