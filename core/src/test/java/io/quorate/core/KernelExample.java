@@ -115,7 +115,7 @@ final class KernelExample {
   static RuntimeConfig traced(OpenTelemetry openTelemetry) {
     // #region traced
     TxTelemetry telemetry = TxTelemetry.of(openTelemetry);
-    RuntimeConfig config = RuntimeConfig.defaults().withOwner("shop-1").observedBy(telemetry);
+    RuntimeConfig config = RuntimeConfig.defaults().withOwner("shop-1").withObserver(telemetry);
     // #endregion
     return config;
   }

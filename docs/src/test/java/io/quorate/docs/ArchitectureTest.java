@@ -46,6 +46,7 @@ final class ArchitectureTest {
   private static final Predicate<JavaClass> FACE =
       in(
           "io.quorate.saga.SagaCoordinator",
+          "io.quorate.saga.DeploymentCheck",
           "io.quorate.saga.DurableStart",
           "io.quorate.saga.Signals",
           "io.quorate.saga.SignalRelay",

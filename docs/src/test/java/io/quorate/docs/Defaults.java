@@ -113,6 +113,7 @@ final class Defaults {
     for (Method method : config.getClass().getMethods()) {
       if (method.getParameterCount() == 0
           && !Modifier.isStatic(method.getModifiers())
+          && !method.isAnnotationPresent(Deprecated.class)
           && List.of(Duration.class, Retry.class).contains(method.getReturnType())) {
         options.put(method.getName(), call(config, method));
       }

@@ -54,7 +54,7 @@ class SagaWithPolicyTest {
     var saga = SagaDefinition.named("order", 1, String.class).then(step).build();
     RuntimeConfig config =
         RuntimeConfig.defaults()
-            .observedBy(
+            .withObserver(
                 event -> {
                   if (event instanceof TxEvent.Answered answered
                       && answered.verdict() instanceof Verdict.Unknown) {

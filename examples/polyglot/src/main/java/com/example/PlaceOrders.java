@@ -98,7 +98,7 @@ public final class PlaceOrders {
         var telemetry = TxTelemetry.of(sdk);
         var log = FileTransactionLog.open(Files.createTempDirectory("sagas"));
         var coordinator =
-            SagaCoordinator.open(log, RuntimeConfig.defaults().observedBy(telemetry), saga)) {
+            SagaCoordinator.open(log, RuntimeConfig.defaults().withObserver(telemetry), saga)) {
       var shop = new PlaceOrders(coordinator, saga, sdk.getTracer("shop"), services);
       check(shop.place("order/1") instanceof Outcome.Done, "order/1 is done");
       List<String> before = shop.effects();

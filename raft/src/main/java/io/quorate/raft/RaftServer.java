@@ -62,7 +62,7 @@ import org.slf4j.LoggerFactory;
  * block.
  *
  * <p><b>Shutdown.</b> {@link #close} transfers the leadership of every group that this node leads,
- * waits up to {@link ServerConfig#handoverPatience} for the transfers, and then makes the log
+ * waits up to {@link ServerConfig#transferTimeout} for the transfers, and then makes the log
  * durable. State machines and snapshot writes have 5 s to finish. After that they are interrupted
  * and abandoned, and cannot modify any file.
  */
@@ -444,7 +444,7 @@ public final class RaftServer implements AutoCloseable {
     try {
       CompletableFuture.allOf(transfers.toArray(CompletableFuture[]::new))
           .handle((done, failed) -> null)
-          .get(TimeUnit.NANOSECONDS.convert(config.handoverPatience()), TimeUnit.NANOSECONDS);
+          .get(TimeUnit.NANOSECONDS.convert(config.transferTimeout()), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {

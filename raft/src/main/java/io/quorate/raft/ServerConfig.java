@@ -24,11 +24,12 @@ import org.jspecify.annotations.Nullable;
  *     are rejected; default 16 MiB
  * @param forwarding whether a follower forwards proposals to the leader; default true. If false, it
  *     rejects them and reports the leader's id
- * @param handoverPatience how long {@link RaftServer#close} waits for leadership transfers; default
+ * @param transferTimeout how long {@link RaftServer#close} waits for leadership transfers; default
  *     3 s, 0 or more
  * @param telemetry the destination of spans and metrics; default {@code null}, which disables
  *     telemetry
  */
+@SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency.
 public record ServerConfig(
     long node,
     Path directory,
@@ -36,19 +37,19 @@ public record ServerConfig(
     long inboxBytesMax,
     long proposalBytesMax,
     boolean forwarding,
-    Duration handoverPatience,
+    Duration transferTimeout,
     @Nullable RaftTelemetry telemetry) {
   public ServerConfig {
     NodeIds.requireNode(node);
     requireNonNull(directory, "directory");
     requireNonNull(tickInterval, "tickInterval");
-    requireNonNull(handoverPatience, "handoverPatience");
+    requireNonNull(transferTimeout, "transferTimeout");
     if (tickInterval.compareTo(Duration.ofMillis(1)) < 0) {
       throw new IllegalArgumentException("tickInterval: " + tickInterval + " (expected: >= 1 ms)");
     }
-    if (handoverPatience.isNegative()) {
+    if (transferTimeout.isNegative()) {
       throw new IllegalArgumentException(
-          "handoverPatience: " + handoverPatience + " (expected: >= 0)");
+          "transferTimeout: " + transferTimeout + " (expected: >= 0)");
     }
     requirePositive("inboxBytesMax", inboxBytesMax);
     requirePositive("proposalBytesMax", proposalBytesMax);
@@ -82,7 +83,7 @@ public record ServerConfig(
         inboxBytesMax,
         proposalBytesMax,
         forwarding,
-        handoverPatience,
+        transferTimeout,
         telemetry);
   }
 
@@ -95,12 +96,12 @@ public record ServerConfig(
         inboxBytesMax,
         proposalBytesMax,
         forward,
-        handoverPatience,
+        transferTimeout,
         telemetry);
   }
 
-  /** Returns a copy with the given {@link #handoverPatience}. */
-  public ServerConfig handoverPatience(Duration patience) {
+  /** Returns a copy with the given {@link #transferTimeout}. */
+  public ServerConfig transferTimeout(Duration timeout) {
     return new ServerConfig(
         node,
         directory,
@@ -108,8 +109,24 @@ public record ServerConfig(
         inboxBytesMax,
         proposalBytesMax,
         forwarding,
-        patience,
+        timeout,
         telemetry);
+  }
+
+  /**
+   * @deprecated Use {@link #transferTimeout(Duration)}.
+   */
+  @Deprecated
+  public ServerConfig handoverPatience(Duration value) {
+    return transferTimeout(value);
+  }
+
+  /**
+   * @deprecated Use {@link #transferTimeout()}.
+   */
+  @Deprecated
+  public Duration handoverPatience() {
+    return transferTimeout();
   }
 
   /** Returns a copy with the given {@link #inboxBytesMax} and {@link #proposalBytesMax}. */
@@ -121,7 +138,7 @@ public record ServerConfig(
         inboxBytes,
         proposalBytes,
         forwarding,
-        handoverPatience,
+        transferTimeout,
         telemetry);
   }
 
@@ -134,7 +151,7 @@ public record ServerConfig(
         inboxBytesMax,
         proposalBytesMax,
         forwarding,
-        handoverPatience,
+        transferTimeout,
         to);
   }
 }

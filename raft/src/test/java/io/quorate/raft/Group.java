@@ -134,7 +134,7 @@ final class Group implements AutoCloseable {
             directory,
             Membership.of(1, 2, 3),
             config -> options.apply(steady(config)),
-            server -> serverOptions.apply(server.handoverPatience(Duration.ZERO)));
+            server -> serverOptions.apply(server.transferTimeout(Duration.ZERO)));
     RaftNode first = group.node(1);
     await("node 1 leads")
         .until(
@@ -174,7 +174,7 @@ final class Group implements AutoCloseable {
         RaftServer.open(
             serverOptions.apply(
                 ServerConfig.of(id, directory.resolve("node-" + id))
-                    .handoverPatience(Duration.ofSeconds(1))),
+                    .transferTimeout(Duration.ofSeconds(1))),
             STORAGE,
             network.transport(id));
     servers.put(id, server);

@@ -188,13 +188,19 @@ class RaftServerTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // Also tests the former option names.
   void closing_a_server_transfers_leadership_first() {
+    ServerConfig defaults = ServerConfig.of(1, directory);
+    assertThat(defaults.handoverPatience(Duration.ZERO))
+        .isEqualTo(defaults.transferTimeout(Duration.ZERO))
+        .returns(Duration.ZERO, ServerConfig::handoverPatience);
+
     try (Group group =
         Group.steady(
             directory,
             config -> config,
             server ->
-                server.node() == 1 ? server.handoverPatience(Duration.ofMinutes(1)) : server)) {
+                server.node() == 1 ? server.transferTimeout(Duration.ofMinutes(1)) : server)) {
       group.put("a");
       RaftNode old = group.leader();
       long term = old.role().term();

@@ -49,7 +49,7 @@ class RaftTelemetryTest {
         server ->
             options.apply(
                 measured(server.node(), server.directory(), exported.sdk)
-                    .handoverPatience(server.handoverPatience())));
+                    .transferTimeout(server.transferTimeout())));
   }
 
   // #region raft-telemetry

@@ -128,11 +128,16 @@ public final class Registry implements AutoCloseable {
             runtime.ticker,
             registrations);
     client = new EtcdClient(loop, channels, members, user, config.timeout(), metrics);
-    watches = new Watches(loop, client, config.silence());
+    watches = new Watches(loop, client, config.watchTimeout());
     views = new SharedViews(loop, config, runtime, metrics);
     lease =
         new LeaseKeeper(
-            loop, client, config.ttl(), config.spread(), runtime.ids::next, new LeaseListener());
+            loop,
+            client,
+            config.ttl(),
+            config.reregisterJitter(),
+            runtime.ids::next,
+            new LeaseListener());
     locks =
         new Locks(loop, client, watches, lease, results, metrics, runtime.ids, config.timeout());
   }

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  * @param ttl the lease's time to live, for which the instances of a killed process stay visible;
  *     whole seconds, 2 s to 1 h, 10 s by default. The lease is renewed three times per TTL
  * @param timeout the timeout of a request to etcd; 3 s by default
- * @param silence how long the watch stream may be unresponsive before views become stale and the
- *     next member is tried; 3 s by default
- * @param spread the maximum random delay before a process registers again after an outage that
- *     outlasted its lease; 10 s by default
- * @param hold how long instances stay in a view when more than half of a service's instances
- *     disappear together; 2 min by default
+ * @param watchTimeout how long the watch stream may be unresponsive before views become stale and
+ *     the next member is tried; 3 s by default
+ * @param reregisterJitter the maximum random delay before a process registers again after an outage
+ *     that outlasted its lease; 10 s by default
+ * @param selfPreservation how long instances stay in a view when more than half of a service's
+ *     instances disappear together; 2 min by default
  * @param checkEvery how often views are compared with etcd; 5 min by default
  * @param directory a disk cache of viewed instances and configurations, for a start while etcd is
  *     unavailable; none by default
@@ -29,13 +29,14 @@ import org.jspecify.annotations.Nullable;
  *     by default
  * @param telemetry receives metrics and spans; none by default
  */
+@SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency.
 public record RegistryConfig(
     String namespace,
     Duration ttl,
     Duration timeout,
-    Duration silence,
-    Duration spread,
-    Duration hold,
+    Duration watchTimeout,
+    Duration reregisterJitter,
+    Duration selfPreservation,
     Duration checkEvery,
     @Nullable Path directory,
     @Nullable String zone,
@@ -55,10 +56,10 @@ public record RegistryConfig(
           "ttl: %s (expected: %s..%s, in whole seconds)".formatted(ttl, TTL_MIN, TTL_MAX));
     }
     requirePositive("timeout", timeout);
-    requirePositive("silence", silence);
+    requirePositive("watchTimeout", watchTimeout);
     requirePositive("checkEvery", checkEvery);
-    requireNotNegative("spread", spread);
-    requireNotNegative("hold", hold);
+    requireNotNegative("reregisterJitter", reregisterJitter);
+    requireNotNegative("selfPreservation", selfPreservation);
   }
 
   private static boolean isWhole(Duration time) {
@@ -108,21 +109,69 @@ public record RegistryConfig(
   }
 
   /** Returns a copy that tolerates an unresponsive watch stream for this long. */
-  public RegistryConfig silence(Duration other) {
-    return with(copy -> copy.silence = other);
+  public RegistryConfig watchTimeout(Duration other) {
+    return with(copy -> copy.watchTimeout = other);
+  }
+
+  /**
+   * @deprecated Use {@link #watchTimeout(Duration)}.
+   */
+  @Deprecated
+  public RegistryConfig silence(Duration value) {
+    return watchTimeout(value);
+  }
+
+  /**
+   * @deprecated Use {@link #watchTimeout()}.
+   */
+  @Deprecated
+  public Duration silence() {
+    return watchTimeout();
   }
 
   /** Returns a copy with this maximum random delay before registering again after an outage. */
-  public RegistryConfig spread(Duration other) {
-    return with(copy -> copy.spread = other);
+  public RegistryConfig reregisterJitter(Duration other) {
+    return with(copy -> copy.reregisterJitter = other);
+  }
+
+  /**
+   * @deprecated Use {@link #reregisterJitter(Duration)}.
+   */
+  @Deprecated
+  public RegistryConfig spread(Duration value) {
+    return reregisterJitter(value);
+  }
+
+  /**
+   * @deprecated Use {@link #reregisterJitter()}.
+   */
+  @Deprecated
+  public Duration spread() {
+    return reregisterJitter();
   }
 
   /**
    * Returns a copy that holds instances for this long when most of them disappear together; zero
    * turns that off.
    */
-  public RegistryConfig hold(Duration other) {
-    return with(copy -> copy.hold = other);
+  public RegistryConfig selfPreservation(Duration other) {
+    return with(copy -> copy.selfPreservation = other);
+  }
+
+  /**
+   * @deprecated Use {@link #selfPreservation(Duration)}.
+   */
+  @Deprecated
+  public RegistryConfig hold(Duration value) {
+    return selfPreservation(value);
+  }
+
+  /**
+   * @deprecated Use {@link #selfPreservation()}.
+   */
+  @Deprecated
+  public Duration hold() {
+    return selfPreservation();
   }
 
   /** Returns a copy that compares its views with etcd at this interval. */
@@ -155,9 +204,9 @@ public record RegistryConfig(
     String namespace;
     Duration ttl;
     Duration timeout;
-    Duration silence;
-    Duration spread;
-    Duration hold;
+    Duration watchTimeout;
+    Duration reregisterJitter;
+    Duration selfPreservation;
     Duration checkEvery;
     @Nullable Path directory;
     @Nullable String zone;
@@ -167,9 +216,9 @@ public record RegistryConfig(
       namespace = from.namespace;
       ttl = from.ttl;
       timeout = from.timeout;
-      silence = from.silence;
-      spread = from.spread;
-      hold = from.hold;
+      watchTimeout = from.watchTimeout;
+      reregisterJitter = from.reregisterJitter;
+      selfPreservation = from.selfPreservation;
       checkEvery = from.checkEvery;
       directory = from.directory;
       zone = from.zone;
@@ -178,7 +227,16 @@ public record RegistryConfig(
 
     RegistryConfig build() {
       return new RegistryConfig(
-          namespace, ttl, timeout, silence, spread, hold, checkEvery, directory, zone, telemetry);
+          namespace,
+          ttl,
+          timeout,
+          watchTimeout,
+          reregisterJitter,
+          selfPreservation,
+          checkEvery,
+          directory,
+          zone,
+          telemetry);
     }
   }
 }

@@ -63,7 +63,7 @@ final class SharedViews {
         runtime.executor(),
         service,
         layout,
-        layout.isQuorate() ? config.hold() : Duration.ZERO,
+        layout.isQuorate() ? config.selfPreservation() : Duration.ZERO,
         mirrors,
         directory == null ? null : SavedInstances.file(directory, layout.viewName(service)),
         metrics);

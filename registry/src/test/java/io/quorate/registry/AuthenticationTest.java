@@ -95,7 +95,9 @@ class AuthenticationTest {
       CurrentEtcd rule = new CurrentEtcd();
       Channel channel = ClientInterceptors.intercept(etcd.channel(), rule, connection);
       RegistryConfig config =
-          RegistryConfig.defaults().timeout(Duration.ofMinutes(1)).silence(Duration.ofSeconds(9));
+          RegistryConfig.defaults()
+              .timeout(Duration.ofMinutes(1))
+              .watchTimeout(Duration.ofSeconds(9));
       try (Registry registry =
           Registry.connect(EtcdAddress.of(channel).user("reader", "secret"), config)) {
         ServiceView orders = registry.view("orders");

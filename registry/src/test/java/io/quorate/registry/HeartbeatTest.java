@@ -73,7 +73,7 @@ final class HeartbeatTest {
       world.advance(Duration.ofMillis(millis));
       world.put("quorate/v1/services/orders/x", "{\"host\":\"h\"}");
       world.suspend();
-      world.advance(world.config().silence());
+      world.advance(world.config().watchTimeout());
       assertThat(view.current().freshness())
           .as("after %d ms", millis)
           .isInstanceOf(Freshness.Stale.class);

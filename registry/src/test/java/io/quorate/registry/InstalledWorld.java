@@ -47,9 +47,9 @@ final class InstalledWorld extends World {
     return RegistryConfig.defaults()
         .ttl(Duration.ofSeconds(12))
         .timeout(Duration.ofSeconds(5))
-        .silence(Duration.ofSeconds(5))
-        .spread(Duration.ofSeconds(1))
-        .hold(Duration.ofSeconds(5))
+        .watchTimeout(Duration.ofSeconds(5))
+        .reregisterJitter(Duration.ofSeconds(1))
+        .selfPreservation(Duration.ofSeconds(5))
         .checkEvery(Duration.ofSeconds(5));
   }
 

@@ -68,7 +68,7 @@ abstract class LockScenarios {
   /** Returns a registry that tolerates delayed responses and replaces a lost lease immediately. */
   private Registry patient(Faults faults) {
     return world.registry(
-        faults, world.config().timeout(Duration.ofMinutes(1)).spread(Duration.ZERO));
+        faults, world.config().timeout(Duration.ofMinutes(1)).reregisterJitter(Duration.ZERO));
   }
 
   private KeyValue newest() {

@@ -35,7 +35,7 @@ class MetricsTest {
   private final VirtualWorld world = new VirtualWorld();
   private final Faults faults = new Faults();
   private final Registry registry =
-      world.registry(faults, world.config().telemetry(telemetry).hold(Duration.ZERO));
+      world.registry(faults, world.config().telemetry(telemetry).selfPreservation(Duration.ZERO));
 
   @AfterEach
   void close() {

@@ -220,7 +220,7 @@ abstract class RegistrationScenarios {
 
   @Test
   void registrations_after_an_outage_are_spread_by_jitter() {
-    RegistryConfig config = world.config().spread(Duration.ofSeconds(10));
+    RegistryConfig config = world.config().reregisterJitter(Duration.ofSeconds(10));
     List<Registry> all = new ArrayList<>();
     List<Faults> connections = new ArrayList<>();
     List<Registration> registrations = new ArrayList<>();

@@ -214,7 +214,7 @@ abstract class ViewScenarios {
     var stale = idle.when(now -> !(now.freshness() instanceof Freshness.Live));
     long streams = faults.count(WatchGrpc.getWatchMethod());
     world.compact();
-    world.advance(world.config().silence().multipliedBy(3));
+    world.advance(world.config().watchTimeout().multipliedBy(3));
     assertThat(stale).isNotDone();
     assertThat(faults.count(WatchGrpc.getWatchMethod())).isEqualTo(streams);
     register(2);
@@ -312,7 +312,7 @@ abstract class ViewScenarios {
     world.await(() -> assertThat(view.current().held()).isEqualTo(9));
     assertThat(view.current().instances().getFirst().metadata()).isEmpty();
     world.delete(KEYS + 0);
-    world.advance(world.config().hold());
+    world.advance(world.config().selfPreservation());
     world.await(() -> assertThat(view.current().serving()).hasSize(1));
   }
 
@@ -393,7 +393,7 @@ abstract class ViewScenarios {
     try (Registry another = world.registry(losing)) {
       ServiceView next = another.view("orders");
       world.await(() -> assertThat(losing.count(WatchGrpc.getWatchMethod())).isPositive());
-      world.advance(world.config().silence().multipliedBy(4));
+      world.advance(world.config().watchTimeout().multipliedBy(4));
       world.await(() -> assertThat(next.current().freshness()).isInstanceOf(Freshness.Live.class));
       assertThat(losing.count(WatchGrpc.getWatchMethod())).isGreaterThan(1);
     }

@@ -8,18 +8,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of a {@link Policy}. Immutable. {@link #parse} reads it from text and {@link
- * #toString} writes it, under the names of the components.
+ * #toString} writes it.
  *
  * @param timeout the timeout of a call, including all attempts; 10 s by default
  * @param attemptTimeout the timeout of one attempt; at most {@code timeout}, which is the default
  * @param attempts the maximum number of attempts; 1 to 10, 3 by default
- * @param pauseFirst the initial backoff, which doubles with each retry and has full jitter; 50 ms
- *     by default
- * @param pauseMax the maximum backoff; 2 s by default
+ * @param backoff the initial backoff, which doubles with each retry and has full jitter; 50 ms by
+ *     default
+ * @param backoffMax the maximum backoff; 2 s by default
  * @param retryOn the failures that are retried: gRPC status codes, HTTP statuses, and simple or
  *     qualified names of exceptions, which match subclasses and causes too. By default {@code
  *     UNAVAILABLE}, which includes HTTP 502, 503 and 504, and {@code java.io.IOException}
- * @param retryShare the retry budget, as a ratio of all calls; 0 to 1, 0.2 by default
+ * @param retryBudget the retry budget, as a ratio of all calls; 0 to 1, 0.2 by default
  * @param retriesPerSecond the rate of retries that is allowed regardless of the budget, averaged
  *     over 10 s; 1 by default
  * @param hedges the maximum number of hedged attempts of a slow idempotent call, which use the
@@ -44,14 +44,15 @@ import org.jspecify.annotations.Nullable;
  * @param streamBuffer the bytes of its requests that are buffered for a retry until the first
  *     response; 0 to 16 MiB, 64 KiB by default
  */
+@SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency.
 public record PolicyConfig(
     Duration timeout,
     Duration attemptTimeout,
     int attempts,
-    Duration pauseFirst,
-    Duration pauseMax,
+    Duration backoff,
+    Duration backoffMax,
     Set<String> retryOn,
-    double retryShare,
+    double retryBudget,
     double retriesPerSecond,
     int hedges,
     double hedgeAt,
@@ -74,11 +75,11 @@ public record PolicyConfig(
     requireWithin("timeout", timeout, Duration.ofMillis(1), TIMEOUT_MAX);
     requireWithin("attemptTimeout", attemptTimeout, Duration.ofMillis(1), timeout);
     requireWithin("attempts", attempts, 1, 10);
-    requireWithin("pauseFirst", pauseFirst, Duration.ofMillis(1), TIMEOUT_MAX);
-    requireWithin("pauseMax", pauseMax, pauseFirst, TIMEOUT_MAX);
+    requireWithin("backoff", backoff, Duration.ofMillis(1), TIMEOUT_MAX);
+    requireWithin("backoffMax", backoffMax, backoff, TIMEOUT_MAX);
     retryOn = Set.copyOf(requireNonNull(retryOn, "retryOn"));
     RetryList.of(retryOn);
-    requireWithin("retryShare", retryShare, 0, 1);
+    requireWithin("retryBudget", retryBudget, 0, 1);
     requireWithin("retriesPerSecond", retriesPerSecond, 0, 1_000_000);
     requireWithin("hedges", hedges, 0, 3);
     requireWithin("hedgeAt", hedgeAt, 0.5, 0.999);
@@ -124,10 +125,11 @@ public record PolicyConfig(
   }
 
   /**
-   * Parses {@code name=value} pairs, separated by commas, semicolons or line breaks; {@code #}
-   * starts a comment. Durations are written like {@code 200ms}, {@code 1.5s} or {@code 2min},
-   * ratios like {@code 20%} or {@code 0.2}, and sets with spaces between the elements. Settings
-   * that are omitted keep their defaults.
+   * Parses {@code name=value} pairs with the names of the components, separated by commas,
+   * semicolons or line breaks; {@code #} starts a comment. Durations are written like {@code
+   * 200ms}, {@code 1.5s} or {@code 2min}, ratios like {@code 20%} or {@code 0.2}, and sets with
+   * spaces between the elements. Settings that are omitted keep their defaults. A renamed setting
+   * may be given under its current or its deprecated name, but not both.
    *
    * @throws IllegalArgumentException names the setting, its value and the rule
    */
@@ -135,10 +137,37 @@ public record PolicyConfig(
     return PolicyText.parse(text);
   }
 
-  /** Returns all settings in the format of {@link #parse}. */
+  /**
+   * Returns all settings in the format of {@link #parse}. Renamed settings are written under their
+   * deprecated names, which every release can parse.
+   */
   @Override
   public String toString() {
     return PolicyText.of(this);
+  }
+
+  /**
+   * @deprecated Use {@link #backoff()}.
+   */
+  @Deprecated
+  public Duration pauseFirst() {
+    return backoff();
+  }
+
+  /**
+   * @deprecated Use {@link #backoffMax()}.
+   */
+  @Deprecated
+  public Duration pauseMax() {
+    return backoffMax();
+  }
+
+  /**
+   * @deprecated Use {@link #retryBudget()}.
+   */
+  @Deprecated
+  public double retryShare() {
+    return retryBudget();
   }
 
   /** Builds a configuration; settings that are not set keep their defaults. */
@@ -146,10 +175,10 @@ public record PolicyConfig(
     private Duration timeout = Duration.ofSeconds(10);
     private @Nullable Duration attemptTimeout;
     private int attempts = 3;
-    private Duration pauseFirst = Duration.ofMillis(50);
-    private Duration pauseMax = Duration.ofSeconds(2);
+    private Duration backoff = Duration.ofMillis(50);
+    private Duration backoffMax = Duration.ofSeconds(2);
     private Set<String> retryOn = Set.of("UNAVAILABLE", "java.io.IOException");
-    private double retryShare = 0.2;
+    private double retryBudget = 0.2;
     private double retriesPerSecond = 1;
     private int hedges = 0;
     private double hedgeAt = 0.95;
@@ -187,16 +216,32 @@ public record PolicyConfig(
       return this;
     }
 
-    /** Sets {@link PolicyConfig#pauseFirst()}. */
-    public Builder pauseFirst(Duration value) {
-      pauseFirst = value;
+    /** Sets {@link PolicyConfig#backoff()}. */
+    public Builder backoff(Duration value) {
+      backoff = value;
       return this;
     }
 
-    /** Sets {@link PolicyConfig#pauseMax()}. */
-    public Builder pauseMax(Duration value) {
-      pauseMax = value;
+    /**
+     * @deprecated Use {@link #backoff(Duration)}.
+     */
+    @Deprecated
+    public Builder pauseFirst(Duration value) {
+      return backoff(value);
+    }
+
+    /** Sets {@link PolicyConfig#backoffMax()}. */
+    public Builder backoffMax(Duration value) {
+      backoffMax = value;
       return this;
+    }
+
+    /**
+     * @deprecated Use {@link #backoffMax(Duration)}.
+     */
+    @Deprecated
+    public Builder pauseMax(Duration value) {
+      return backoffMax(value);
     }
 
     /** Sets {@link PolicyConfig#retryOn()}. */
@@ -205,10 +250,18 @@ public record PolicyConfig(
       return this;
     }
 
-    /** Sets {@link PolicyConfig#retryShare()}. */
-    public Builder retryShare(double value) {
-      retryShare = value;
+    /** Sets {@link PolicyConfig#retryBudget()}. */
+    public Builder retryBudget(double value) {
+      retryBudget = value;
       return this;
+    }
+
+    /**
+     * @deprecated Use {@link #retryBudget(double)}.
+     */
+    @Deprecated
+    public Builder retryShare(double value) {
+      return retryBudget(value);
     }
 
     /** Sets {@link PolicyConfig#retriesPerSecond()}. */
@@ -318,10 +371,10 @@ public record PolicyConfig(
           timeout,
           attempt,
           attempts,
-          pauseFirst,
-          pauseMax,
+          backoff,
+          backoffMax,
           retryOn,
-          retryShare,
+          retryBudget,
           retriesPerSecond,
           hedges,
           hedgeAt,

@@ -52,7 +52,7 @@ final class PolicyRuntime {
         config.slowAfter().toNanos() + 1, // Only a longer latency is slow.
         RetryList.of(config.retryOn()),
         new io.quorate.core.retry.Retry(
-            config.pauseFirst(), config.pauseMax(), config.attempts(), 1),
+            config.backoff(), config.backoffMax(), config.attempts(), 1),
         sharedRetry,
         budget,
         breaker,
@@ -63,7 +63,7 @@ final class PolicyRuntime {
 
   private RetryBudget budget(PolicyConfig config) {
     return new RetryBudget(
-        config.retryShare(), config.retriesPerSecond(), context.ticker().nanos());
+        config.retryBudget(), config.retriesPerSecond(), context.ticker().nanos());
   }
 
   private static LatencyPercentile percentile(PolicyConfig config) {
@@ -85,7 +85,7 @@ final class PolicyRuntime {
     PolicySettings old = settings;
     PolicyConfig before = old.config();
     boolean isSameBudget =
-        before.retryShare() == next.retryShare()
+        before.retryBudget() == next.retryBudget()
             && before.retriesPerSecond() == next.retriesPerSecond();
     boolean isSameBreaker = breakerSettings(before).equals(breakerSettings(next));
     boolean isSameLimit =

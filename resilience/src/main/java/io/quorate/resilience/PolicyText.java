@@ -18,6 +18,10 @@ import java.util.stream.Collectors;
  */
 final class PolicyText {
 
+  /** The deprecated names of renamed settings, by their current names. */
+  private static final Map<String, String> FORMER_NAMES =
+      Map.of("backoff", "pauseFirst", "backoffMax", "pauseMax", "retryBudget", "retryShare");
+
   private PolicyText() {}
 
   static PolicyConfig parse(String text) {
@@ -25,12 +29,11 @@ final class PolicyText {
     PolicyConfig defaults = PolicyConfig.defaults();
     Map<String, Object> values = new LinkedHashMap<>();
     for (RecordComponent each : PolicyConfig.class.getRecordComponents()) {
-      String value = given.remove(each.getName());
+      String name = nameUsed(each.getName(), given);
+      String value = given.remove(name);
       values.put(
           each.getName(),
-          value == null
-              ? defaultValue(each, values, defaults)
-              : read(each.getName(), each.getType(), value));
+          value == null ? defaultValue(each, values, defaults) : read(name, each.getType(), value));
     }
     if (!given.isEmpty()) {
       throw new IllegalArgumentException(
@@ -38,6 +41,24 @@ final class PolicyText {
               .formatted(given.keySet().iterator().next(), values.keySet()));
     }
     return create(values);
+  }
+
+  private static String formerName(String name) {
+    return FORMER_NAMES.getOrDefault(name, name);
+  }
+
+  /** Returns the name, current or deprecated, under which to look up a setting. */
+  private static String nameUsed(String name, Map<String, String> given) {
+    String former = formerName(name);
+    if (former.equals(name) || !given.containsKey(former)) {
+      return name;
+    }
+    if (given.containsKey(name)) {
+      throw new IllegalArgumentException(
+          "%s: '%s' (expected: only %s, which replaces it)"
+              .formatted(former, given.get(former), name));
+    }
+    return former;
   }
 
   private static Map<String, String> settings(String text) {
@@ -127,7 +148,7 @@ final class PolicyText {
 
   static String of(PolicyConfig config) {
     return Arrays.stream(PolicyConfig.class.getRecordComponents())
-        .map(each -> each.getName() + "=" + write(value(each, config)))
+        .map(each -> formerName(each.getName()) + "=" + write(value(each, config)))
         .collect(Collectors.joining(", "));
   }
 

@@ -47,7 +47,7 @@ class AsyncCallTest {
 
   @Test
   void a_failed_call_is_retried_after_a_backoff() {
-    PolicyRuntime policy = policy("stock", "pauseFirst=100ms");
+    PolicyRuntime policy = policy("stock", "backoff=100ms");
     CompletableFuture<String> result = call(policy, this::attempt);
     attempts.getFirst().completeExceptionally(new IOException("reset"));
     world.advance(Duration.ofMillis(100));

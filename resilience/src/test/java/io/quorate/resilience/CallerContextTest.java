@@ -70,7 +70,7 @@ class CallerContextTest {
     CompletableFuture<String> result =
         inContext(
             () ->
-                policy("pauseFirst=1ms")
+                policy("backoff=1ms")
                     .callAsyncOrElse(
                         () -> {
                           seen.add(current());

@@ -224,7 +224,7 @@ class ClassificationTest {
 
   @Test
   void pushback_does_not_override_the_budget() {
-    Policy policy = policy("retryShare=0, retriesPerSecond=0").idempotent();
+    Policy policy = policy("retryBudget=0, retriesPerSecond=0").idempotent();
 
     assertThat(call(policy, status(Status.UNAVAILABLE, "10"))).isCompletedExceptionally();
   }

@@ -57,7 +57,7 @@ class HttpClientsTest {
       Policy.of(
           "stock",
           PolicyConfig.parse(
-              "timeout=1h, pauseFirst=1ms, window=10, windowMin=10, openFirst=1h, openMax=1h"));
+              "timeout=1h, backoff=1ms, window=10, windowMin=10, openFirst=1h, openMax=1h"));
   private HttpServer server;
 
   /** The path is the status, the query the Retry-After. Only the first request fails for "once". */

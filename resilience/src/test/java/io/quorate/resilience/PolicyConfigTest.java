@@ -12,12 +12,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PolicyConfigTest {
 
   @Test
+  @SuppressWarnings("deprecation") // Also tests the former option names.
   void parsed_text_equals_the_same_settings_from_the_builder() {
     PolicyConfig written =
         PolicyConfig.parse(
             """
             timeout = 800ms, attemptTimeout = 0.3 s   # for users
-            attempts=2; retryShare = 10%
+            attempts=2; retryBudget = 10%
             retryOn = UNAVAILABLE  java.io.IOException
             limitMax = 1_000
             """);
@@ -28,8 +29,18 @@ class PolicyConfigTest {
                 .timeout(Duration.ofMillis(800))
                 .attemptTimeout(Duration.ofMillis(300))
                 .attempts(2)
-                .retryShare(0.1)
+                .retryBudget(0.1)
                 .build());
+
+    PolicyConfig renamed = PolicyConfig.parse("backoff=1s, backoffMax=3s, retryBudget=0.5");
+    assertThat(PolicyConfig.parse("pauseFirst=1s, pauseMax=3s, retryShare=0.5")).isEqualTo(renamed);
+    assertThat(
+            PolicyConfig.builder()
+                .pauseFirst(renamed.pauseFirst())
+                .pauseMax(renamed.pauseMax())
+                .retryShare(renamed.retryShare())
+                .build())
+        .isEqualTo(renamed);
   }
 
   @Test
@@ -42,6 +53,9 @@ class PolicyConfigTest {
             .build();
 
     assertThat(PolicyConfig.parse(config.toString())).isEqualTo(config);
+    assertThat(config.toString())
+        .as("names that earlier releases parse")
+        .contains("pauseFirst=50ms, pauseMax=2s", "retryShare=0.2");
     assertThat(PolicyConfig.parse("")).isEqualTo(PolicyConfig.defaults());
   }
 
@@ -63,10 +77,11 @@ class PolicyConfigTest {
         "timeout = 1s, attemptTimeout = 2s | attemptTimeout: 2s (expected: 1ms..1s)",
         "attempts = many | attempts: 'many' (expected: a whole number)",
         "attempts = 11 | attempts: 11 (expected: 1..10)",
-        "retryShare = 120% | retryShare: 1.2 (expected: 0..1)",
-        "retryShare = x | retryShare: 'x' (expected: a number or a percentage such as 20%)",
+        "retryBudget = 120% | retryBudget: 1.2 (expected: 0..1)",
+        "retryBudget = x | retryBudget: 'x' (expected: a number or a percentage such as 20%)",
         "timeout 3s | 'timeout 3s' (expected: NAME = VALUE)",
         "probes = 1, probes = 2 | probes: given twice (expected: once)",
+        "backoff=1s, pauseFirst=2s | pauseFirst: '2s' (expected: only backoff, which replaces it)",
       })
   void an_invalid_setting_is_rejected_with_the_violated_rule(String text, String message) {
     assertThatThrownBy(() -> PolicyConfig.parse(text))

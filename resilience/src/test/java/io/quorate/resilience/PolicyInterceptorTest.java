@@ -87,7 +87,7 @@ class PolicyInterceptorTest {
   }
 
   private String call(MethodDescriptor<String, String> method, String request, String config) {
-    Policy policy = Policy.of("stock", PolicyConfig.parse("timeout=1h, pauseFirst=1ms, " + config));
+    Policy policy = Policy.of("stock", PolicyConfig.parse("timeout=1h, backoff=1ms, " + config));
     return call(method, request, policy);
   }
 
@@ -166,7 +166,7 @@ class PolicyInterceptorTest {
     Context.CancellableContext callers = Context.current().withCancellation();
     callers.run(
         () -> {
-          Policy policy = Policy.of("stock", PolicyConfig.parse("pauseFirst=1ms, timeout=1h"));
+          Policy policy = Policy.of("stock", PolicyConfig.parse("backoff=1ms, timeout=1h"));
           Thread.startVirtualThread(
               () -> {
                 await().until(() -> requests.get() >= 2);

@@ -30,7 +30,7 @@ class PolicyReportsTest {
       Policy.of(
           "stock",
           PolicyConfig.parse(
-              "timeout=1h, pauseFirst=1ms, attempts=2, window=10, windowMin=10, openFirst=1h,"
+              "timeout=1h, backoff=1ms, attempts=2, window=10, windowMin=10, openFirst=1h,"
                   + " openMax=1h"));
 
   private Callable<String> failing(int times, Exception failure) {
@@ -151,7 +151,7 @@ class PolicyReportsTest {
     Policy shared =
         Policy.of(
                 "stock",
-                PolicyConfig.parse("timeout=1h, retryShare=1, retriesPerSecond=1000000"),
+                PolicyConfig.parse("timeout=1h, retryBudget=1, retriesPerSecond=1000000"),
                 breakers,
                 retries)
             .idempotent();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 @Tag("repeat")
 class PolicyTest {
-  private static final String QUICK_RETRIES = "pauseFirst=1ms, pauseMax=1ms, retryShare=1, ";
+  private static final String QUICK_RETRIES = "backoff=1ms, backoffMax=1ms, retryBudget=1, ";
 
   private final AtomicInteger attempts = new AtomicInteger();
 

@@ -157,7 +157,7 @@ class ServerLimitTest {
   @Test
   void layers_of_retries_do_not_multiply() throws Exception {
     AtomicInteger load = new AtomicInteger();
-    String config = "timeout=1h, pauseFirst=1ms, pauseMax=1ms, retriesPerSecond=0";
+    String config = "timeout=1h, backoff=1ms, backoffMax=1ms, retriesPerSecond=0";
     try (TestServer last =
             TestServer.unary(
                 FIND,

@@ -57,7 +57,7 @@ class StreamCallTest {
   }
 
   private ManagedChannel channel(String config) {
-    return server.channel(Policy.of("stock", PolicyConfig.parse("pauseFirst=1ms, " + config)));
+    return server.channel(Policy.of("stock", PolicyConfig.parse("backoff=1ms, " + config)));
   }
 
   private void serve(

@@ -505,7 +505,7 @@ public final class SagaCoordinator implements AutoCloseable {
 
   /**
    * Returns the coordinator's current state and the reason for it. To be notified of every change,
-   * register a listener with {@link RuntimeConfig#watchedBy}.
+   * register a listener with {@link RuntimeConfig#withListener}.
    */
   public CoordinatorState state() {
     return runtime.state();

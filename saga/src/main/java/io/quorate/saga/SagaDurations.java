@@ -61,7 +61,7 @@ final class SagaDurations {
 
   private static double attempts(Step<?, ?> step, Retry retry) {
     int attempts = retry.attemptsMax() == Integer.MAX_VALUE ? 1 : retry.attemptsMax();
-    return seconds(step.patience())
+    return seconds(step.retryWindow())
         + attempts * (seconds(step.timeout()) + seconds(step.waitTime()))
         + (attempts - 1) * seconds(retry.cap());
   }

@@ -203,7 +203,8 @@ final class SagaReply<I> {
     StepState known =
         (series.wasSent() ? before.inDoubt(false) : before).with(series, failure.cause());
     builder.update(name, known);
-    Duration backoff = series.backoff(failure, builder.now(), step.patience(), builder.seed(name));
+    Duration backoff =
+        series.backoff(failure, builder.now(), step.retryWindow(), builder.seed(name));
     if (backoff != null) {
       builder.pollAt(name, builder.now().plus(backoff));
       builder.emit(new TxEvent.RetryScheduled(builder.tx(), call.ref(), backoff, failure.cause()));

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param <I> the saga's input type
  * @param <R> the step's result type
  */
+@SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency.
 public final class Step<I, R> {
 
   /**
@@ -221,8 +222,17 @@ public final class Step<I, R> {
    * compensated, and all other calls have an unknown outcome. The saga's deadline still applies.
    * The range is 0 to 30 days; the default is 1 minute.
    */
-  public Step<I, R> patience(Duration patience) {
-    return with(copy -> copy.patience = Deferral.requirePatience("step " + name, patience));
+  public Step<I, R> retryWindow(Duration retryWindow) {
+    return with(
+        copy -> copy.retryWindow = Deferral.requireRetryWindow("step " + name, retryWindow));
+  }
+
+  /**
+   * @deprecated Use {@link #retryWindow(Duration)}.
+   */
+  @Deprecated
+  public Step<I, R> patience(Duration value) {
+    return retryWindow(value);
   }
 
   /**
@@ -509,10 +519,18 @@ public final class Step<I, R> {
 
   /**
    * Returns how long unsent and in-progress calls are retried without counting as attempts; see
-   * {@link #patience(Duration)}.
+   * {@link #retryWindow(Duration)}.
    */
+  public Duration retryWindow() {
+    return policy.retryWindow;
+  }
+
+  /**
+   * @deprecated Use {@link #retryWindow()}.
+   */
+  @Deprecated
   public Duration patience() {
-    return policy.patience;
+    return retryWindow();
   }
 
   /** Returns the maximum wait for the semantic lock; see {@link #lock(Function, Duration)}. */

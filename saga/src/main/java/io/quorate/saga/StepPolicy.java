@@ -23,7 +23,7 @@ final class StepPolicy<I> {
   Retry retry;
   Retry undoRetry = MUST_SUCCEED_RETRY;
   Duration timeout = Duration.ofSeconds(30);
-  Duration patience = Deferral.PATIENCE;
+  Duration retryWindow = Deferral.RETRY_WINDOW;
   @Nullable Function<I, String> lock;
   Duration lockWait = Duration.ofSeconds(5);
   Set<Class<? extends Throwable>> refusals = Set.of();
@@ -76,7 +76,7 @@ final class StepPolicy<I> {
     StepPolicy<P> copy = new StepPolicy<>(retry);
     copy.undoRetry = undoRetry;
     copy.timeout = timeout;
-    copy.patience = patience;
+    copy.retryWindow = retryWindow;
     copy.lock = otherLock;
     copy.lockWait = lockWait;
     copy.refusals = refusals;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class Steps<I> {
 
   private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(5);
-  private static final Duration SEND_PATIENCE = Duration.ofHours(1);
+  private static final Duration SEND_RETRY_WINDOW = Duration.ofHours(1);
   private static final Verdict SENT = new Verdict.Ongoing(Duration.ZERO);
 
   private final @Nullable Class<I> inputType;
@@ -244,7 +244,7 @@ public final class Steps<I> {
   /**
    * Creates a compensatable step that sends a message and waits for its {@linkplain
    * SagaCoordinator#reply reply}. A failed send is repeated for the step's {@linkplain
-   * Step#patience(Duration) patience}, by default an hour, without using up an attempt. The
+   * Step#retryWindow(Duration) retry window}, by default an hour, without using up an attempt. The
    * participant must reply to a duplicate as it did to the original, refusals included.
    *
    * @param send publishes a message with {@link StepContext#branch}, and returns when the broker
@@ -302,7 +302,7 @@ public final class Steps<I> {
   private static <I, R> Step<I, R> asRequest(Step<I, R> step) {
     return step.with(copy -> copy.role = StepRole.REQUEST)
         .replyTimeout(REPLY_TIMEOUT)
-        .patience(SEND_PATIENCE);
+        .retryWindow(SEND_RETRY_WINDOW);
   }
 
   private static <I> Step.Call<I> sending(Step.Work<I> send) {

@@ -140,7 +140,7 @@ class CallbackFailureTest {
   @Test
   void an_observer_does_not_affect_the_saga() throws Exception {
     SagaDefinition<String> saga = order.then(charge).then(ship).build();
-    RuntimeConfig config = RuntimeConfig.defaults().observedBy(event -> fail());
+    RuntimeConfig config = RuntimeConfig.defaults().withObserver(event -> fail());
     try (var sagas = SagaCoordinator.open(new MemoryLog(() -> Instant.EPOCH), config, saga)) {
       assertThat(sagas.run(saga, ID, "lamp")).isInstanceOf(Outcome.Done.class);
       assertThat(charges).hasValue(1);

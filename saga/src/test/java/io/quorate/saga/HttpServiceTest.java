@@ -87,7 +87,7 @@ class HttpServiceTest extends Running {
 
   @Test
   void a_persistent_409_rolls_back_a_compensatable_step() throws Exception {
-    var pay = pay(service(504), StepKind.COMPENSATABLE).retry(THRICE).patience(Duration.ZERO);
+    var pay = pay(service(504), StepKind.COMPENSATABLE).retry(THRICE).retryWindow(Duration.ZERO);
 
     assertThat(run(pay)).isInstanceOf(Outcome.Undone.class);
     assertThat(keys).hasSize(3);
@@ -95,7 +95,7 @@ class HttpServiceTest extends Running {
 
   @Test
   void a_persistent_409_parks_a_pivot_even_after_an_operator_retry() throws Exception {
-    var saga = saga(1, pay(service(504), StepKind.PIVOT).retry(THRICE).patience(Duration.ZERO));
+    var saga = saga(1, pay(service(504), StepKind.PIVOT).retry(THRICE).retryWindow(Duration.ZERO));
     SagaCoordinator sagas = open(saga);
     assertThat(sagas.run(saga, ID, "lamp")).isInstanceOf(Outcome.Parked.class);
     sagas.operator().resolve(ID, new Resolution("pay", Resolution.Action.RETRY, "ann", "T-1"));
@@ -168,7 +168,7 @@ class HttpServiceTest extends Running {
     var saga = saga(1, pay(service(503), StepKind.PIVOT));
     CompletableFuture<Duration> pause = new CompletableFuture<>();
     RuntimeConfig config =
-        QUICK.observedBy(
+        QUICK.withObserver(
             event -> {
               if (event instanceof TxEvent.RetryScheduled retry) {
                 pause.complete(retry.pause());

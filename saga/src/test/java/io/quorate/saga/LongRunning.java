@@ -109,7 +109,7 @@ abstract class LongRunning extends Running {
     logs.forEach(TransactionLog::close);
     logs.clear();
     instances.clear();
-    RuntimeConfig config = Replicas.CONFIG.observedBy(events::add);
+    RuntimeConfig config = Replicas.CONFIG.withObserver(events::add);
     switch (setup) {
       case FILE -> instances.add(opened(SagaCoordinator.open(fileLog(), config, sagas)));
       case H2 -> instances.add(opened(SagaCoordinator.open(jdbcLog(), config, sagas)));

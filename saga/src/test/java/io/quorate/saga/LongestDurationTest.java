@@ -16,7 +16,7 @@ final class LongestDurationTest {
   private final Step<String, Void> hold =
       steps
           .compensatable("hold", (call, input) -> {}, (call, input) -> {})
-          .patience(Duration.ZERO)
+          .retryWindow(Duration.ZERO)
           .timeout(ofSeconds(10))
           .retry(Retry.exponential(ofSeconds(1), ofSeconds(1)).attempts(3))
           .undoRetry(Retry.never());
@@ -43,7 +43,7 @@ final class LongestDurationTest {
     SagaDefinition<String> changed =
         original
             .withOptions("line", step -> step.timeout(ofSeconds(20)))
-            .withOptions("@end", step -> step.patience(step.patience().plusSeconds(1)));
+            .withOptions("@end", step -> step.retryWindow(step.retryWindow().plusSeconds(1)));
 
     assertThat(changed.longestDuration().minus(original.longestDuration()))
         .isEqualTo(ofSeconds(41));

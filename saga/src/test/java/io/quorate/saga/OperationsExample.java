@@ -32,7 +32,7 @@ final class OperationsExample {
     // #region traced-saga
     var telemetry = TxTelemetry.of(openTelemetry);
     var log = telemetry.log(FileTransactionLog.open(directory));
-    var config = RuntimeConfig.defaults().observedBy(telemetry);
+    var config = RuntimeConfig.defaults().withObserver(telemetry);
     var sagas = SagaCoordinator.open(log, config, placeOrder);
     // #endregion
     return sagas;

@@ -16,9 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests the retry window ({@code patience}), in which unsent and in-progress calls use no attempts.
- */
+/** Tests the retry window, in which unsent and in-progress calls use no attempts. */
 class PatienceTest {
   private static final Verdict NOT_SENT = Verdict.Unknown.notSent("the circuit breaker is open");
   private static final Verdict IN_PROGRESS = Verdict.Unknown.inProgress("HTTP 409");
@@ -140,15 +138,18 @@ class PatienceTest {
   }
 
   @Test
-  void a_step_sets_its_own_patience() {
-    var hasty = shop.hold.patience(Duration.ofSeconds(3));
+  @SuppressWarnings("deprecation") // Also tests the former option names.
+  void a_step_sets_its_own_retry_window() {
+    var hasty = shop.hold.retryWindow(Duration.ofSeconds(3));
     var saga = SagaDriver.begin(shop.named("s").then(hasty).build(), ORDER);
 
     assertThat(repeat(saga, "hold", NOT_SENT)).isEqualTo(Duration.ofSeconds(3));
     saga.reported(Outcome.Undone.class);
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> shop.hold.patience(Duration.ofSeconds(-1)))
-        .withMessageContaining("step hold: patience: PT-1S");
+        .isThrownBy(() -> shop.hold.retryWindow(Duration.ofSeconds(-1)))
+        .withMessageContaining("step hold: retryWindow: PT-1S");
+    assertThat(hasty.patience()).hasSeconds(3);
+    assertThat(hasty.patience(Duration.ZERO).retryWindow()).isZero();
   }
 
   @Test

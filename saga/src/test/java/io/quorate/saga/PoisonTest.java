@@ -33,7 +33,7 @@ class PoisonTest extends Running {
   private final Shop shop = new Shop();
   private final AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
   private final SimTransactionLog log = SimTransactionLog.on(now::get);
-  private final RuntimeConfig config = QUICK.withOwner("orders").withPutAsideAfter(Duration.ZERO);
+  private final RuntimeConfig config = QUICK.withOwner("orders").withEvictAfter(Duration.ZERO);
   private final AtomicInteger calls = new AtomicInteger();
   private final AtomicInteger compensations = new AtomicInteger();
   private final SagaDefinition<String> hanging =

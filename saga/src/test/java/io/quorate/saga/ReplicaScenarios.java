@@ -342,8 +342,7 @@ abstract class ReplicaScenarios {
             }
           };
       both.add(
-          replicas.start(
-              CONFIG.withPutAsideAfter(Duration.ZERO), replicas.order(1, retry, moving)));
+          replicas.start(CONFIG.withEvictAfter(Duration.ZERO), replicas.order(1, retry, moving)));
     }
 
     assertCompletes(both.get(1));
@@ -396,7 +395,7 @@ abstract class ReplicaScenarios {
   void a_removed_replica_rejoins_and_its_operator_keeps_working() throws Exception {
     List<CoordinatorState.Status> states = new CopyOnWriteArrayList<>();
     Gate gate = new Gate("pay");
-    Instance only = startAndHold(CONFIG.watchedBy(state -> states.add(state.status())), gate);
+    Instance only = startAndHold(CONFIG.withListener(state -> states.add(state.status())), gate);
     Operator operator = only.sagas().operator();
 
     replicas.query("delete from tx_member where shard = ? returning number");
@@ -502,7 +501,7 @@ abstract class ReplicaScenarios {
       RuntimeConfig brief =
           CONFIG
               .withLease(Duration.ofSeconds(1))
-              .observedBy(
+              .withObserver(
                   event -> {
                     if (event instanceof TxEvent.Ended) {
                       struck.complete(false);

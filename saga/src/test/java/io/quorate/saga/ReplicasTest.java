@@ -107,7 +107,7 @@ class ReplicasTest extends ReplicaScenarios {
         var telemetry = TxTelemetry.of(sdk)) {
       var unused =
           replicas
-              .start(Replicas.CONFIG.observedBy(telemetry), waiting)
+              .start(Replicas.CONFIG.withObserver(telemetry), waiting)
               .sagas()
               .runAsync(order, id, "lamp");
 

@@ -74,7 +74,7 @@ class TakeOverTest {
             .withAcquireWait(Duration.ZERO)
             .withPollInterval(Duration.ofMillis(5));
     RuntimeConfig watched =
-        stable.watchedBy(
+        stable.withListener(
             state -> {
               if (state.status() == CoordinatorState.Status.STOPPED) {
                 stopped.countDown();

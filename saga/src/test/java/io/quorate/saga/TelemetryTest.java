@@ -72,7 +72,7 @@ class TelemetryTest {
       RuntimeConfig.defaults()
           .withPollInterval(Duration.ofMillis(5))
           .withCallGrace(Duration.ofMillis(10))
-          .observedBy(telemetry);
+          .withObserver(telemetry);
   private final Shop shop = new Shop();
 
   @AfterEach
@@ -263,7 +263,7 @@ class TelemetryTest {
     try (var log = FileTransactionLog.open(directory);
         var nextTelemetry = TxTelemetry.of(sdk);
         var next =
-            SagaCoordinator.open(log, RuntimeConfig.defaults().observedBy(nextTelemetry), saga)) {
+            SagaCoordinator.open(log, RuntimeConfig.defaults().withObserver(nextTelemetry), saga)) {
       next.signal(ID, approval, true);
       assertThat(next.run(saga, ID, ORDER)).isInstanceOf(Outcome.Done.class);
     }
@@ -287,7 +287,7 @@ class TelemetryTest {
 
     try (var log = JdbcTransactionLog.open(config);
         var other = JdbcTransactionLog.open(config);
-        var holder = SagaCoordinator.open(log, traced.observedBy(events::add), saga);
+        var holder = SagaCoordinator.open(log, traced.withObserver(events::add), saga);
         var standby = SagaCoordinator.join(other, saga);
         Connection request = database.getConnection()) {
       try (var current = caller.makeCurrent()) {

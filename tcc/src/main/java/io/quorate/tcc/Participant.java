@@ -29,6 +29,7 @@ import java.util.Optional;
  * @param <I> the input type of a reservation
  * @param <R> the response type of a reservation
  */
+@SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency.
 public final class Participant<I, R> {
 
   /** The maximum size of the encoded response to a reservation, in bytes. */
@@ -41,7 +42,7 @@ public final class Participant<I, R> {
   private final Backend backend;
   private final boolean queriesOutcomes;
   private final Optional<CallLimit> slots;
-  private final Duration patience;
+  private final Duration retryWindow;
 
   Participant(
       String name,
@@ -50,7 +51,15 @@ public final class Participant<I, R> {
       Terms terms,
       Backend backend,
       boolean queriesOutcomes) {
-    this(name, input, answer, terms, backend, queriesOutcomes, Optional.empty(), Deferral.PATIENCE);
+    this(
+        name,
+        input,
+        answer,
+        terms,
+        backend,
+        queriesOutcomes,
+        Optional.empty(),
+        Deferral.RETRY_WINDOW);
   }
 
   private Participant(
@@ -61,7 +70,7 @@ public final class Participant<I, R> {
       Backend backend,
       boolean queriesOutcomes,
       Optional<CallLimit> slots,
-      Duration patience) {
+      Duration retryWindow) {
     this.name = name;
     this.input = input;
     this.answer = answer;
@@ -69,7 +78,7 @@ public final class Participant<I, R> {
     this.backend = backend;
     this.queriesOutcomes = queriesOutcomes;
     this.slots = slots;
-    this.patience = patience;
+    this.retryWindow = retryWindow;
   }
 
   /**
@@ -127,7 +136,7 @@ public final class Participant<I, R> {
         backend,
         queriesOutcomes,
         slots,
-        patience);
+        retryWindow);
   }
 
   /**
@@ -136,7 +145,7 @@ public final class Participant<I, R> {
    * TccConfig#leased} requires this declaration of every participant that it cannot sweep itself.
    */
   public Participant<I, R> asking() {
-    return new Participant<>(name, input, answer, terms, backend, true, slots, patience);
+    return new Participant<>(name, input, answer, terms, backend, true, slots, retryWindow);
   }
 
   /**
@@ -154,22 +163,30 @@ public final class Participant<I, R> {
         backend,
         queriesOutcomes,
         Optional.of(new CallLimit(calls)),
-        patience);
+        retryWindow);
   }
 
   /**
-   * Returns a copy with the given patience: how long calls that were {@linkplain
+   * Returns a copy with the given retry window: how long calls that were {@linkplain
    * Verdict.Unknown#notSent not sent}, or that find an earlier attempt still {@linkplain
    * Verdict.Unknown#inProgress in progress}, are retried without counting as attempts. The
    * transaction's timeout still applies. The range is 0 to 30 days; the default is 1 minute.
    */
-  public Participant<I, R> patience(Duration time) {
-    Duration checked = Deferral.requirePatience("participant " + name, time);
+  public Participant<I, R> retryWindow(Duration time) {
+    Duration checked = Deferral.requireRetryWindow("participant " + name, time);
     return new Participant<>(name, input, answer, terms, backend, queriesOutcomes, slots, checked);
   }
 
-  Duration patience() {
-    return patience;
+  /**
+   * @deprecated Use {@link #retryWindow(Duration)}.
+   */
+  @Deprecated
+  public Participant<I, R> patience(Duration value) {
+    return retryWindow(value);
+  }
+
+  Duration retryWindow() {
+    return retryWindow;
   }
 
   Optional<CallLimit> slots() {

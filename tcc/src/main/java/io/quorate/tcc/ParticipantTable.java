@@ -74,8 +74,8 @@ final class ParticipantTable implements Participants {
   }
 
   @Override
-  public Duration patience(String participant) {
-    return get(participant).patience();
+  public Duration retryWindow(String participant) {
+    return get(participant).retryWindow();
   }
 
   @Override

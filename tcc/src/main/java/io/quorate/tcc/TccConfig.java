@@ -10,16 +10,22 @@ import org.jspecify.annotations.Nullable;
  * The configuration of a {@link TccCoordinator}. Immutable; start from {@link #defaults()}.
  *
  * @param runtime the settings that are common to all coordinators
- * @param patience how long {@code run} waits for the participants' responses after a transaction's
- *     timeout. It then returns {@code Pending}, and the transaction continues in the background.
- *     The range is 0 to 1 day; the default is 10 s
+ * @param outcomeWait how long {@code run} waits for the participants' responses after a
+ *     transaction's timeout. It then returns {@code Pending}, and the transaction continues in the
+ *     background. The range is 0 to 1 day; the default is 10 s
  * @param lease the participants' lease, as described in {@link #leased}; or {@code null}, the
  *     default, to fsync a transaction's branches before any participant is called
  */
-public record TccConfig(RuntimeConfig runtime, Duration patience, @Nullable Duration lease) {
+@SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency.
+public record TccConfig(RuntimeConfig runtime, Duration outcomeWait, @Nullable Duration lease) {
 
-  /** The maximum {@link #patience}. */
-  public static final Duration PATIENCE_MAX = Duration.ofDays(1);
+  /** The maximum {@link #outcomeWait}. */
+  public static final Duration OUTCOME_WAIT_MAX = Duration.ofDays(1);
+
+  /**
+   * @deprecated Use {@link #OUTCOME_WAIT_MAX}.
+   */
+  @Deprecated public static final Duration PATIENCE_MAX = OUTCOME_WAIT_MAX;
 
   /** The minimum {@link #lease}. */
   public static final Duration LEASE_MIN = Duration.ofSeconds(1);
@@ -29,9 +35,9 @@ public record TccConfig(RuntimeConfig runtime, Duration patience, @Nullable Dura
 
   public TccConfig {
     requireNonNull(runtime, "runtime");
-    if (patience.isNegative() || patience.compareTo(PATIENCE_MAX) > 0) {
+    if (outcomeWait.isNegative() || outcomeWait.compareTo(OUTCOME_WAIT_MAX) > 0) {
       throw new IllegalArgumentException(
-          "patience: %s (expected: PT0S..%s)".formatted(patience, PATIENCE_MAX));
+          "outcomeWait: %s (expected: PT0S..%s)".formatted(outcomeWait, OUTCOME_WAIT_MAX));
     }
     if (lease != null) {
       requireLease(lease);
@@ -46,7 +52,7 @@ public record TccConfig(RuntimeConfig runtime, Duration patience, @Nullable Dura
   }
 
   /**
-   * Returns the default configuration: the default runtime settings, a patience of 10 s and no
+   * Returns the default configuration: the default runtime settings, an outcome wait of 10 s and no
    * lease.
    */
   public static TccConfig defaults() {
@@ -55,12 +61,28 @@ public record TccConfig(RuntimeConfig runtime, Duration patience, @Nullable Dura
 
   /** Returns a copy with the given {@link #runtime} settings. */
   public TccConfig withRuntime(RuntimeConfig value) {
-    return new TccConfig(value, patience, lease);
+    return new TccConfig(value, outcomeWait, lease);
   }
 
-  /** Returns a copy with the given {@link #patience}. */
-  public TccConfig withPatience(Duration value) {
+  /** Returns a copy with the given {@link #outcomeWait}. */
+  public TccConfig withOutcomeWait(Duration value) {
     return new TccConfig(runtime, value, lease);
+  }
+
+  /**
+   * @deprecated Use {@link #withOutcomeWait(Duration)}.
+   */
+  @Deprecated
+  public TccConfig withPatience(Duration value) {
+    return withOutcomeWait(value);
+  }
+
+  /**
+   * @deprecated Use {@link #outcomeWait()}.
+   */
+  @Deprecated
+  public Duration patience() {
+    return outcomeWait();
   }
 
   /**
@@ -76,7 +98,7 @@ public record TccConfig(RuntimeConfig runtime, Duration patience, @Nullable Dura
    * @param value the lease, from 1 s to 10 years
    */
   public TccConfig leased(Duration value) {
-    return new TccConfig(runtime, patience, requireNonNull(value, "value"));
+    return new TccConfig(runtime, outcomeWait, requireNonNull(value, "value"));
   }
 
   /** Checks that a transaction timeout is in range, and shorter than the lease if there is one. */

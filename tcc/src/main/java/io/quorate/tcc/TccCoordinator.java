@@ -100,7 +100,7 @@ public final class TccCoordinator implements AutoCloseable {
       throws EpochHeldException {
     ParticipantTable registry = new ParticipantTable(participants);
     PendingReservations awaited = new PendingReservations();
-    RuntimeConfig observed = config.runtime().observedBy(awaited);
+    RuntimeConfig observed = config.runtime().withObserver(awaited);
     TransactionRuntime runtime =
         TransactionRuntime.open(log, List.of(protocol(config, registry)), observed);
     return new TccCoordinator(new RuntimeHandle.Fixed(runtime), registry, config, awaited);
@@ -134,7 +134,7 @@ public final class TccCoordinator implements AutoCloseable {
     PendingReservations awaited = new PendingReservations();
     // An interactive transaction has to stay with the replica that runs its code.
     RuntimeConfig pinned =
-        config.runtime().observedBy(awaited).withPutAsideAfter(RuntimeConfig.DURATION_MAX);
+        config.runtime().withObserver(awaited).withEvictAfter(RuntimeConfig.DURATION_MAX);
     var protocol = Commitment.protocol(PROTOCOL, Registration.FORCED, registry);
     return new TccCoordinator(
         RuntimeHandle.share(log, List.of(protocol), pinned), registry, config, awaited);
@@ -190,7 +190,7 @@ public final class TccCoordinator implements AutoCloseable {
    * Runs a transaction whose reservations are known in advance. Makes them concurrently, and
    * confirms them if all succeed or cancels them otherwise.
    *
-   * <p>Waits for at most {@code timeout} plus {@link TccConfig#patience}. After that time, or if
+   * <p>Waits for at most {@code timeout} plus {@link TccConfig#outcomeWait}. After that time, or if
    * the waiting thread is interrupted, returns {@link Outcome.Pending} while the transaction
    * continues in the background.
    *
@@ -294,7 +294,7 @@ public final class TccCoordinator implements AutoCloseable {
    */
   private boolean isBegunHere(TxId id, CompletableFuture<Boolean> begunHere, Duration timeout) {
     try {
-      return begunHere.get(timeout.plus(config.patience()).toNanos(), TimeUnit.NANOSECONDS);
+      return begunHere.get(timeout.plus(config.outcomeWait()).toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     } catch (TimeoutException notYet) {
@@ -368,7 +368,7 @@ public final class TccCoordinator implements AutoCloseable {
     }
     return OutcomeFutures.await(
         result,
-        timeout.plus(config.patience()),
+        timeout.plus(config.outcomeWait()),
         () -> Thread.currentThread().isInterrupted() ? pendingFromMemory(id) : currentOutcome(id));
   }
 
@@ -440,7 +440,7 @@ public final class TccCoordinator implements AutoCloseable {
 
   /**
    * Returns the coordinator's current state and the reason for it. To be notified of every change,
-   * register a listener with {@link RuntimeConfig#watchedBy}.
+   * register a listener with {@link RuntimeConfig#withListener}.
    */
   public CoordinatorState state() {
     return runtime.state();

@@ -31,7 +31,7 @@ abstract class LogScenarios {
     FakeResource hotels = FakeResource.named("hotels", 90);
     TccConfig config =
         TccConfig.defaults()
-            .withPatience(Duration.ZERO)
+            .withOutcomeWait(Duration.ZERO)
             .withRuntime(
                 RuntimeConfig.defaults()
                     .withOwner("trips")

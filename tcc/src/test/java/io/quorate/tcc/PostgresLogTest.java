@@ -58,7 +58,7 @@ final class PostgresLogTest extends LogScenarios {
     RuntimeConfig stable =
         RuntimeConfig.defaults().withOwner("bank").withPollInterval(Duration.ofMillis(5));
     RuntimeConfig watched =
-        stable.watchedBy(
+        stable.withListener(
             state -> {
               if (state.status() == CoordinatorState.Status.STOPPED) {
                 stopped.complete(state);

@@ -230,6 +230,7 @@ class TccCoordinatorTest {
 
   @Test
   @Tag("trap-21")
+  @SuppressWarnings("deprecation") // Also tests the former option names.
   void a_pending_outcome_reports_the_decision_and_the_outstanding_branches() throws Exception {
     CountDownLatch decided = new CountDownLatch(1);
     CountDownLatch back = new CountDownLatch(1);
@@ -241,7 +242,9 @@ class TccCoordinatorTest {
           }
           return null;
         });
-    TccConfig noExtraWait = TccConfig.defaults().withPatience(Duration.ZERO);
+    TccConfig noExtraWait = TccConfig.defaults().withOutcomeWait(Duration.ZERO);
+    assertThat(TccConfig.defaults().withPatience(Duration.ZERO)).isEqualTo(noExtraWait);
+    assertThat(noExtraWait.patience()).isZero();
     // The log's clock is frozen, so the transaction's deadline never passes.
     try (var other = SimTransactionLog.on(() -> Instant.EPOCH);
         var impatient =

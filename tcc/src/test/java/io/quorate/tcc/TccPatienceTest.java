@@ -64,12 +64,14 @@ class TccPatienceTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @SuppressWarnings("deprecation") // Also tests the former option names.
   void a_participant_can_configure_the_retry_window_for_unsent_calls(boolean isInteractive)
       throws Exception {
-    assertThat(run(rejectedTwice().patience(Duration.ZERO), isInteractive))
+    assertThat(run(rejectedTwice().retryWindow(Duration.ZERO), isInteractive))
         .asString()
         .contains("Undone", "rejected before it was sent");
     assertThat(tries).hasValue(1);
+    assertThat(rejectedTwice().patience(Duration.ZERO).retryWindow()).isZero();
   }
 
   @ParameterizedTest

@@ -33,7 +33,7 @@ class TelemetryTest {
                         .build())
                 .build();
         var log = SimTransactionLog.on(InstantSource.system())) {
-      RuntimeConfig traced = RuntimeConfig.defaults().observedBy(TxTelemetry.of(sdk));
+      RuntimeConfig traced = RuntimeConfig.defaults().withObserver(TxTelemetry.of(sdk));
       try (var tcc =
           TccCoordinator.open(
               log,

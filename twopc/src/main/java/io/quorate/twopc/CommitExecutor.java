@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 
 /**
  * Runs blocking commits off the caller's thread, so that the caller can return after {@link
- * TwoPhaseConfig#answerWithin} even if a driver, a pool or the log hangs.
+ * TwoPhaseConfig#commitWait} even if a driver, a pool or the log hangs.
  */
 final class CommitExecutor {
   private final TransactionRuntime runtime;
@@ -59,7 +59,7 @@ final class CommitExecutor {
 
   Outcome<TxId> await(TwoPhaseTransaction tx, CompletableFuture<Outcome<TxId>> future) {
     try {
-      return OutcomeFutures.get(future, config.answerWithin(), tx::leavePending);
+      return OutcomeFutures.get(future, config.commitWait(), tx::leavePending);
     } catch (ExecutionException broken) {
       if (broken.getCause() instanceof Error error) {
         throw error;

@@ -85,7 +85,7 @@ final class CommitStrategies {
       if (lastResource != null
           && (branches.isLast(part.branch()) || lastResource.canBeLastResource(part, writers[0]))) {
         tx.applyNetworkTimeout(config.callTimeout());
-        return lastResource.commit(this, tx, writers, part, config.answerWithin());
+        return lastResource.commit(this, tx, writers, part, config.commitWait());
       }
     }
     return commitTwoPhase(tx, writers);

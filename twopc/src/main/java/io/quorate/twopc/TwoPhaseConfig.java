@@ -15,8 +15,8 @@ import java.util.function.Consumer;
  *     branches
  * @param timeout the default transaction timeout, after which a transaction that is still running
  *     is rolled back; 1 s to 1 day, checked once per second. Default 1 min
- * @param answerWithin how long a commit waits for its outcome before it returns {@code Pending}; 1
- *     ms to 1 day. Default 30 s
+ * @param commitWait how long a commit waits for its outcome before it returns {@code Pending}; 1 ms
+ *     to 1 day. Default 30 s
  * @param callTimeout the timeout of each prepare, commit or rollback call to a participant; 1 ms to
  *     1 day. Default 10 s
  * @param sweepEvery the interval of the recovery scan, which commits or rolls back abandoned
@@ -32,10 +32,11 @@ import java.util.function.Consumer;
  *     Participant#postgres}. Default false
  * @param runtime the settings common to all coordinators
  */
+@SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency.
 public record TwoPhaseConfig(
     String name,
     Duration timeout,
-    Duration answerWithin,
+    Duration commitWait,
     Duration callTimeout,
     Duration sweepEvery,
     boolean parallel,
@@ -46,7 +47,7 @@ public record TwoPhaseConfig(
   public TwoPhaseConfig {
     TxNames.requireName(requireNonNull(name, "name"));
     within("timeout", timeout, Duration.ofSeconds(1));
-    within("answerWithin", answerWithin, Duration.ofMillis(1));
+    within("commitWait", commitWait, Duration.ofMillis(1));
     within("callTimeout", callTimeout, Duration.ofMillis(1));
     within("sweepEvery", sweepEvery, Duration.ofSeconds(1));
     requireNonNull(runtime, "runtime");
@@ -78,9 +79,25 @@ public record TwoPhaseConfig(
     return with(copy -> copy.timeout = value);
   }
 
-  /** Returns a copy with the given {@link #answerWithin}, the maximum wait for a commit. */
+  /** Returns a copy with the given {@link #commitWait}, the maximum wait for a commit. */
+  public TwoPhaseConfig withCommitWait(Duration value) {
+    return with(copy -> copy.commitWait = value);
+  }
+
+  /**
+   * @deprecated Use {@link #withCommitWait(Duration)}.
+   */
+  @Deprecated
   public TwoPhaseConfig withAnswerWithin(Duration value) {
-    return with(copy -> copy.answerWithin = value);
+    return withCommitWait(value);
+  }
+
+  /**
+   * @deprecated Use {@link #commitWait()}.
+   */
+  @Deprecated
+  public Duration answerWithin() {
+    return commitWait();
   }
 
   /** Returns a copy with the given {@link #callTimeout} for calls to participants. */
@@ -117,7 +134,7 @@ public record TwoPhaseConfig(
   private static final class Builder {
     String name;
     Duration timeout;
-    Duration answerWithin;
+    Duration commitWait;
     Duration callTimeout;
     Duration sweepEvery;
     boolean parallel;
@@ -127,7 +144,7 @@ public record TwoPhaseConfig(
     Builder(TwoPhaseConfig from) {
       name = from.name;
       timeout = from.timeout;
-      answerWithin = from.answerWithin;
+      commitWait = from.commitWait;
       callTimeout = from.callTimeout;
       sweepEvery = from.sweepEvery;
       parallel = from.parallel;
@@ -137,7 +154,7 @@ public record TwoPhaseConfig(
 
     TwoPhaseConfig build() {
       return new TwoPhaseConfig(
-          name, timeout, answerWithin, callTimeout, sweepEvery, parallel, answerEarly, runtime);
+          name, timeout, commitWait, callTimeout, sweepEvery, parallel, answerEarly, runtime);
     }
   }
 }

@@ -124,7 +124,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
                 .formatted(participant, log.getClass().getSimpleName()));
       }
     }
-    RuntimeConfig observed = config.runtime().observedBy(event -> onEvent(branches, event));
+    RuntimeConfig observed = config.runtime().withObserver(event -> onEvent(branches, event));
     var runtime = TransactionRuntime.open(log, List.of(Sessions.protocol(branches)), observed);
     return new TwoPhaseCoordinator(log, new RuntimeHandle.Fixed(runtime), config, branches, ticker);
   }
@@ -165,8 +165,8 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
     RuntimeConfig withoutEviction =
         config
             .runtime()
-            .observedBy(event -> onEvent(branches, event))
-            .withPutAsideAfter(RuntimeConfig.DURATION_MAX);
+            .withObserver(event -> onEvent(branches, event))
+            .withEvictAfter(RuntimeConfig.DURATION_MAX);
     var runtime =
         RuntimeHandle.share(
             log,

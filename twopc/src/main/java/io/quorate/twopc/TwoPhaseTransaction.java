@@ -213,7 +213,7 @@ public final class TwoPhaseTransaction implements AutoCloseable {
    *
    * @return {@code Done} once every database has committed; {@code Undone} once it is certain that
    *     none will; {@code Pending}, with the direction if it has been decided, after {@link
-   *     TwoPhaseConfig#answerWithin}; or {@code Hazard} if a database contradicted the decision (a
+   *     TwoPhaseConfig#commitWait}; or {@code Hazard} if a database contradicted the decision (a
    *     heuristic outcome) or cannot report what it did
    * @throws IllegalStateException if the transaction has already ended
    */

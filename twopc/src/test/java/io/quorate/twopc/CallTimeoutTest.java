@@ -37,7 +37,7 @@ class CallTimeoutTest {
     TwoPhaseConfig config =
         Banks.CONFIG
             .withCallTimeout(Duration.ofSeconds(1))
-            .withRuntime(Banks.CONFIG.runtime().observedBy(observer));
+            .withRuntime(Banks.CONFIG.runtime().withObserver(observer));
     try (Banks banks = new Banks(directory, config);
         Connection rival = banks.b.getConnection()) {
       Sql.execute(rival, "create table seat (id int unique deferrable initially deferred)");

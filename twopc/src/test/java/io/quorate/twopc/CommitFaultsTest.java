@@ -70,7 +70,7 @@ class CommitFaultsTest {
   @ValueSource(strings = {"COMMIT", "prepare transaction", "commit prepared"})
   void a_hanging_database_yields_pending_and_the_outcome_is_available_later(String statement)
       throws Exception {
-    Banks banks = banks(Banks.CONFIG.withParallel(false).withAnswerWithin(Duration.ofMillis(200)));
+    Banks banks = banks(Banks.CONFIG.withParallel(false).withCommitWait(Duration.ofMillis(200)));
     CompletableFuture<Boolean> resume = new CompletableFuture<>();
     a.watch(
         sql -> {
@@ -196,7 +196,7 @@ class CommitFaultsTest {
 
   @Test
   void locks_are_released_if_the_pre_commit_check_hangs() throws Exception {
-    Banks banks = banks(Banks.CONFIG.withAnswerWithin(Duration.ofMillis(200)));
+    Banks banks = banks(Banks.CONFIG.withCommitWait(Duration.ofMillis(200)));
     CompletableFuture<Boolean> checkStarted = new CompletableFuture<>();
     CompletableFuture<Boolean> resume = new CompletableFuture<>();
     a.watch(

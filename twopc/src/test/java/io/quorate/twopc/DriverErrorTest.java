@@ -58,7 +58,7 @@ final class DriverErrorTest {
     Participant healthy =
         Participant.postgres("healthy", opened.add(Pools.of(observer.getMetaData().getURL())));
     TransactionLog log = opened.add(FileTransactionLog.open(directory));
-    var config = Banks.CONFIG.withAnswerWithin(Duration.ofMinutes(2));
+    var config = Banks.CONFIG.withCommitWait(Duration.ofMinutes(2));
     var coordinator = opened.add(TwoPhaseCoordinator.open(log, config, () -> 0, faulty, healthy));
 
     for (int point = 2; point == 2 || !driver.failed.isEmpty(); point++) {

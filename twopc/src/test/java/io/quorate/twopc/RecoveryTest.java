@@ -50,7 +50,7 @@ class RecoveryTest {
     return Banks.CONFIG.withRuntime(
         Banks.CONFIG
             .runtime()
-            .observedBy(
+            .withObserver(
                 event -> {
                   Runnable act = onDecision.get();
                   if (event instanceof TxEvent.Decided decided
@@ -218,7 +218,7 @@ class RecoveryTest {
   @Tag("trap-5")
   @Tag("trap-34")
   void a_decision_is_delivered_by_the_next_coordinator() throws Exception {
-    Banks banks = banks(atDecision().withAnswerWithin(Duration.ofMillis(300)));
+    Banks banks = banks(atDecision().withCommitWait(Duration.ofMillis(300)));
     CountDownLatch outageStarted = new CountDownLatch(1);
     String name = Sql.texts(banks.b, "select current_database()").getFirst();
     onDecision.set(

@@ -30,7 +30,7 @@ class TelemetryTest {
                     .build())
             .build()) {
       TwoPhaseConfig traced =
-          Banks.CONFIG.withRuntime(Banks.CONFIG.runtime().observedBy(TxTelemetry.of(sdk)));
+          Banks.CONFIG.withRuntime(Banks.CONFIG.runtime().withObserver(TxTelemetry.of(sdk)));
       try (Banks banks = new Banks(directory, traced)) {
         assertThat(banks.transfer(10)).isInstanceOf(Outcome.Done.class);
       }

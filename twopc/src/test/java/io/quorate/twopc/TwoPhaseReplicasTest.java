@@ -35,7 +35,7 @@ class TwoPhaseReplicasTest {
       Banks.CONFIG
           .withRuntime(Banks.CONFIG.runtime().withLease(LONG))
           .withParallel(false)
-          .withAnswerWithin(LONG)
+          .withCommitWait(LONG)
           .withTimeout(LONG);
 
   @RegisterExtension final AutoCloser opened = new AutoCloser();

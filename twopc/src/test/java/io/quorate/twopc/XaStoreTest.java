@@ -146,7 +146,7 @@ class XaStoreTest {
   @Test
   void an_unavailable_database_receives_the_decision_from_the_next_coordinator() throws Exception {
     close();
-    open(Banks.CONFIG.withAnswerWithin(Duration.ofMillis(300)));
+    open(Banks.CONFIG.withCommitWait(Duration.ofMillis(300)));
     two.resource.whilePreparing(() -> two.resource.unavailable = true);
     Outcome<String> result = run();
     assertThat(result).isInstanceOf(Outcome.Pending.class);
@@ -166,7 +166,7 @@ class XaStoreTest {
   @Test
   void a_hanging_prepare_is_rolled_back_after_the_caller_stops_waiting() throws Exception {
     close();
-    open(Banks.CONFIG.withAnswerWithin(Duration.ofMillis(300)));
+    open(Banks.CONFIG.withCommitWait(Duration.ofMillis(300)));
     CountDownLatch resume = new CountDownLatch(1);
     CountDownLatch preparing = new CountDownLatch(1);
     two.resource.whilePreparing(

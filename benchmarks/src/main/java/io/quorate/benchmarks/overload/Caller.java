@@ -72,6 +72,7 @@ interface Caller {
   }
 
   /** With the pauses and the open time of a policy of ours; the rest are its defaults. */
+  @SuppressWarnings("deprecation") // Also runs against earlier releases.
   private static Caller resilience4j() {
     PolicyConfig like = PolicyConfig.defaults();
     CircuitBreaker breaker =

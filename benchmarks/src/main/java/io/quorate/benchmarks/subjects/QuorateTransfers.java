@@ -64,6 +64,7 @@ public final class QuorateTransfers implements TransferSubject {
   private final TransactionLog log;
   private final TwoPhaseCoordinator transactions;
 
+  @SuppressWarnings("deprecation") // Also runs against earlier releases.
   public QuorateTransfers(SubjectContext context) throws SQLException, EpochHeldException {
     Log where = Log.valueOf(requireNonNull(context.options().get(LOG), LOG));
     Banks banks = Banks.open(context);

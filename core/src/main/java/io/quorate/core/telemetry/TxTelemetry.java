@@ -13,6 +13,7 @@ import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.context.Context;
+import io.opentelemetry.context.Scope;
 import io.quorate.core.internal.Minimum;
 import io.quorate.core.internal.tx.HandoverObserver;
 import io.quorate.core.internal.tx.StoredTrace;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * OpenTelemetry tracing and metrics for transactions. Register it with a coordinator as an observer
- * ({@code RuntimeConfig.observedBy}), wrap the log with {@link #log(TransactionLog)}, and call
+ * ({@code RuntimeConfig.withObserver}), wrap the log with {@link #log(TransactionLog)}, and call
  * {@link #watch} for the gauges that are read from the log. The package description lists all spans
  * and metrics.
  *

@@ -70,8 +70,8 @@ public sealed interface Verdict {
 
     /**
      * Returns a verdict for a participant that may still be processing an earlier attempt. The call
-     * is retried without consuming an attempt, until the patience of its step or participant runs
-     * out.
+     * is retried without consuming an attempt, until the retry window of its step or participant
+     * runs out.
      */
     public static Unknown inProgress(String cause) {
       return new Unknown(IN_PROGRESS + cause);
@@ -84,7 +84,7 @@ public sealed interface Verdict {
 
     /**
      * Returns a verdict for a call that was rejected locally and had no effect. The call is retried
-     * without consuming an attempt, until the patience of its step or participant runs out.
+     * without consuming an attempt, until the retry window of its step or participant runs out.
      */
     public static Unknown notSent(String cause) {
       return new Unknown(NOT_SENT + cause);

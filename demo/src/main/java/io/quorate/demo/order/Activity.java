@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Not every saga that is resumed from the log is a takeover. One that is parked or waits for its
  * approval has no owner, and any replica claims it when it can continue. Every other saga stays
- * with its owner, since no backoff of {@link PlaceOrder} exceeds {@code putAsideAfter}, and is
- * resumed only if that owner has died or lost its lease.
+ * with its owner, since no backoff of {@link PlaceOrder} exceeds {@code evictAfter}, and is resumed
+ * only if that owner has died or lost its lease.
  */
 final class Activity implements TxObserver {
   private static final Logger LOGGER = LoggerFactory.getLogger(Activity.class);

@@ -75,7 +75,7 @@ public final class OrderReplica {
     RuntimeConfig config =
         RuntimeConfig.defaults()
             .withLease(LEASE)
-            .observedBy(TxTelemetry.of(runtime.telemetry().sdk()));
+            .withObserver(TxTelemetry.of(runtime.telemetry().sdk()));
     wallet =
         new WalletPayment(
             log,
@@ -86,7 +86,7 @@ public final class OrderReplica {
     settlement = settlement(log, config, runtime);
     placeOrder = new PlaceOrder(channels, runtime::settings, wallet::pay).definition();
     activity = new Activity(log, placeOrder, Thread::startVirtualThread);
-    sagas = SagaCoordinator.share(log, config.observedBy(activity), placeOrder);
+    sagas = SagaCoordinator.share(log, config.withObserver(activity), placeOrder);
   }
 
   private static @Nullable Settlement settlement(

@@ -48,7 +48,10 @@ final class Settlement implements AutoCloseable {
     bank = Participant.postgres("bank", account);
     coordinator =
         TwoPhaseCoordinator.share(
-            log, TwoPhaseConfig.named(name).withRuntime(config.observedBy(this::on)), tills, bank);
+            log,
+            TwoPhaseConfig.named(name).withRuntime(config.withObserver(this::on)),
+            tills,
+            bank);
     var unused =
         timer.scheduleWithFixedDelay(
             this::settle, EVERY.toMillis(), EVERY.toMillis(), TimeUnit.MILLISECONDS);

@@ -66,7 +66,7 @@ final class ActivityTest {
   }
 
   private SagaCoordinator replica(TxObserver observer) throws Exception {
-    return SagaCoordinator.open(log, RuntimeConfig.defaults().observedBy(observer), saga);
+    return SagaCoordinator.open(log, RuntimeConfig.defaults().withObserver(observer), saga);
   }
 
   private static Order order(long cents) {

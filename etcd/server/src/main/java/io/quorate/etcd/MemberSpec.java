@@ -58,7 +58,7 @@ record MemberSpec(
    * @param port the client port, or 0 for any free port
    */
   EtcdMember start(int port) throws IOException {
-    ServerConfig config = ServerConfig.of(id, directory).handoverPatience(Duration.ZERO);
+    ServerConfig config = ServerConfig.of(id, directory).transferTimeout(Duration.ZERO);
     Path log = directory.resolve("log");
     RaftServer raft =
         RaftServer.open(

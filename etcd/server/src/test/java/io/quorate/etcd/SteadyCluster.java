@@ -57,7 +57,7 @@ final class SteadyCluster implements AutoCloseable {
     return EtcdMember.start(
         new EtcdServer.Identity(1, id, MEMBERS, STALL_MAX, Quota.defaultBytes()),
         RaftServer.open(
-            ServerConfig.of(id, directory).handoverPatience(Duration.ZERO),
+            ServerConfig.of(id, directory).transferTimeout(Duration.ZERO),
             RaftStoreConfig.defaults().wal(WalConfig.defaults().segmentBytes(16 << 20)),
             new UnsyncedDisk(directory.resolve("log")),
             network.transport(id)),

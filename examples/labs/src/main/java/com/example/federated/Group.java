@@ -56,7 +56,7 @@ final class Group implements AutoCloseable {
     for (long id : List.of(1L, 2L, 3L)) {
       if (running.stream().noneMatch(member -> member.node.self() == id)) {
         var config =
-            ServerConfig.of(id, directory.resolve("node-" + id)).handoverPatience(Duration.ZERO);
+            ServerConfig.of(id, directory.resolve("node-" + id)).transferTimeout(Duration.ZERO);
         var storage = RaftStoreConfig.defaults().wal(WalConfig.defaults().segmentBytes(1 << 20));
         var core = CoreConfig.builder(id).electionTimeout(Duration.ofMillis(500)).build();
         var replica = ReplicaConfig.of(core, 0).commandBytesMax(1024).snapshotBytes(1024);

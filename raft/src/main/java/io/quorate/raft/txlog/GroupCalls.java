@@ -55,7 +55,7 @@ final class GroupCalls {
    * @throws LogUnavailableException if it was not applied, and never will be
    */
   TableReply call(TableCommand command) throws OutcomeUnknownException {
-    Deadline deadline = Deadline.after(config.patience());
+    Deadline deadline = Deadline.after(config.timeout());
     byte[] bytes = CommandCodec.encode(command);
     for (; ; ) {
       CallWindow window = await(session(), deadline);
@@ -68,7 +68,7 @@ final class GroupCalls {
       } catch (TimeoutException timedOut) {
         trackUnresolved(call);
         throw new OutcomeUnknownException(
-            "no answer in %s; it is retried in the background".formatted(config.patience()),
+            "no answer in %s; it is retried in the background".formatted(config.timeout()),
             timedOut);
       } catch (CompletionException failed) {
         if (isSafeToRetry(failed.getCause())) {
@@ -80,7 +80,7 @@ final class GroupCalls {
 
   /** Begins to apply a command, without waiting. */
   CompletableFuture<TableReply> begin(TableCommand command) {
-    Deadline deadline = Deadline.after(config.patience());
+    Deadline deadline = Deadline.after(config.timeout());
     byte[] bytes = CommandCodec.encode(command);
     return session()
         .thenCompose(
@@ -118,7 +118,7 @@ final class GroupCalls {
     try {
       CompletableFuture<CallWindow> current = session;
       if (current == null || current.isCompletedExceptionally()) {
-        current = SessionClient.open(node, timers, config.pause()).thenApply(CallWindow::new);
+        current = SessionClient.open(node, timers, config.backoff()).thenApply(CallWindow::new);
         session = current;
       }
       return current;
@@ -148,7 +148,7 @@ final class GroupCalls {
    *     command is still unknown
    */
   <T> T read(Supplier<T> lookup) {
-    Deadline deadline = Deadline.after(config.patience());
+    Deadline deadline = Deadline.after(config.timeout());
     await(
         CompletableFuture.allOf(unresolved.values().toArray(CompletableFuture[]::new))
             .handle((a, b) -> ""),
@@ -175,19 +175,19 @@ final class GroupCalls {
 
   private void scheduleRetry(Runnable attempt, CompletableFuture<?> result) {
     try {
-      timers.after(config.pause(), attempt);
+      timers.after(config.backoff(), attempt);
     } catch (IllegalStateException closed) {
       result.completeExceptionally(closed);
     }
   }
 
   /** Closes the session, but waits for that only briefly. */
-  void close(Duration patience) {
+  void close(Duration timeout) {
     CompletableFuture<CallWindow> current = session;
     if (current == null) {
       return;
     }
-    Deadline deadline = Deadline.after(patience);
+    Deadline deadline = Deadline.after(timeout);
     try {
       await(current.thenCompose(window -> window.client().close()).handle((a, b) -> ""), deadline);
     } catch (LogUnavailableException timedOut) {

@@ -10,10 +10,10 @@ import java.time.InstantSource;
  * The immutable options of a {@link RaftTransactionLog}. Start from {@link #defaults()}.
  *
  * @param limits the limits that apply to the table while this log holds the epoch
- * @param patience the timeout of a call, measured on the system's monotonic clock, after which the
+ * @param timeout the timeout of a call, measured on the system's monotonic clock, after which the
  *     call reports that the log is unavailable or that the outcome is unknown. Default 10 s,
  *     positive. If it is shorter than an election, calls fail whenever the leader changes
- * @param pause the delay before retrying a proposal or read that found no leader; default 20 ms,
+ * @param backoff the delay before retrying a proposal or read that found no leader; default 20 ms,
  *     positive
  * @param appendBytesMax the maximum encoded size of an append; default 4 MiB minus 64 KiB, from 1
  *     KiB to 16 MiB minus 64 KiB. On every node, the limits of the group ({@code
@@ -21,10 +21,11 @@ import java.time.InstantSource;
  * @param ticker the monotonic clock that advances the log's time
  * @param wall the wall clock, which is read once, when the log is opened
  */
+@SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency.
 public record RaftLogConfig(
     TableLimits limits,
-    Duration patience,
-    Duration pause,
+    Duration timeout,
+    Duration backoff,
     int appendBytesMax,
     Ticker ticker,
     InstantSource wall) {
@@ -33,8 +34,8 @@ public record RaftLogConfig(
 
   public RaftLogConfig {
     requireNonNull(limits, "limits");
-    requirePositive("patience", patience);
-    requirePositive("pause", pause);
+    requirePositive("timeout", timeout);
+    requirePositive("backoff", backoff);
     requireNonNull(ticker, "ticker");
     requireNonNull(wall, "wall");
     if (appendBytesMax < APPEND_BYTES_MIN || appendBytesMax > APPEND_BYTES_MAX) {
@@ -64,26 +65,58 @@ public record RaftLogConfig(
 
   /** Returns a copy with the given {@link #limits}. */
   public RaftLogConfig withLimits(TableLimits value) {
-    return new RaftLogConfig(value, patience, pause, appendBytesMax, ticker, wall);
+    return new RaftLogConfig(value, timeout, backoff, appendBytesMax, ticker, wall);
   }
 
-  /** Returns a copy with the given {@link #patience}. */
+  /** Returns a copy with the given {@link #timeout}. */
+  public RaftLogConfig withTimeout(Duration value) {
+    return new RaftLogConfig(limits, value, backoff, appendBytesMax, ticker, wall);
+  }
+
+  /**
+   * @deprecated Use {@link #withTimeout(Duration)}.
+   */
+  @Deprecated
   public RaftLogConfig withPatience(Duration value) {
-    return new RaftLogConfig(limits, value, pause, appendBytesMax, ticker, wall);
+    return withTimeout(value);
   }
 
-  /** Returns a copy with the given {@link #pause}. */
+  /**
+   * @deprecated Use {@link #timeout()}.
+   */
+  @Deprecated
+  public Duration patience() {
+    return timeout();
+  }
+
+  /** Returns a copy with the given {@link #backoff}. */
+  public RaftLogConfig withBackoff(Duration value) {
+    return new RaftLogConfig(limits, timeout, value, appendBytesMax, ticker, wall);
+  }
+
+  /**
+   * @deprecated Use {@link #withBackoff(Duration)}.
+   */
+  @Deprecated
   public RaftLogConfig withPause(Duration value) {
-    return new RaftLogConfig(limits, patience, value, appendBytesMax, ticker, wall);
+    return withBackoff(value);
+  }
+
+  /**
+   * @deprecated Use {@link #backoff()}.
+   */
+  @Deprecated
+  public Duration pause() {
+    return backoff();
   }
 
   /** Returns a copy with the given {@link #appendBytesMax}. */
   public RaftLogConfig withAppendBytesMax(int value) {
-    return new RaftLogConfig(limits, patience, pause, value, ticker, wall);
+    return new RaftLogConfig(limits, timeout, backoff, value, ticker, wall);
   }
 
   /** Returns a copy with the given clocks, for tests. */
   public RaftLogConfig withClocks(Ticker monotonic, InstantSource wallClock) {
-    return new RaftLogConfig(limits, patience, pause, appendBytesMax, monotonic, wallClock);
+    return new RaftLogConfig(limits, timeout, backoff, appendBytesMax, monotonic, wallClock);
   }
 }

@@ -65,7 +65,7 @@ import org.slf4j.LoggerFactory;
  * time if that is later, and advances by the ticker. So a node whose wall clock is ahead moves the
  * time of all nodes forward: timers and leases expire early, but nothing else is affected.
  *
- * <p><b>Failure.</b> Without a quorum, calls fail after {@link RaftLogConfig#patience()}: with
+ * <p><b>Failure.</b> Without a quorum, calls fail after {@link RaftLogConfig#timeout()}: with
  * {@link LogUnavailableException} if nothing was written, or with {@link IndeterminateException} if
  * the outcome is unknown.
  *
@@ -318,7 +318,7 @@ public final class RaftTransactionLog implements TransactionLog {
       return;
     }
     acquired.forEach(this::releaseQuietly);
-    calls.close(config.patience());
+    calls.close(config.timeout());
     timers.close();
   }
 }

@@ -81,7 +81,7 @@ final class OperatorToolTest {
                 .build());
     RaftServer server =
         RaftServer.open(
-            ServerConfig.of(id, root.resolve("node-" + id)).handoverPatience(Duration.ZERO),
+            ServerConfig.of(id, root.resolve("node-" + id)).transferTimeout(Duration.ZERO),
             new RaftStoreConfig(WalConfig.defaults().segmentBytes(1 << 20), 0),
             transport);
     nodes.put(

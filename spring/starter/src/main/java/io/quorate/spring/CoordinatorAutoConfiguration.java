@@ -134,10 +134,10 @@ public final class CoordinatorAutoConfiguration {
     RuntimeConfig config() {
       RuntimeConfig config = lifecycle.configure(base);
       for (TxObserver observer : observers.orderedStream().toList()) {
-        config = config.observers().contains(observer) ? config : config.observedBy(observer);
+        config = config.observers().contains(observer) ? config : config.withObserver(observer);
       }
       for (CoordinatorListener listener : listeners.orderedStream().toList()) {
-        config = config.listeners().contains(listener) ? config : config.watchedBy(listener);
+        config = config.listeners().contains(listener) ? config : config.withListener(listener);
       }
       return config;
     }

@@ -4,6 +4,7 @@ import io.quorate.resilience.PolicyConfig;
 import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.DeprecatedConfigurationProperty;
 
 /**
  * A {@link PolicyConfig}, with the same defaults.
@@ -11,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param timeout Timeout of a call, including all attempts.
  * @param attemptTimeout Timeout of one attempt.
  * @param attempts Maximum number of attempts.
- * @param pauseFirst Initial backoff.
- * @param pauseMax Maximum backoff.
+ * @param backoff Initial backoff.
+ * @param backoffMax Maximum backoff.
  * @param retryOn HTTP statuses, gRPC codes and exception names that are retried.
- * @param retryShare Retry budget, as a ratio of all calls.
+ * @param retryBudget Retry budget, as a ratio of all calls.
  * @param retriesPerSecond Rate of retries that is allowed regardless of the budget.
  * @param hedges Maximum number of hedged attempts of a slow idempotent call.
  * @param hedgeAt Latency percentile at which a hedge starts.
@@ -31,15 +32,18 @@ import org.jspecify.annotations.Nullable;
  * @param streamIdle Idle timeout of a streaming gRPC call.
  * @param streamAge Maximum duration of a streaming gRPC call.
  * @param streamBuffer Bytes of a streaming call that are buffered for a retry.
+ * @param pauseFirst Deprecated name of backoff.
+ * @param pauseMax Deprecated name of backoff-max.
+ * @param retryShare Deprecated name of retry-budget.
  */
 record PolicyProperties(
     @Nullable Duration timeout,
     @Nullable Duration attemptTimeout,
     @Nullable Integer attempts,
-    @Nullable Duration pauseFirst,
-    @Nullable Duration pauseMax,
+    @Nullable Duration backoff,
+    @Nullable Duration backoffMax,
     @Nullable Set<String> retryOn,
-    @Nullable Double retryShare,
+    @Nullable Double retryBudget,
     @Nullable Double retriesPerSecond,
     @Nullable Integer hedges,
     @Nullable Double hedgeAt,
@@ -55,4 +59,26 @@ record PolicyProperties(
     @Nullable Integer limitMax,
     @Nullable Duration streamIdle,
     @Nullable Duration streamAge,
-    @Nullable Integer streamBuffer) {}
+    @Nullable Integer streamBuffer,
+    @Nullable Duration pauseFirst,
+    @Nullable Duration pauseMax,
+    @Nullable Double retryShare) {
+
+  @DeprecatedConfigurationProperty(reason = "Renamed to backoff.")
+  @Override
+  public @Nullable Duration pauseFirst() {
+    return pauseFirst;
+  }
+
+  @DeprecatedConfigurationProperty(reason = "Renamed to backoff-max.")
+  @Override
+  public @Nullable Duration pauseMax() {
+    return pauseMax;
+  }
+
+  @DeprecatedConfigurationProperty(reason = "Renamed to retry-budget.")
+  @Override
+  public @Nullable Double retryShare() {
+    return retryShare;
+  }
+}

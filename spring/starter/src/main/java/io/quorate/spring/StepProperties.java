@@ -3,6 +3,7 @@ package io.quorate.spring;
 import io.quorate.saga.Step;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.DeprecatedConfigurationProperty;
 
 /**
  * The options of a saga's step. Each overrides the value in the code.
@@ -10,23 +11,32 @@ import org.jspecify.annotations.Nullable;
  * @param timeout Timeout of one attempt.
  * @param attempts Maximum number of attempts of the action.
  * @param undoAttempts Maximum number of attempts of the compensation.
- * @param patience How long calls to an unavailable participant use up no attempt.
+ * @param retryWindow How long calls to an unavailable participant use up no attempt.
  * @param atMost Maximum number of concurrent calls per instance.
  * @param replyTimeout How long a request step waits for its reply.
+ * @param patience Deprecated name of retry-window.
  */
 record StepProperties(
     @Nullable Duration timeout,
     @Nullable Integer attempts,
     @Nullable Integer undoAttempts,
-    @Nullable Duration patience,
+    @Nullable Duration retryWindow,
     @Nullable Integer atMost,
-    @Nullable Duration replyTimeout) {
+    @Nullable Duration replyTimeout,
+    @Nullable Duration patience) {
+
+  @DeprecatedConfigurationProperty(reason = "Renamed to retry-window.")
+  @Override
+  public @Nullable Duration patience() {
+    return patience;
+  }
 
   Step<?, ?> applyTo(Step<?, ?> original) {
     Step<?, ?> step = timeout == null ? original : original.timeout(timeout);
     step = attempts == null ? step : step.retry(step.retry().attempts(attempts));
     step = undoAttempts == null ? step : step.undoRetry(step.undoRetry().attempts(undoAttempts));
-    step = patience == null ? step : step.patience(patience);
+    Duration window = StrictBinding.renamed("retry-window", retryWindow, "patience", patience);
+    step = window == null ? step : step.retryWindow(window);
     step = atMost == null ? step : step.atMost(atMost);
     return replyTimeout == null ? step : step.replyTimeout(replyTimeout);
   }

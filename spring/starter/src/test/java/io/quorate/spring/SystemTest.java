@@ -227,7 +227,7 @@ class SystemTest {
             // Prometheus before 2.43 rejects the exemplars that sampled traces add to timers.
             "management.tracing.sampling.probability=0",
             "quorate.sagas.order.steps.pay.attempts=1",
-            "quorate.sagas.order.steps.pay.patience=0s",
+            "quorate.sagas.order.steps.pay.retry-window=0s",
             "quorate.policies.payments.window-min=4",
             "quorate.policies.payments.open-first=30s");
     List<String> targets = List.of(address(service("orders")), "127.0.0.1:" + statusPort);

@@ -62,6 +62,7 @@ record TccStore(Backend backend) implements Store {
         .on(new Terms(Fixture.LONG, Retry.never(), TWICE));
   }
 
+  @SuppressWarnings("deprecation") // Also runs against earlier releases.
   private TccCoordinator open(Fixture fixture, Participant<?, ?> stock) throws Exception {
     var config = TccConfig.defaults().withRuntime(Backend.runtime()).withPatience(Fixture.LONG);
     return fixture.closing(TccCoordinator.open(backend.log(fixture), config, stock));

@@ -100,7 +100,9 @@ class ProcessesTest {
   @Test
   void a_view_outlives_members_and_a_time_without_a_leader() throws Exception {
     RegistryConfig config =
-        RegistryConfig.defaults().silence(Duration.ofSeconds(1)).timeout(Duration.ofSeconds(1));
+        RegistryConfig.defaults()
+            .watchTimeout(Duration.ofSeconds(1))
+            .timeout(Duration.ofSeconds(1));
     try (Nodes etcd = start(3)) {
       int leader = etcd.leader();
       int follower = (leader + 1) % 3;

@@ -61,7 +61,7 @@ final class Replica implements Platform, DatabaseLink {
             .withLease(Duration.ofSeconds(2))
             .withPollInterval(Duration.ofMillis(400))
             .withCloseWait(Duration.ofSeconds(1))
-            .withPutAsideAfter(scenario.evictAfter());
+            .withEvictAfter(scenario.evictAfter());
     BackgroundLoop.Task flush =
         () -> {
           log.flush();
@@ -138,7 +138,7 @@ final class Replica implements Platform, DatabaseLink {
 
   @Override
   public RuntimePort newPort(Epoch epoch, RuntimeConfig config) {
-    return new SimPort(events, process, config.putAsideAfter());
+    return new SimPort(events, process, config.evictAfter());
   }
 
   @Override

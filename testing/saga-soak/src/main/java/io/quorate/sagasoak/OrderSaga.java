@@ -25,7 +25,7 @@ final class OrderSaga {
   static final Duration SLOW_STEP = Duration.ofMillis(800);
   static final int POISON_EXIT_CODE = 42;
 
-  /** Above {@code putAsideAfter}, so that a saga loses its owner during the backoff. */
+  /** Above {@code evictAfter}, so that a saga loses its owner during the backoff. */
   private static final Duration BACKOFF = Duration.ofMillis(2_500);
 
   private static final Retry RETRY = Retry.exponential(BACKOFF, BACKOFF).jitter(0).attempts(1_000);

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A series of calls that were {@linkplain Verdict.Unknown#notSent not sent} or found an earlier one
  * {@linkplain Verdict.Unknown#inProgress in progress}. Such calls do not count as attempts during a
- * retry window, which the API calls <i>patience</i>. The series is kept only in memory, so that an
- * overloaded participant causes no writes to the log.
+ * retry window. The series is kept only in memory, so that an overloaded participant causes no
+ * writes to the log.
  *
  * @param since when the series began; {@code null} if there is none
  * @param repeats the number of calls in it
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Deferral(@Nullable Instant since, int repeats, boolean wasSent) {
   /** The default retry window of a step or participant. */
-  public static final Duration PATIENCE = Duration.ofMinutes(1);
+  public static final Duration RETRY_WINDOW = Duration.ofMinutes(1);
 
   /** Before the first response. */
   public static final Deferral NONE = new Deferral(null, 0, false);
@@ -27,18 +27,22 @@ public record Deferral(@Nullable Instant since, int repeats, boolean wasSent) {
   public static final Deferral SENT = new Deferral(null, 0, true);
 
   private static final Deferral EXHAUSTED = new Deferral(Instant.MIN, 0, true);
-  private static final Duration PATIENCE_MAX = Duration.ofDays(30);
+  private static final Duration RETRY_WINDOW_MAX = Duration.ofDays(30);
+
+  /** Stored in the log as the prefix of a cause, so the text must not change. */
   private static final String GAVE_UP = "out of patience: ";
+
   private static final Retry BACKOFF =
       Retry.exponential(Duration.ofMillis(50), Duration.ofSeconds(2));
 
   /** Validates a retry window that the application has set. */
-  public static Duration requirePatience(String owner, Duration patience) {
-    if (patience.isNegative() || patience.compareTo(PATIENCE_MAX) > 0) {
+  public static Duration requireRetryWindow(String owner, Duration retryWindow) {
+    if (retryWindow.isNegative() || retryWindow.compareTo(RETRY_WINDOW_MAX) > 0) {
       throw new IllegalArgumentException(
-          "%s: patience: %s (expected: >= 0, <= %s)".formatted(owner, patience, PATIENCE_MAX));
+          "%s: retryWindow: %s (expected: >= 0, <= %s)"
+              .formatted(owner, retryWindow, RETRY_WINDOW_MAX));
     }
-    return patience;
+    return retryWindow;
   }
 
   /** Whether this verdict begins or continues a series. */
@@ -68,11 +72,11 @@ public record Deferral(@Nullable Instant since, int repeats, boolean wasSent) {
 
   /** Returns the backoff before the next call, or {@code null} if the retry window has expired. */
   public @Nullable Duration backoff(
-      Verdict.Unknown verdict, Instant now, Duration patience, long seed) {
-    if (since == null || !now.isBefore(since.plus(patience))) {
+      Verdict.Unknown verdict, Instant now, Duration retryWindow, long seed) {
+    if (since == null || !now.isBefore(since.plus(retryWindow))) {
       return null;
     }
-    Duration left = Duration.between(now, since.plus(patience));
+    Duration left = Duration.between(now, since.plus(retryWindow));
     Duration planned = BACKOFF.pauseAfter(repeats, seed);
     return verdict.pause(planned.compareTo(left) < 0 ? planned : left);
   }

@@ -46,8 +46,16 @@ public interface Participants {
    * Returns the retry window during which calls that were not sent, or that find an earlier call in
    * progress, do not count as attempts. Pure.
    */
+  default Duration retryWindow(String participant) {
+    return patience(participant);
+  }
+
+  /**
+   * @deprecated Call and override {@link #retryWindow}.
+   */
+  @Deprecated
   default Duration patience(String participant) {
-    return Deferral.PATIENCE;
+    return Deferral.RETRY_WINDOW;
   }
 
   /**

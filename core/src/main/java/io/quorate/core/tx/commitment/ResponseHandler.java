@@ -74,7 +74,7 @@ final class ResponseHandler {
     Deferral series = branch.deferral().plus(verdict, transition.now);
     Duration backoff =
         series.backoff(
-            verdict, transition.now, transition.patience(branch), transition.seed(branch));
+            verdict, transition.now, transition.retryWindow(branch), transition.seed(branch));
     set(
         index,
         branch.deferred(

@@ -88,8 +88,8 @@ final class TransitionBuilder {
     return participants.terms(branch.plan().participant());
   }
 
-  Duration patience(BranchState branch) {
-    return participants.patience(branch.plan().participant());
+  Duration retryWindow(BranchState branch) {
+    return participants.retryWindow(branch.plan().participant());
   }
 
   /** Returns the seed for the jitter of a branch's backoff. */

@@ -6,7 +6,7 @@ import io.quorate.core.tx.machine.TxObserver;
 /**
  * An observer that also propagates a context, such as a trace context or a logger's MDC, to the
  * threads that work on a transaction. Register it like any other observer, with {@link
- * RuntimeConfig#observedBy}. A coordinator without one incurs no overhead.
+ * RuntimeConfig#withObserver}. A coordinator without one incurs no overhead.
  *
  * <p>All methods must return quickly and must not block. If one throws, the exception is logged and
  * the work runs without the context.

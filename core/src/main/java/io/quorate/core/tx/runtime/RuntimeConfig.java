@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  * @param liveMax the maximum number of in-flight transactions in memory. At the limit, new
  *     transactions are rejected and recovery waits. At least 1. Default 100,000; each uses a few
  *     KiB plus its payloads
- * @param putAsideAfter the wait before the next attempt above which a transaction is evicted from
+ * @param evictAfter the wait before the next attempt above which a transaction is evicted from
  *     memory and reloaded when it is due; 0 or more. Default 2 s
  * @param callGrace how long to wait for an interrupted call to return before its result counts as
  *     unknown; 0 or more. Default 1 s
@@ -38,6 +38,7 @@ import java.util.function.Consumer;
  *     around participants' code
  * @param listeners the receivers of changes to the coordinator's own state
  */
+@SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency.
 public record RuntimeConfig(
     String owner,
     Duration lease,
@@ -45,7 +46,7 @@ public record RuntimeConfig(
     Duration pollInterval,
     int recoveriesMax,
     int liveMax,
-    Duration putAsideAfter,
+    Duration evictAfter,
     Duration callGrace,
     Duration closeWait,
     List<TxObserver> observers,
@@ -78,7 +79,7 @@ public record RuntimeConfig(
     within("pollInterval", pollInterval, Duration.ofMillis(1), Duration.ofMinutes(1));
     within("recoveriesMax", recoveriesMax, RECOVERIES_MAX);
     within("liveMax", liveMax, Integer.MAX_VALUE);
-    within("putAsideAfter", putAsideAfter, Duration.ZERO, DURATION_MAX);
+    within("evictAfter", evictAfter, Duration.ZERO, DURATION_MAX);
     within("callGrace", callGrace, Duration.ZERO, DURATION_MAX);
     within("closeWait", closeWait, Duration.ZERO, DURATION_MAX);
     observers = List.copyOf(observers);
@@ -143,9 +144,25 @@ public record RuntimeConfig(
     return with(copy -> copy.liveMax = value);
   }
 
-  /** Returns a copy with the given {@link #putAsideAfter}. */
+  /** Returns a copy with the given {@link #evictAfter}. */
+  public RuntimeConfig withEvictAfter(Duration value) {
+    return with(copy -> copy.evictAfter = value);
+  }
+
+  /**
+   * @deprecated Use {@link #withEvictAfter(Duration)}.
+   */
+  @Deprecated
   public RuntimeConfig withPutAsideAfter(Duration value) {
-    return with(copy -> copy.putAsideAfter = value);
+    return withEvictAfter(value);
+  }
+
+  /**
+   * @deprecated Use {@link #evictAfter()}.
+   */
+  @Deprecated
+  public Duration putAsideAfter() {
+    return evictAfter();
   }
 
   /** Returns a copy with the given {@link #callGrace}. */
@@ -162,17 +179,33 @@ public record RuntimeConfig(
    * Returns a copy with an additional observer. An observer that implements {@link CallScope} can
    * also propagate a context.
    */
-  public RuntimeConfig observedBy(TxObserver observer) {
+  public RuntimeConfig withObserver(TxObserver observer) {
     List<TxObserver> more = new ArrayList<>(observers);
     more.add(requireNonNull(observer, "observer"));
     return with(copy -> copy.observers = more);
   }
 
+  /**
+   * @deprecated Use {@link #withObserver(TxObserver)}.
+   */
+  @Deprecated
+  public RuntimeConfig observedBy(TxObserver observer) {
+    return withObserver(observer);
+  }
+
   /** Returns a copy with an additional listener for the coordinator's state. */
-  public RuntimeConfig watchedBy(CoordinatorListener listener) {
+  public RuntimeConfig withListener(CoordinatorListener listener) {
     List<CoordinatorListener> more = new ArrayList<>(listeners);
     more.add(requireNonNull(listener, "listener"));
     return with(copy -> copy.listeners = more);
+  }
+
+  /**
+   * @deprecated Use {@link #withListener(CoordinatorListener)}.
+   */
+  @Deprecated
+  public RuntimeConfig watchedBy(CoordinatorListener listener) {
+    return withListener(listener);
   }
 
   private RuntimeConfig with(Consumer<Builder> change) {
@@ -188,7 +221,7 @@ public record RuntimeConfig(
     Duration pollInterval;
     int recoveriesMax;
     int liveMax;
-    Duration putAsideAfter;
+    Duration evictAfter;
     Duration callGrace;
     Duration closeWait;
     List<TxObserver> observers;
@@ -201,7 +234,7 @@ public record RuntimeConfig(
       pollInterval = from.pollInterval;
       recoveriesMax = from.recoveriesMax;
       liveMax = from.liveMax;
-      putAsideAfter = from.putAsideAfter;
+      evictAfter = from.evictAfter;
       callGrace = from.callGrace;
       closeWait = from.closeWait;
       observers = from.observers;
@@ -216,7 +249,7 @@ public record RuntimeConfig(
           pollInterval,
           recoveriesMax,
           liveMax,
-          putAsideAfter,
+          evictAfter,
           callGrace,
           closeWait,
           observers,

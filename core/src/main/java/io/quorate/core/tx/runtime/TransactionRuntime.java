@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Losing the log.</b> If another coordinator fences this one, the runtime stops: waiting
  * callers receive {@link Outcome.Pending}, and new work is rejected. While the log's storage is
  * unavailable, the affected transactions are evicted from memory and retried later. {@link #state}
- * distinguishes the two cases, and a listener ({@link RuntimeConfig#watchedBy}) is notified of
+ * distinguishes the two cases, and a listener ({@link RuntimeConfig#withListener}) is notified of
  * every change.
  *
  * <p><b>Reopening.</b> A stopped runtime cannot be restarted, and a log does not recover
@@ -192,7 +192,9 @@ public final class TransactionRuntime implements AutoCloseable {
     return new Operator(host.commands());
   }
 
-  /** Returns the current state. To be notified of changes, use {@link RuntimeConfig#watchedBy}. */
+  /**
+   * Returns the current state. To be notified of changes, use {@link RuntimeConfig#withListener}.
+   */
   public CoordinatorState state() {
     CoordinatorState state = host.state();
     CoordinatorStoppedException cause = engine().lifecycle().stopCause();

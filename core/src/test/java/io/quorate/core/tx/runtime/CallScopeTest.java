@@ -4,6 +4,7 @@ import static io.quorate.core.tx.runtime.Rig.get;
 import static io.quorate.core.tx.runtime.Rig.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.opentelemetry.context.Scope;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.machine.TxEvent;
@@ -78,7 +79,7 @@ class CallScopeTest {
   @Test
   void scopes_nest_around_the_begin_and_around_each_call() throws Exception {
     RuntimeConfig config =
-        Rig.QUICK.observedBy(new RecordingScope("a")).observedBy(new RecordingScope("b"));
+        Rig.QUICK.withObserver(new RecordingScope("a")).withObserver(new RecordingScope("b"));
     try (TransactionRuntime runtime = rig.open(config, relay())) {
       assertThat(get(start(runtime, "t", "1"))).isInstanceOf(Outcome.Done.class);
     }
@@ -113,9 +114,9 @@ class CallScopeTest {
     List<TxEvent> events = new CopyOnWriteArrayList<>();
     RuntimeConfig config =
         Rig.QUICK
-            .observedBy(new FailingScope())
-            .observedBy(new RecordingScope("b"))
-            .observedBy(events::add);
+            .withObserver(new FailingScope())
+            .withObserver(new RecordingScope("b"))
+            .withObserver(events::add);
     try (TransactionRuntime runtime = rig.open(config, relay())) {
       assertThat(get(start(runtime, "t", "2"))).isInstanceOf(Outcome.Done.class);
     }

@@ -31,11 +31,11 @@ class CoordinatorStateTest {
   private final RuntimeConfig watched =
       Rig.QUICK
           .withLease(Duration.ofSeconds(9))
-          .watchedBy(
+          .withListener(
               state -> {
                 throw new AssertionError("a listener's own");
               })
-          .watchedBy(notifications::add);
+          .withListener(notifications::add);
 
   @BeforeEach
   void open() {

@@ -105,7 +105,7 @@ class FailureIsolationTest {
     rig.log.unreadable(tx("sick"), failure.thrown);
     CountDownLatch others = new CountDownLatch(3);
     List<CoordinatorState> states = new CopyOnWriteArrayList<>();
-    RuntimeConfig watched = CONFIG.watchedBy(states::add);
+    RuntimeConfig watched = CONFIG.withListener(states::add);
     try (TransactionRuntime runtime = rig.open(watched, counting(others))) {
       await(others);
       assertThat(ended).containsExactlyInAnyOrder(tx("b"), tx("c"), tx("d"));

@@ -214,7 +214,7 @@ class RecoveryLoopTest {
               return ref.attempt() == 1 ? new Verdict.Unknown("busy") : Relay.ok();
             });
     RuntimeConfig noEviction =
-        Rig.QUICK.withPutAsideAfter(Duration.ofHours(1)).withPollInterval(Duration.ofMinutes(1));
+        Rig.QUICK.withEvictAfter(Duration.ofHours(1)).withPollInterval(Duration.ofMinutes(1));
     try (TransactionRuntime runtime = rig.open(noEviction, relay)) {
       int before = rig.timers.waiting();
       var result = start(runtime, "a", "1");
@@ -261,7 +261,7 @@ class RecoveryLoopTest {
               await(go);
               return Relay.ok();
             });
-    RuntimeConfig config = Rig.QUICK.withRecoveriesMax(1).withPutAsideAfter(Duration.ofHours(1));
+    RuntimeConfig config = Rig.QUICK.withRecoveriesMax(1).withEvictAfter(Duration.ofHours(1));
     try (TransactionRuntime runtime = rig.open(config, relay)) {
       List<CompletableFuture<?>> results = new ArrayList<>();
       for (int i = 0; i < busy; i++) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.machine.TxObserver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,7 +47,7 @@ class RuntimeConfigTest {
         RuntimeConfig::withPollInterval,
         Duration.ofMillis(1),
         Duration.ofMinutes(1));
-    assertRange("putAsideAfter", RuntimeConfig::withPutAsideAfter, Duration.ZERO, most);
+    assertRange("evictAfter", RuntimeConfig::withEvictAfter, Duration.ZERO, most);
     assertRange("callGrace", RuntimeConfig::withCallGrace, Duration.ZERO, most);
     assertRange("closeWait", RuntimeConfig::withCloseWait, Duration.ZERO, most);
     assertThat(most.multipliedBy(2).toNanos()).isPositive();
@@ -89,10 +90,10 @@ class RuntimeConfigTest {
         .isThrownBy(() -> CONFIG.withLease(absent()))
         .withMessage("lease");
     assertThatNullPointerException()
-        .isThrownBy(() -> CONFIG.observedBy(absent()))
+        .isThrownBy(() -> CONFIG.withObserver(absent()))
         .withMessage("observer");
     assertThatNullPointerException()
-        .isThrownBy(() -> CONFIG.watchedBy(absent()))
+        .isThrownBy(() -> CONFIG.withListener(absent()))
         .withMessage("listener");
   }
 
@@ -105,6 +106,7 @@ class RuntimeConfigTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // Also tests the former option names.
   void each_wither_changes_its_own_field_and_no_other() {
     Map<String, RuntimeConfig> changed = new HashMap<>();
     changed.put("owner", CONFIG.withOwner("orders"));
@@ -113,11 +115,11 @@ class RuntimeConfigTest {
     changed.put("pollInterval", CONFIG.withPollInterval(Duration.ofMillis(77)));
     changed.put("recoveriesMax", CONFIG.withRecoveriesMax(77));
     changed.put("liveMax", CONFIG.withLiveMax(77));
-    changed.put("putAsideAfter", CONFIG.withPutAsideAfter(Duration.ofSeconds(77)));
+    changed.put("evictAfter", CONFIG.withEvictAfter(Duration.ofSeconds(77)));
     changed.put("callGrace", CONFIG.withCallGrace(Duration.ofSeconds(77)));
     changed.put("closeWait", CONFIG.withCloseWait(Duration.ofSeconds(77)));
-    changed.put("observers", CONFIG.observedBy(event -> {}));
-    changed.put("listeners", CONFIG.watchedBy(state -> {}));
+    changed.put("observers", CONFIG.withObserver(event -> {}));
+    changed.put("listeners", CONFIG.withListener(state -> {}));
     changed.forEach(
         (field, config) ->
             assertThat(
@@ -126,6 +128,12 @@ class RuntimeConfigTest {
                             entry -> !entry.getValue().equals(fields(CONFIG).get(entry.getKey())))
                         .map(Map.Entry::getKey))
                 .containsExactly(field));
+
+    TxObserver observer = event -> {};
+    CoordinatorListener listener = state -> {};
+    assertThat(CONFIG.withPutAsideAfter(NANO).observedBy(observer).watchedBy(listener))
+        .isEqualTo(CONFIG.withEvictAfter(NANO).withObserver(observer).withListener(listener))
+        .returns(NANO, RuntimeConfig::putAsideAfter);
   }
 
   private static Map<String, Object> fields(RuntimeConfig config) {

@@ -267,11 +267,11 @@ class TransactionRuntimeTest {
     AtomicInteger reported = new AtomicInteger();
     RuntimeConfig observed =
         Rig.QUICK
-            .observedBy(
+            .withObserver(
                 event -> {
                   throw new AssertionError("observer");
                 })
-            .observedBy(event -> reported.incrementAndGet());
+            .withObserver(event -> reported.incrementAndGet());
     try (TransactionRuntime runtime = rig.open(observed, succeeding())) {
       assertThat(get(start(runtime, "a", "2"))).isInstanceOf(Outcome.Done.class);
       assertThat(reported).hasPositiveValue();

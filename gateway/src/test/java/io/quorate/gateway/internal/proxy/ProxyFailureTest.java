@@ -169,7 +169,7 @@ class ProxyFailureTest {
   @CsvSource({"GET, 0, 200, 2", "PUT, 5, 200, 2", "PUT, 70000, 503, 1", "POST, 5, 503, 1"})
   void policy_retries_a_503_only_if_idempotent_and_replayable(
       String method, int bytes, int status, int deliveries) throws Exception {
-    site.route("to: $A, policy: 'timeout=5min, attempts=3, pauseFirst=1ms'");
+    site.route("to: $A, policy: 'timeout=5min, attempts=3, backoff=1ms'");
     once(site.a, (request, wire) -> wire.respond(503, "busy"));
 
     Wire.Message response = site.connect().send(post(method, bytes)).read();
@@ -181,7 +181,7 @@ class ProxyFailureTest {
 
   @Test
   void policy_does_not_repeat_a_post_whose_connection_broke() throws Exception {
-    site.route("to: $A, policy: 'timeout=5min, attempts=3, pauseFirst=1ms'");
+    site.route("to: $A, policy: 'timeout=5min, attempts=3, backoff=1ms'");
     once(site.a, (request, wire) -> wire.close());
 
     assertThat(site.connect().send(post("POST", 5)).read().status()).isEqualTo(502);
@@ -191,7 +191,7 @@ class ProxyFailureTest {
   @Test
   void circuit_breaker_opens_and_stays_open_over_a_reload() throws Exception {
     String route =
-        "to: $A, policy: 'timeout=5min, attempts=2, pauseFirst=1ms, window=10, windowMin=5,"
+        "to: $A, policy: 'timeout=5min, attempts=2, backoff=1ms, window=10, windowMin=5,"
             + " openFirst=1h, openMax=1h'";
     site.route(route);
     // The breaker refuses the retry of the third request, whose first response is then relayed.

@@ -72,7 +72,7 @@ final class RaftLogCluster implements AutoCloseable {
     ServerConfig config =
         ServerConfig.of(node, directory)
             .tickInterval(Duration.ofMillis(5))
-            .handoverPatience(Duration.ZERO);
+            .transferTimeout(Duration.ZERO);
     RaftStoreConfig storage =
         RaftStoreConfig.defaults()
             .wal(

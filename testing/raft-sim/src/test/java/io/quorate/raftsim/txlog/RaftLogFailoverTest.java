@@ -70,7 +70,7 @@ final class RaftLogFailoverTest {
   private RaftTransactionLog open(long node, Duration timeout) {
     RaftLogCluster.Running through = cluster.node(node);
     RaftLogConfig config =
-        RaftLogConfig.defaults().withPatience(timeout).withPause(Duration.ofMillis(5));
+        RaftLogConfig.defaults().withTimeout(timeout).withBackoff(Duration.ofMillis(5));
     RaftTransactionLog log = RaftTransactionLog.open(through.node(), through.table(), config);
     logs.add(log);
     return log;
@@ -322,7 +322,13 @@ final class RaftLogFailoverTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // Also tests the former option names.
   void an_oversized_append_is_rejected_and_a_large_valid_one_is_replicated() throws Exception {
+    RaftLogConfig defaults = RaftLogConfig.defaults();
+    RaftLogConfig slow =
+        defaults.withTimeout(Duration.ofHours(1)).withBackoff(Duration.ofSeconds(1));
+    assertThat(defaults.withPatience(slow.patience()).withPause(slow.pause())).isEqualTo(slow);
+
     RaftTransactionLog log = open(cluster.follower());
     Epoch epoch = log.acquire("ann", LEASE);
     int limit = RaftLogConfig.defaults().appendBytesMax();

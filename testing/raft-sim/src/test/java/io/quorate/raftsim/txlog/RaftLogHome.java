@@ -32,8 +32,8 @@ final class RaftLogHome implements LogHome {
 
   RaftLogConfig config() {
     return RaftLogConfig.defaults()
-        .withPatience(Duration.ofSeconds(30))
-        .withPause(Duration.ofMillis(5))
+        .withTimeout(Duration.ofSeconds(30))
+        .withBackoff(Duration.ofMillis(5))
         .withClocks(nanos::get, wall::get);
   }
 

@@ -61,7 +61,7 @@ final class TccOnRaftTest {
 
   private RaftTransactionLog open(long node) {
     RaftLogCluster.Running through = cluster.node(node);
-    RaftLogConfig config = RaftLogConfig.defaults().withPatience(Duration.ofMinutes(1));
+    RaftLogConfig config = RaftLogConfig.defaults().withTimeout(Duration.ofMinutes(1));
     return RaftTransactionLog.open(through.node(), through.table(), config);
   }
 
@@ -108,7 +108,7 @@ final class TccOnRaftTest {
         CONFIG.withRuntime(
             CONFIG
                 .runtime()
-                .watchedBy(
+                .withListener(
                     state -> {
                       if (state.status() == CoordinatorState.Status.STOPPED) {
                         stopped.complete(state);

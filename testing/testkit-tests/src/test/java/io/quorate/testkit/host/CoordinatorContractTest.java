@@ -231,11 +231,11 @@ class CoordinatorContractTest {
         RuntimeConfig.defaults()
             .withLease(Duration.ofMinutes(10))
             .withPollInterval(Duration.ofMillis(20))
-            .watchedBy(
+            .withListener(
                 state -> {
                   throw new AssertionError("a failing listener does not affect the next one");
                 })
-            .watchedBy(state -> notified.add(state.status()));
+            .withListener(state -> notified.add(state.status()));
     subject =
         Subject.create(
             mode,

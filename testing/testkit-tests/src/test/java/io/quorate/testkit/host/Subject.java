@@ -68,7 +68,7 @@ record Subject(
     TwoPhaseConfig twoPhase =
         TwoPhaseConfig.named("c" + UUID.randomUUID().toString().substring(0, 8))
             .withRuntime(config)
-            .withAnswerWithin(HOUR);
+            .withCommitWait(HOUR);
     var saga = saga(lastCall);
     var seats = seats(lastCall);
     var first = store("first", database, () -> {});

@@ -190,7 +190,7 @@ public final class ThreadedPort implements RuntimePort {
 
     @Override
     public boolean shouldEvictFor(Duration delay) {
-      return delay.compareTo(config.putAsideAfter()) > 0;
+      return delay.compareTo(config.evictAfter()) > 0;
     }
   }
 }

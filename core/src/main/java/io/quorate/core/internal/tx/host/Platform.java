@@ -35,7 +35,7 @@ public interface Platform {
 
   /** Returns a configuration whose coordinator runs on this platform. */
   default RuntimeConfig configure(RuntimeConfig config) {
-    return config.watchedBy(new Setting(this));
+    return config.withListener(new Setting(this));
   }
 
   /** Returns the platform that was {@linkplain #configure configured}, or else the default one. */

@@ -90,8 +90,8 @@ record StepRequest(String service, Map<String, String> headers, boolean isFirst)
   }
 
   /**
-   * An unavailable service counts as in progress, which uses up no attempt during the step's
-   * patience. It never counts as not sent, because the step may have had other effects.
+   * An unavailable service counts as in progress, which uses up no attempt during the step's retry
+   * window. It never counts as not sent, because the step may have had other effects.
    */
   RuntimeException unavailable(Throwable failure) {
     return new VerdictException(
