@@ -33,19 +33,15 @@ class TelemetryTest {
                         .build())
                 .build();
         var log = SimTransactionLog.on(InstantSource.system())) {
-      RuntimeConfig traced = RuntimeConfig.defaults().observedBy(TxTelemetry.of(sdk));
+      RuntimeConfig traced = RuntimeConfig.defaults().withObserver(TxTelemetry.of(sdk));
       try (var tcc =
           TccCoordinator.open(
               log,
               TccConfig.defaults().withRuntime(traced),
               flights.participant(),
               hotels.participant())) {
-        var unused =
-            tcc.run(
-                new TxId("trip/1"),
-                Duration.ofMinutes(5),
-                flights.with("LIS"),
-                hotels.with("Avenida"));
+        tcc.run(
+            new TxId("trip/1"), Duration.ofMinutes(5), flights.with("LIS"), hotels.with("Avenida"));
       }
       List<SpanData> all = spans.getFinishedSpanItems();
       assertThat(all)

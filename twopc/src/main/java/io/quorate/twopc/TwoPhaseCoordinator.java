@@ -71,7 +71,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
     this.sessions = new Sessions(runtime, log, config, branches);
     if (runtime.active().isPresent()) {
       try {
-        Sessions.Session unused = sessions.current(); // Rejects a reused epoch now.
+        sessions.current(); // Rejects a reused epoch now.
       } catch (LogUnavailableException noIdentity) {
         runtime.close(); // Otherwise the runtime would keep renewing its lease.
         throw noIdentity;
@@ -124,7 +124,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
                 .formatted(participant, log.getClass().getSimpleName()));
       }
     }
-    RuntimeConfig observed = config.runtime().observedBy(event -> onEvent(branches, event));
+    RuntimeConfig observed = config.runtime().withObserver(event -> onEvent(branches, event));
     var runtime = TransactionRuntime.open(log, List.of(Sessions.protocol(branches)), observed);
     return new TwoPhaseCoordinator(log, new RuntimeHandle.Fixed(runtime), config, branches, ticker);
   }
@@ -165,8 +165,8 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
     RuntimeConfig withoutEviction =
         config
             .runtime()
-            .observedBy(event -> onEvent(branches, event))
-            .withPutAsideAfter(RuntimeConfig.DURATION_MAX);
+            .withObserver(event -> onEvent(branches, event))
+            .withEvictAfter(RuntimeConfig.DURATION_MAX);
     var runtime =
         RuntimeHandle.share(
             log,
@@ -380,13 +380,12 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
             + Math.min(config.callTimeout().toNanos(), SWEEP_WAIT_MAX.toNanos());
     runtime.close();
     awaitRecovery(deadline);
-    boolean unused =
-        BoundedWait.run(
-            "quorate-twopc-close",
-            DISCONNECT_MAX,
-            () -> {
-              sessions.handOverEarlyCommits();
-              branches.participants().forEach(participant -> participant.store().close());
-            });
+    BoundedWait.run(
+        "quorate-twopc-close",
+        DISCONNECT_MAX,
+        () -> {
+          sessions.handOverEarlyCommits();
+          branches.participants().forEach(participant -> participant.store().close());
+        });
   }
 }

@@ -55,7 +55,7 @@ class RecoveryTest {
     return Banks.CONFIG.withRuntime(
         Banks.CONFIG
             .runtime()
-            .observedBy(
+            .withObserver(
                 event -> {
                   Runnable act = onDecision.get();
                   if (event instanceof TxEvent.Decided decided
@@ -222,20 +222,19 @@ class RecoveryTest {
   @Tag("trap-5")
   @Tag("trap-34")
   void a_decision_is_delivered_by_the_next_coordinator() throws Exception {
-    Banks banks = banks(atDecision().withAnswerWithin(Duration.ofMillis(300)));
+    Banks banks = banks(atDecision().withCommitWait(Duration.ofMillis(300)));
     CountDownLatch outageStarted = new CountDownLatch(1);
     String name = Sql.texts(banks.b, "select current_database()").getFirst();
     onDecision.set(
         () -> {
           try {
             Sql.execute(banks.a, "alter database " + name + " allow_connections false");
-            long unused =
-                Sql.number(
-                    banks.a,
-                    "select count(pg_terminate_backend(pid)) from pg_stat_activity"
-                        + " where datname = '"
-                        + name
-                        + "'");
+            Sql.number(
+                banks.a,
+                "select count(pg_terminate_backend(pid)) from pg_stat_activity"
+                    + " where datname = '"
+                    + name
+                    + "'");
           } catch (SQLException e) {
             throw new AssertionError(e);
           }

@@ -65,7 +65,7 @@ import org.slf4j.LoggerFactory;
  * time if that is later, and advances by the ticker. So a node whose wall clock is ahead moves the
  * time of all nodes forward: timers and leases expire early, but nothing else is affected.
  *
- * <p><b>Failure.</b> Without a quorum, calls fail after {@link RaftLogConfig#patience()}: with
+ * <p><b>Failure.</b> Without a quorum, calls fail after {@link RaftLogConfig#timeout()}: with
  * {@link LogUnavailableException} if nothing was written, or with {@link IndeterminateException} if
  * the outcome is unknown.
  *
@@ -109,7 +109,7 @@ public final class RaftTransactionLog implements TransactionLog {
     RaftTransactionLog log = new RaftTransactionLog(node, table, config);
     try {
       log.clock.advancePastReserved(log.calls.read(table::stats).latest());
-      Outcome unused = log.call(new TableCommand.Tick(log.clock.reading()));
+      log.call(new TableCommand.Tick(log.clock.reading()));
       return log;
     } catch (RuntimeException | Error e) {
       log.timers.close();
@@ -166,7 +166,7 @@ public final class RaftTransactionLog implements TransactionLog {
   private void releaseQuietly(Epoch epoch) {
     acquired.remove(epoch);
     try {
-      Outcome unused = call(new TableCommand.Release(clock.reading(), epoch.number()));
+      call(new TableCommand.Release(clock.reading(), epoch.number()));
     } catch (LogUnavailableException unavailable) {
       LOG.warn(
           "epoch not released: group={} epoch={} cause={}",
@@ -318,7 +318,7 @@ public final class RaftTransactionLog implements TransactionLog {
       return;
     }
     acquired.forEach(this::releaseQuietly);
-    calls.close(config.patience());
+    calls.close(config.timeout());
     timers.close();
   }
 }

@@ -154,7 +154,7 @@ final class SagasEndpoint {
                   Optional.ofNullable(until).map(Command::parseUntil),
                   user(security),
                   why);
-          Standing unused = command.run(sagas.operator());
+          command.run(sagas.operator());
           return detail(find(id));
         });
   }
