@@ -4,6 +4,7 @@ import io.quorate.core.internal.tx.CallbackFailures;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.machine.RequestRefusedException;
+import io.quorate.core.tx.machine.Resolution;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -14,6 +15,7 @@ final class SagaWaits<I> {
   /** Starts the stored reason for parking a wait that continues when its signal is delivered. */
   static final String UNREADABLE_SIGNAL = "waiting for a release that can read the signal: ";
 
+  private static final String TIMED_OUT = "timed out: no signal by ";
   private static final String NO_END_TIME = "the end of the wait cannot be computed: ";
   private static final Duration PROBE_BACKOFF = Duration.ofMillis(500);
 
@@ -93,6 +95,13 @@ final class SagaWaits<I> {
   boolean move(SagaFact.TimerMoved request) {
     SagaState<I> state = builder.state();
     String name = state.currentName(request.step());
+    if (state.ledger().ended() == null && isParkedAfterTimeout(name)) {
+      // A retry would compute the same end time again, which may be a fixed date in the past.
+      new SagaResolution<>(builder, plan)
+          .take(new Resolution(name, Resolution.Action.RETRY, request.by(), request.why()));
+      builder.note(new SagaFact.TimerMoved(name, request.until(), request.by(), request.why()));
+      return true;
+    }
     Instant until = state.ledger().ended() == null ? state.ledger().flow(name).until() : null;
     // Once its time has come, the timeout or a late sender may have closed the signal's slot for
     // good.
@@ -148,7 +157,7 @@ final class SagaWaits<I> {
 
   private void timeOut(Step<I, ?> step) {
     String name = step.name();
-    String reason = "timed out: no signal by " + builder.state().ledger().flow(name).until();
+    String reason = TIMED_OUT + builder.state().ledger().flow(name).until();
     builder.note(new SagaFact.TimedOut(name));
     Choice choice = step.choice();
     byte[] fallback = step.fallback();
@@ -172,5 +181,10 @@ final class SagaWaits<I> {
       builder.note(new SagaFact.Refused(name, reason));
       plan.decide(name + " " + reason);
     }
+  }
+
+  private boolean isParkedAfterTimeout(String name) {
+    StepState step = builder.state().step(name);
+    return step.is(StepState.Status.PARKED) && step.detail().startsWith(TIMED_OUT);
   }
 }

@@ -147,4 +147,16 @@ class ComputedWaitTest extends LongRunning {
           .hasMessageContaining("option " + invalid.name());
     }
   }
+
+  @Test
+  void an_operator_extends_a_date_that_has_parked_the_saga() {
+    var reply = steps.awaitUntil("reply", String.class, (c, input) -> Instant.EPOCH);
+    TestSagas sagas = run(saga(1, pay, reply), "lamp");
+    assertThat(sagas.outcome(ID)).isInstanceOf(Outcome.Parked.class);
+    sagas
+        .coordinator()
+        .operator()
+        .moveTimer(ID, "reply", sagas.now().plus(FORTNIGHT), "support", "extension");
+    assertThat(sagas.signal(ID, reply, "yes")).isInstanceOf(Outcome.Done.class);
+  }
 }

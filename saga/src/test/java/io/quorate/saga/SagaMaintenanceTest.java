@@ -245,4 +245,15 @@ class SagaMaintenanceTest extends LongRunning {
         .extracting(SignalStore.Entry::tx)
         .contains(ID);
   }
+
+  @Test
+  void a_saga_with_an_undecodable_result_is_not_retried_and_can_be_abandoned() throws Exception {
+    var ship = steps.retriable("ship", (c, input) -> calls.getFirst()).retry(THRICE.attempts(1));
+    start(Setup.FILE, saga(1, steps.pivot("pay", String.class, (c, input) -> "text"), ship));
+    awaitOutcome(ID);
+    restart(saga(1, steps.pivot("pay", Long.class, (c, input) -> 1L), ship));
+    assertThat(operator().retryAll(TxQuery.all(), "support", "outage")).isZero();
+    assertThat(operator().abandon(ID, "support", "obsolete").outcome())
+        .isInstanceOf(Outcome.Hazard.class);
+  }
 }

@@ -194,11 +194,10 @@ public final class Operator implements CommandTarget {
 
   /**
    * Moves the end of a saga step's current wait: a timer, or the timeout for a signal or reply. The
-   * saga's deadline does not move.
+   * saga's deadline does not move. A step that its timeout has parked waits again.
    *
    * @param until at most 3,650 days ahead; a time in the past ends the wait immediately
-   * @throws RequestRefusedException if the step is not waiting, or its timeout for a signal has
-   *     passed
+   * @throws RequestRefusedException if the step is neither waiting nor parked by its timeout
    * @throws RuntimeException in the same cases as {@link #resolve}
    */
   @Override

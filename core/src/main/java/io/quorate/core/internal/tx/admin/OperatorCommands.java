@@ -30,6 +30,7 @@ import io.quorate.core.tx.search.TxQuery;
 import io.quorate.core.tx.search.TxSummary;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -174,6 +175,7 @@ public final class OperatorCommands {
 
   private List<ParkedBranch> parkedBranches(TxHead head) {
     return engine.get().views().of(head.tx()).stream()
+        .filter(view -> canLoad(view.history()))
         .flatMap(
             view ->
                 view.standing().branches().stream()
@@ -275,15 +277,18 @@ public final class OperatorCommands {
 
   private boolean canLoad(List<LogRecord> history) {
     try {
-      engine
-          .get()
-          .views()
-          .reader(history)
-          .standing(new Recovery(history, Epoch.NONE, log.now(), true));
+      dryRun(
+          engine.get().views().reader(history), new Recovery(history, Epoch.NONE, log.now(), true));
       return true;
     } catch (UnreadableHistoryException unreadable) {
       return false;
     }
+  }
+
+  /** Makes the checks of a real load, and discards the resulting records and calls. */
+  private static <S> void dryRun(TransactionProtocol<S> protocol, Recovery recovery)
+      throws UnreadableHistoryException {
+    protocol.requireReadable(protocol.recover(recovery, Map.of()).next());
   }
 
   private static SignalTarget<?> asSaga(TxId tx, TransactionProtocol<?> protocol) {

@@ -156,9 +156,10 @@ public final class Engine {
     return config.liveMax() - live.size();
   }
 
-  /** Returns whether nine tenths of the capacity are in use. */
+  /** Returns whether another batch of recoveries could use the last tenth of the capacity. */
   public boolean isMemoryLow() {
-    return freeCapacity() <= config.liveMax() / 10;
+    return freeCapacity()
+        <= Math.min(config.liveMax() / 2, config.liveMax() / 10 + config.recoveriesMax());
   }
 
   /**

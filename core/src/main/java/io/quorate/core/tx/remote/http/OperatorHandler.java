@@ -208,7 +208,7 @@ record OperatorHandler(Operator operator, HttpHandler console) implements HttpHa
     allow(exchange, "POST");
     requireNoId("retry-search", id);
     RequestQuery query = query(exchange, Set.of("tag", "definition", "from", "before"));
-    OperatorJson.Audit audit = body(exchange, OperatorJson.AUDIT);
+    OperatorJson.Audit audit = body(exchange, OperatorJson.SEARCH_AUDIT).withoutFilters();
     RetrySearch command =
         new RetrySearch(SearchFilter.parse(query.values()), audit.by(), audit.why());
     LOG.info("operator retries {}", command);

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,7 @@ final class OperatorJson {
 
   static final Codec<ToSignal> TO_SIGNAL = Codec.json(ToSignal.class);
   static final Codec<Retried> RETRIED = Codec.json(Retried.class);
+  static final Codec<SearchAudit> SEARCH_AUDIT = Codec.json(SearchAudit.class);
   static final Codec<ToMove> TO_MOVE = Codec.json(ToMove.class);
   static final Codec<Inventory> INVENTORY = Codec.json(Inventory.class);
 
@@ -226,5 +228,24 @@ final class OperatorJson {
 
   static String lowerCase(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT);
+  }
+
+  /**
+   * The body of a request to retry a search. Ignoring a misplaced filter would retry everything.
+   */
+  record SearchAudit(
+      String by,
+      String why,
+      Optional<String> tag,
+      Optional<String> definition,
+      Optional<String> from,
+      Optional<String> before) {
+    Audit withoutFilters() {
+      if (Stream.of(tag, definition, from, before).anyMatch(Optional::isPresent)) {
+        throw new IllegalArgumentException(
+            "body: has a filter (expected: filters in the query string)");
+      }
+      return new Audit(by, why);
+    }
   }
 }
