@@ -71,6 +71,22 @@ final class Defaults {
           made(TwoPhaseConfig.class, i -> TwoPhaseConfig.named("log" + i)),
           made(WalConfig.class, i -> WalConfig.defaults()));
 
+  /** The names that pages use for options whose record components have deprecated names. */
+  private static final Map<String, String> CURRENT_NAMES =
+      Map.ofEntries(
+          Map.entry("PolicyConfig.pauseFirst", "backoff"),
+          Map.entry("PolicyConfig.pauseMax", "backoffMax"),
+          Map.entry("PolicyConfig.retryShare", "retryBudget"),
+          Map.entry("RaftLogConfig.patience", "timeout"),
+          Map.entry("RaftLogConfig.pause", "backoff"),
+          Map.entry("RegistryConfig.silence", "watchTimeout"),
+          Map.entry("RegistryConfig.spread", "reregisterJitter"),
+          Map.entry("RegistryConfig.hold", "selfPreservation"),
+          Map.entry("RuntimeConfig.putAsideAfter", "evictAfter"),
+          Map.entry("ServerConfig.handoverPatience", "transferTimeout"),
+          Map.entry("TccConfig.patience", "outcomeWait"),
+          Map.entry("TwoPhaseConfig.answerWithin", "commitWait"));
+
   private record Unit(long size, String name) {}
 
   private static final List<Unit> TIMES =
@@ -106,7 +122,9 @@ final class Defaults {
     Map<String, @Nullable Object> options = new LinkedHashMap<>();
     if (config instanceof Record) {
       for (RecordComponent component : config.getClass().getRecordComponents()) {
-        options.put(component.getName(), call(config, component.getAccessor()));
+        String key = config.getClass().getSimpleName() + "." + component.getName();
+        String name = CURRENT_NAMES.getOrDefault(key, component.getName());
+        options.put(name, call(config, component.getAccessor()));
       }
       return options;
     }

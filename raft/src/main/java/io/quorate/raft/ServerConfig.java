@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *     are rejected; default 16 MiB
  * @param forwarding whether a follower forwards proposals to the leader; default true. If false, it
  *     rejects them and reports the leader's id
- * @param transferTimeout how long {@link RaftServer#close} waits for leadership transfers; default
+ * @param handoverPatience the option {@link #transferTimeout()}: how long {@link RaftServer#close} waits for leadership transfers; default
  *     3 s, 0 or more
  * @param telemetry the destination of spans and metrics; default {@code null}, which disables
  *     telemetry
@@ -37,19 +37,19 @@ public record ServerConfig(
     long inboxBytesMax,
     long proposalBytesMax,
     boolean forwarding,
-    Duration transferTimeout,
+    Duration handoverPatience,
     @Nullable RaftTelemetry telemetry) {
   public ServerConfig {
     NodeIds.requireNode(node);
     requireNonNull(directory, "directory");
     requireNonNull(tickInterval, "tickInterval");
-    requireNonNull(transferTimeout, "transferTimeout");
+    requireNonNull(handoverPatience, "transferTimeout");
     if (tickInterval.compareTo(Duration.ofMillis(1)) < 0) {
       throw new IllegalArgumentException("tickInterval: " + tickInterval + " (expected: >= 1 ms)");
     }
-    if (transferTimeout.isNegative()) {
+    if (handoverPatience.isNegative()) {
       throw new IllegalArgumentException(
-          "transferTimeout: " + transferTimeout + " (expected: >= 0)");
+          "transferTimeout: " + handoverPatience + " (expected: >= 0)");
     }
     requirePositive("inboxBytesMax", inboxBytesMax);
     requirePositive("proposalBytesMax", proposalBytesMax);
@@ -83,7 +83,7 @@ public record ServerConfig(
         inboxBytesMax,
         proposalBytesMax,
         forwarding,
-        transferTimeout,
+        handoverPatience,
         telemetry);
   }
 
@@ -96,11 +96,11 @@ public record ServerConfig(
         inboxBytesMax,
         proposalBytesMax,
         forward,
-        transferTimeout,
+        handoverPatience,
         telemetry);
   }
 
-  /** Returns a copy with the given {@link #transferTimeout}. */
+  /** Returns a copy with the given {@link #transferTimeout()}. */
   public ServerConfig transferTimeout(Duration timeout) {
     return new ServerConfig(
         node,
@@ -121,12 +121,18 @@ public record ServerConfig(
     return transferTimeout(value);
   }
 
+  /** Returns how long {@link RaftServer#close} waits for leadership transfers. */
+  public Duration transferTimeout() {
+    return handoverPatience;
+  }
+
   /**
    * @deprecated Use {@link #transferTimeout()}.
    */
   @Deprecated
+  @Override
   public Duration handoverPatience() {
-    return transferTimeout();
+    return handoverPatience;
   }
 
   /** Returns a copy with the given {@link #inboxBytesMax} and {@link #proposalBytesMax}. */
@@ -138,7 +144,7 @@ public record ServerConfig(
         inboxBytes,
         proposalBytes,
         forwarding,
-        transferTimeout,
+        handoverPatience,
         telemetry);
   }
 
@@ -151,7 +157,7 @@ public record ServerConfig(
         inboxBytesMax,
         proposalBytesMax,
         forwarding,
-        transferTimeout,
+        handoverPatience,
         to);
   }
 }

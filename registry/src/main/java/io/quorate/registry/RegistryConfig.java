@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * @param ttl the lease's time to live, for which the instances of a killed process stay visible;
  *     whole seconds, 2 s to 1 h, 10 s by default. The lease is renewed three times per TTL
  * @param timeout the timeout of a request to etcd; 3 s by default
- * @param watchTimeout how long the watch stream may be unresponsive before views become stale and
+ * @param silence the option {@link #watchTimeout()}: how long the watch stream may be unresponsive before views become stale and
  *     the next member is tried; 3 s by default
- * @param reregisterJitter the maximum random delay before a process registers again after an outage
+ * @param spread the option {@link #reregisterJitter()}: the maximum random delay before a process registers again after an outage
  *     that outlasted its lease; 10 s by default
- * @param selfPreservation how long instances stay in a view when more than half of a service's
+ * @param hold the option {@link #selfPreservation()}: how long instances stay in a view when more than half of a service's
  *     instances disappear together; 2 min by default
  * @param checkEvery how often views are compared with etcd; 5 min by default
  * @param directory a disk cache of viewed instances and configurations, for a start while etcd is
@@ -34,9 +34,9 @@ public record RegistryConfig(
     String namespace,
     Duration ttl,
     Duration timeout,
-    Duration watchTimeout,
-    Duration reregisterJitter,
-    Duration selfPreservation,
+    Duration silence,
+    Duration spread,
+    Duration hold,
     Duration checkEvery,
     @Nullable Path directory,
     @Nullable String zone,
@@ -56,10 +56,10 @@ public record RegistryConfig(
           "ttl: %s (expected: %s..%s, in whole seconds)".formatted(ttl, TTL_MIN, TTL_MAX));
     }
     requirePositive("timeout", timeout);
-    requirePositive("watchTimeout", watchTimeout);
+    requirePositive("watchTimeout", silence);
     requirePositive("checkEvery", checkEvery);
-    requireNotNegative("reregisterJitter", reregisterJitter);
-    requireNotNegative("selfPreservation", selfPreservation);
+    requireNotNegative("reregisterJitter", spread);
+    requireNotNegative("selfPreservation", hold);
   }
 
   private static boolean isWhole(Duration time) {
@@ -121,12 +121,18 @@ public record RegistryConfig(
     return watchTimeout(value);
   }
 
+  /** Returns how long the watch stream may be unresponsive before views become stale. */
+  public Duration watchTimeout() {
+    return silence;
+  }
+
   /**
    * @deprecated Use {@link #watchTimeout()}.
    */
   @Deprecated
+  @Override
   public Duration silence() {
-    return watchTimeout();
+    return silence;
   }
 
   /** Returns a copy with this maximum random delay before registering again after an outage. */
@@ -142,12 +148,18 @@ public record RegistryConfig(
     return reregisterJitter(value);
   }
 
+  /** Returns the maximum random delay before registering again after an outage. */
+  public Duration reregisterJitter() {
+    return spread;
+  }
+
   /**
    * @deprecated Use {@link #reregisterJitter()}.
    */
   @Deprecated
+  @Override
   public Duration spread() {
-    return reregisterJitter();
+    return spread;
   }
 
   /**
@@ -166,12 +178,18 @@ public record RegistryConfig(
     return selfPreservation(value);
   }
 
+  /** Returns how long instances stay in a view when most of them disappear together. */
+  public Duration selfPreservation() {
+    return hold;
+  }
+
   /**
    * @deprecated Use {@link #selfPreservation()}.
    */
   @Deprecated
+  @Override
   public Duration hold() {
-    return selfPreservation();
+    return hold;
   }
 
   /** Returns a copy that compares its views with etcd at this interval. */
@@ -216,9 +234,9 @@ public record RegistryConfig(
       namespace = from.namespace;
       ttl = from.ttl;
       timeout = from.timeout;
-      watchTimeout = from.watchTimeout;
-      reregisterJitter = from.reregisterJitter;
-      selfPreservation = from.selfPreservation;
+      watchTimeout = from.watchTimeout();
+      reregisterJitter = from.reregisterJitter();
+      selfPreservation = from.selfPreservation();
       checkEvery = from.checkEvery;
       directory = from.directory;
       zone = from.zone;

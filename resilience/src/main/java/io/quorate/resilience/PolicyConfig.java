@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  * @param timeout the timeout of a call, including all attempts; 10 s by default
  * @param attemptTimeout the timeout of one attempt; at most {@code timeout}, which is the default
  * @param attempts the maximum number of attempts; 1 to 10, 3 by default
- * @param backoff the initial backoff, which doubles with each retry and has full jitter; 50 ms by
+ * @param pauseFirst the option {@link #backoff()}: the initial backoff, which doubles with each retry and has full jitter; 50 ms by
  *     default
- * @param backoffMax the maximum backoff; 2 s by default
+ * @param pauseMax the option {@link #backoffMax()}: the maximum backoff; 2 s by default
  * @param retryOn the failures that are retried: gRPC status codes, HTTP statuses, and simple or
  *     qualified names of exceptions, which match subclasses and causes too. By default {@code
  *     UNAVAILABLE}, which includes HTTP 502, 503 and 504, and {@code java.io.IOException}
- * @param retryBudget the retry budget, as a ratio of all calls; 0 to 1, 0.2 by default
+ * @param retryShare the option {@link #retryBudget()}: the retry budget, as a ratio of all calls; 0 to 1, 0.2 by default
  * @param retriesPerSecond the rate of retries that is allowed regardless of the budget, averaged
  *     over 10 s; 1 by default
  * @param hedges the maximum number of hedged attempts of a slow idempotent call, which use the
@@ -49,10 +49,10 @@ public record PolicyConfig(
     Duration timeout,
     Duration attemptTimeout,
     int attempts,
-    Duration backoff,
-    Duration backoffMax,
+    Duration pauseFirst,
+    Duration pauseMax,
     Set<String> retryOn,
-    double retryBudget,
+    double retryShare,
     double retriesPerSecond,
     int hedges,
     double hedgeAt,
@@ -75,11 +75,11 @@ public record PolicyConfig(
     requireWithin("timeout", timeout, Duration.ofMillis(1), TIMEOUT_MAX);
     requireWithin("attemptTimeout", attemptTimeout, Duration.ofMillis(1), timeout);
     requireWithin("attempts", attempts, 1, 10);
-    requireWithin("backoff", backoff, Duration.ofMillis(1), TIMEOUT_MAX);
-    requireWithin("backoffMax", backoffMax, backoff, TIMEOUT_MAX);
+    requireWithin("backoff", pauseFirst, Duration.ofMillis(1), TIMEOUT_MAX);
+    requireWithin("backoffMax", pauseMax, pauseFirst, TIMEOUT_MAX);
     retryOn = Set.copyOf(requireNonNull(retryOn, "retryOn"));
     RetryList.of(retryOn);
-    requireWithin("retryBudget", retryBudget, 0, 1);
+    requireWithin("retryBudget", retryShare, 0, 1);
     requireWithin("retriesPerSecond", retriesPerSecond, 0, 1_000_000);
     requireWithin("hedges", hedges, 0, 3);
     requireWithin("hedgeAt", hedgeAt, 0.5, 0.999);
@@ -125,7 +125,7 @@ public record PolicyConfig(
   }
 
   /**
-   * Parses {@code name=value} pairs with the names of the components, separated by commas,
+   * Parses {@code name=value} pairs with the names of the settings, separated by commas,
    * semicolons or line breaks; {@code #} starts a comment. Durations are written like {@code
    * 200ms}, {@code 1.5s} or {@code 2min}, ratios like {@code 20%} or {@code 0.2}, and sets with
    * spaces between the elements. Settings that are omitted keep their defaults. A renamed setting
@@ -146,28 +146,46 @@ public record PolicyConfig(
     return PolicyText.of(this);
   }
 
+  /** Returns the initial backoff, which doubles with each retry and has full jitter. */
+  public Duration backoff() {
+    return pauseFirst;
+  }
+
   /**
    * @deprecated Use {@link #backoff()}.
    */
   @Deprecated
+  @Override
   public Duration pauseFirst() {
-    return backoff();
+    return pauseFirst;
+  }
+
+  /** Returns the maximum backoff. */
+  public Duration backoffMax() {
+    return pauseMax;
   }
 
   /**
    * @deprecated Use {@link #backoffMax()}.
    */
   @Deprecated
+  @Override
   public Duration pauseMax() {
-    return backoffMax();
+    return pauseMax;
+  }
+
+  /** Returns the retry budget, as a ratio of all calls. */
+  public double retryBudget() {
+    return retryShare;
   }
 
   /**
    * @deprecated Use {@link #retryBudget()}.
    */
   @Deprecated
+  @Override
   public double retryShare() {
-    return retryBudget();
+    return retryShare;
   }
 
   /** Builds a configuration; settings that are not set keep their defaults. */

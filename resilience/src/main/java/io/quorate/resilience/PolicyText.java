@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
  */
 final class PolicyText {
 
-  /** The deprecated names of renamed settings, by their current names. */
-  private static final Map<String, String> FORMER_NAMES =
-      Map.of("backoff", "pauseFirst", "backoffMax", "pauseMax", "retryBudget", "retryShare");
+  /** The current names of renamed settings, by the deprecated names of their record components. */
+  private static final Map<String, String> CURRENT_NAMES =
+      Map.of("pauseFirst", "backoff", "pauseMax", "backoffMax", "retryShare", "retryBudget");
 
   private PolicyText() {}
 
@@ -29,10 +29,10 @@ final class PolicyText {
     PolicyConfig defaults = PolicyConfig.defaults();
     Map<String, Object> values = new LinkedHashMap<>();
     for (RecordComponent each : PolicyConfig.class.getRecordComponents()) {
-      String name = nameUsed(each.getName(), given);
+      String name = nameUsed(each, given);
       String value = given.remove(name);
       values.put(
-          each.getName(),
+          currentName(each),
           value == null ? defaultValue(each, values, defaults) : read(name, each.getType(), value));
     }
     if (!given.isEmpty()) {
@@ -43,13 +43,14 @@ final class PolicyText {
     return create(values);
   }
 
-  private static String formerName(String name) {
-    return FORMER_NAMES.getOrDefault(name, name);
+  private static String currentName(RecordComponent component) {
+    return CURRENT_NAMES.getOrDefault(component.getName(), component.getName());
   }
 
   /** Returns the name, current or deprecated, under which to look up a setting. */
-  private static String nameUsed(String name, Map<String, String> given) {
-    String former = formerName(name);
+  private static String nameUsed(RecordComponent component, Map<String, String> given) {
+    String name = currentName(component);
+    String former = component.getName();
     if (former.equals(name) || !given.containsKey(former)) {
       return name;
     }
@@ -148,7 +149,7 @@ final class PolicyText {
 
   static String of(PolicyConfig config) {
     return Arrays.stream(PolicyConfig.class.getRecordComponents())
-        .map(each -> formerName(each.getName()) + "=" + write(value(each, config)))
+        .map(each -> each.getName() + "=" + write(value(each, config)))
         .collect(Collectors.joining(", "));
   }
 

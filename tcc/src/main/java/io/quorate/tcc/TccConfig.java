@@ -10,16 +10,16 @@ import org.jspecify.annotations.Nullable;
  * The configuration of a {@link TccCoordinator}. Immutable; start from {@link #defaults()}.
  *
  * @param runtime the settings that are common to all coordinators
- * @param outcomeWait how long {@code run} waits for the participants' responses after a
+ * @param patience the option {@link #outcomeWait()}: how long {@code run} waits for the participants' responses after a
  *     transaction's timeout. It then returns {@code Pending}, and the transaction continues in the
  *     background. The range is 0 to 1 day; the default is 10 s
  * @param lease the participants' lease, as described in {@link #leased}; or {@code null}, the
  *     default, to fsync a transaction's branches before any participant is called
  */
 @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency.
-public record TccConfig(RuntimeConfig runtime, Duration outcomeWait, @Nullable Duration lease) {
+public record TccConfig(RuntimeConfig runtime, Duration patience, @Nullable Duration lease) {
 
-  /** The maximum {@link #outcomeWait}. */
+  /** The maximum {@link #outcomeWait()}. */
   public static final Duration OUTCOME_WAIT_MAX = Duration.ofDays(1);
 
   /**
@@ -35,9 +35,9 @@ public record TccConfig(RuntimeConfig runtime, Duration outcomeWait, @Nullable D
 
   public TccConfig {
     requireNonNull(runtime, "runtime");
-    if (outcomeWait.isNegative() || outcomeWait.compareTo(OUTCOME_WAIT_MAX) > 0) {
+    if (patience.isNegative() || patience.compareTo(OUTCOME_WAIT_MAX) > 0) {
       throw new IllegalArgumentException(
-          "outcomeWait: %s (expected: PT0S..%s)".formatted(outcomeWait, OUTCOME_WAIT_MAX));
+          "outcomeWait: %s (expected: PT0S..%s)".formatted(patience, OUTCOME_WAIT_MAX));
     }
     if (lease != null) {
       requireLease(lease);
@@ -61,10 +61,10 @@ public record TccConfig(RuntimeConfig runtime, Duration outcomeWait, @Nullable D
 
   /** Returns a copy with the given {@link #runtime} settings. */
   public TccConfig withRuntime(RuntimeConfig value) {
-    return new TccConfig(value, outcomeWait, lease);
+    return new TccConfig(value, patience, lease);
   }
 
-  /** Returns a copy with the given {@link #outcomeWait}. */
+  /** Returns a copy with the given {@link #outcomeWait()}. */
   public TccConfig withOutcomeWait(Duration value) {
     return new TccConfig(runtime, value, lease);
   }
@@ -77,12 +77,18 @@ public record TccConfig(RuntimeConfig runtime, Duration outcomeWait, @Nullable D
     return withOutcomeWait(value);
   }
 
+  /** Returns how long {@code run} waits for responses after a transaction's timeout. */
+  public Duration outcomeWait() {
+    return patience;
+  }
+
   /**
    * @deprecated Use {@link #outcomeWait()}.
    */
   @Deprecated
+  @Override
   public Duration patience() {
-    return outcomeWait();
+    return patience;
   }
 
   /**
@@ -98,7 +104,7 @@ public record TccConfig(RuntimeConfig runtime, Duration outcomeWait, @Nullable D
    * @param value the lease, from 1 s to 10 years
    */
   public TccConfig leased(Duration value) {
-    return new TccConfig(runtime, outcomeWait, requireNonNull(value, "value"));
+    return new TccConfig(runtime, patience, requireNonNull(value, "value"));
   }
 
   /** Checks that a transaction timeout is in range, and shorter than the lease if there is one. */

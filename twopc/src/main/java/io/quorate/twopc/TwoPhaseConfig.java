@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  *     branches
  * @param timeout the default transaction timeout, after which a transaction that is still running
  *     is rolled back; 1 s to 1 day, checked once per second. Default 1 min
- * @param commitWait how long a commit waits for its outcome before it returns {@code Pending}; 1 ms
+ * @param answerWithin the option {@link #commitWait()}: how long a commit waits for its outcome before it returns {@code Pending}; 1 ms
  *     to 1 day. Default 30 s
  * @param callTimeout the timeout of each prepare, commit or rollback call to a participant; 1 ms to
  *     1 day. Default 10 s
@@ -36,7 +36,7 @@ import java.util.function.Consumer;
 public record TwoPhaseConfig(
     String name,
     Duration timeout,
-    Duration commitWait,
+    Duration answerWithin,
     Duration callTimeout,
     Duration sweepEvery,
     boolean parallel,
@@ -47,7 +47,7 @@ public record TwoPhaseConfig(
   public TwoPhaseConfig {
     TxNames.requireName(requireNonNull(name, "name"));
     within("timeout", timeout, Duration.ofSeconds(1));
-    within("commitWait", commitWait, Duration.ofMillis(1));
+    within("commitWait", answerWithin, Duration.ofMillis(1));
     within("callTimeout", callTimeout, Duration.ofMillis(1));
     within("sweepEvery", sweepEvery, Duration.ofSeconds(1));
     requireNonNull(runtime, "runtime");
@@ -79,7 +79,7 @@ public record TwoPhaseConfig(
     return with(copy -> copy.timeout = value);
   }
 
-  /** Returns a copy with the given {@link #commitWait}, the maximum wait for a commit. */
+  /** Returns a copy with the given {@link #commitWait()}, the maximum wait for a commit. */
   public TwoPhaseConfig withCommitWait(Duration value) {
     return with(copy -> copy.commitWait = value);
   }
@@ -92,12 +92,18 @@ public record TwoPhaseConfig(
     return withCommitWait(value);
   }
 
+  /** Returns how long a commit waits for its outcome before it returns {@code Pending}. */
+  public Duration commitWait() {
+    return answerWithin;
+  }
+
   /**
    * @deprecated Use {@link #commitWait()}.
    */
   @Deprecated
+  @Override
   public Duration answerWithin() {
-    return commitWait();
+    return answerWithin;
   }
 
   /** Returns a copy with the given {@link #callTimeout} for calls to participants. */
@@ -144,7 +150,7 @@ public record TwoPhaseConfig(
     Builder(TwoPhaseConfig from) {
       name = from.name;
       timeout = from.timeout;
-      commitWait = from.commitWait;
+      commitWait = from.commitWait();
       callTimeout = from.callTimeout;
       sweepEvery = from.sweepEvery;
       parallel = from.parallel;

@@ -10,10 +10,10 @@ import java.time.InstantSource;
  * The immutable options of a {@link RaftTransactionLog}. Start from {@link #defaults()}.
  *
  * @param limits the limits that apply to the table while this log holds the epoch
- * @param timeout the timeout of a call, measured on the system's monotonic clock, after which the
+ * @param patience the option {@link #timeout()}: the timeout of a call, measured on the system's monotonic clock, after which the
  *     call reports that the log is unavailable or that the outcome is unknown. Default 10 s,
  *     positive. If it is shorter than an election, calls fail whenever the leader changes
- * @param backoff the delay before retrying a proposal or read that found no leader; default 20 ms,
+ * @param pause the option {@link #backoff()}: the delay before retrying a proposal or read that found no leader; default 20 ms,
  *     positive
  * @param appendBytesMax the maximum encoded size of an append; default 4 MiB minus 64 KiB, from 1
  *     KiB to 16 MiB minus 64 KiB. On every node, the limits of the group ({@code
@@ -24,8 +24,8 @@ import java.time.InstantSource;
 @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency.
 public record RaftLogConfig(
     TableLimits limits,
-    Duration timeout,
-    Duration backoff,
+    Duration patience,
+    Duration pause,
     int appendBytesMax,
     Ticker ticker,
     InstantSource wall) {
@@ -34,8 +34,8 @@ public record RaftLogConfig(
 
   public RaftLogConfig {
     requireNonNull(limits, "limits");
-    requirePositive("timeout", timeout);
-    requirePositive("backoff", backoff);
+    requirePositive("timeout", patience);
+    requirePositive("backoff", pause);
     requireNonNull(ticker, "ticker");
     requireNonNull(wall, "wall");
     if (appendBytesMax < APPEND_BYTES_MIN || appendBytesMax > APPEND_BYTES_MAX) {
@@ -65,12 +65,12 @@ public record RaftLogConfig(
 
   /** Returns a copy with the given {@link #limits}. */
   public RaftLogConfig withLimits(TableLimits value) {
-    return new RaftLogConfig(value, timeout, backoff, appendBytesMax, ticker, wall);
+    return new RaftLogConfig(value, patience, pause, appendBytesMax, ticker, wall);
   }
 
-  /** Returns a copy with the given {@link #timeout}. */
+  /** Returns a copy with the given {@link #timeout()}. */
   public RaftLogConfig withTimeout(Duration value) {
-    return new RaftLogConfig(limits, value, backoff, appendBytesMax, ticker, wall);
+    return new RaftLogConfig(limits, value, pause, appendBytesMax, ticker, wall);
   }
 
   /**
@@ -81,17 +81,23 @@ public record RaftLogConfig(
     return withTimeout(value);
   }
 
+  /** Returns the timeout of a call to the log. */
+  public Duration timeout() {
+    return patience;
+  }
+
   /**
    * @deprecated Use {@link #timeout()}.
    */
   @Deprecated
+  @Override
   public Duration patience() {
-    return timeout();
+    return patience;
   }
 
-  /** Returns a copy with the given {@link #backoff}. */
+  /** Returns a copy with the given {@link #backoff()}. */
   public RaftLogConfig withBackoff(Duration value) {
-    return new RaftLogConfig(limits, timeout, value, appendBytesMax, ticker, wall);
+    return new RaftLogConfig(limits, patience, value, appendBytesMax, ticker, wall);
   }
 
   /**
@@ -102,21 +108,27 @@ public record RaftLogConfig(
     return withBackoff(value);
   }
 
+  /** Returns the delay before retrying a proposal or read that found no leader. */
+  public Duration backoff() {
+    return pause;
+  }
+
   /**
    * @deprecated Use {@link #backoff()}.
    */
   @Deprecated
+  @Override
   public Duration pause() {
-    return backoff();
+    return pause;
   }
 
   /** Returns a copy with the given {@link #appendBytesMax}. */
   public RaftLogConfig withAppendBytesMax(int value) {
-    return new RaftLogConfig(limits, timeout, backoff, value, ticker, wall);
+    return new RaftLogConfig(limits, patience, pause, value, ticker, wall);
   }
 
   /** Returns a copy with the given clocks, for tests. */
   public RaftLogConfig withClocks(Ticker monotonic, InstantSource wallClock) {
-    return new RaftLogConfig(limits, timeout, backoff, appendBytesMax, monotonic, wallClock);
+    return new RaftLogConfig(limits, patience, pause, appendBytesMax, monotonic, wallClock);
   }
 }

@@ -18,6 +18,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -199,6 +200,9 @@ class SetupTest {
 
   @Test
   void the_properties_of_a_policy_are_its_settings() {
+    Map<String, String> currentNames =
+        Map.of("pauseFirst", "backoff", "pauseMax", "backoffMax", "retryShare", "retryBudget");
+
     assertThat(
             Stream.of(PolicyProperties.class.getRecordComponents())
                 .filter(
@@ -209,6 +213,7 @@ class SetupTest {
         .containsExactlyElementsOf(
             Stream.of(PolicyConfig.class.getRecordComponents())
                 .map(RecordComponent::getName)
+                .map(name -> currentNames.getOrDefault(name, name))
                 .toList());
   }
 

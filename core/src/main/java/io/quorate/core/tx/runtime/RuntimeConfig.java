@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  * @param liveMax the maximum number of in-flight transactions in memory. At the limit, new
  *     transactions are rejected and recovery waits. At least 1. Default 100,000; each uses a few
  *     KiB plus its payloads
- * @param evictAfter the wait before the next attempt above which a transaction is evicted from
+ * @param putAsideAfter the option {@link #evictAfter()}: the wait before the next attempt above which a transaction is evicted from
  *     memory and reloaded when it is due; 0 or more. Default 2 s
  * @param callGrace how long to wait for an interrupted call to return before its result counts as
  *     unknown; 0 or more. Default 1 s
@@ -46,7 +46,7 @@ public record RuntimeConfig(
     Duration pollInterval,
     int recoveriesMax,
     int liveMax,
-    Duration evictAfter,
+    Duration putAsideAfter,
     Duration callGrace,
     Duration closeWait,
     List<TxObserver> observers,
@@ -79,7 +79,7 @@ public record RuntimeConfig(
     within("pollInterval", pollInterval, Duration.ofMillis(1), Duration.ofMinutes(1));
     within("recoveriesMax", recoveriesMax, RECOVERIES_MAX);
     within("liveMax", liveMax, Integer.MAX_VALUE);
-    within("evictAfter", evictAfter, Duration.ZERO, DURATION_MAX);
+    within("evictAfter", putAsideAfter, Duration.ZERO, DURATION_MAX);
     within("callGrace", callGrace, Duration.ZERO, DURATION_MAX);
     within("closeWait", closeWait, Duration.ZERO, DURATION_MAX);
     observers = List.copyOf(observers);
@@ -144,7 +144,7 @@ public record RuntimeConfig(
     return with(copy -> copy.liveMax = value);
   }
 
-  /** Returns a copy with the given {@link #evictAfter}. */
+  /** Returns a copy with the given {@link #evictAfter()}. */
   public RuntimeConfig withEvictAfter(Duration value) {
     return with(copy -> copy.evictAfter = value);
   }
@@ -157,12 +157,18 @@ public record RuntimeConfig(
     return withEvictAfter(value);
   }
 
+  /** Returns the wait above which a transaction is evicted from memory until it is due. */
+  public Duration evictAfter() {
+    return putAsideAfter;
+  }
+
   /**
    * @deprecated Use {@link #evictAfter()}.
    */
   @Deprecated
+  @Override
   public Duration putAsideAfter() {
-    return evictAfter();
+    return putAsideAfter;
   }
 
   /** Returns a copy with the given {@link #callGrace}. */
@@ -234,7 +240,7 @@ public record RuntimeConfig(
       pollInterval = from.pollInterval;
       recoveriesMax = from.recoveriesMax;
       liveMax = from.liveMax;
-      evictAfter = from.evictAfter;
+      evictAfter = from.evictAfter();
       callGrace = from.callGrace;
       closeWait = from.closeWait;
       observers = from.observers;

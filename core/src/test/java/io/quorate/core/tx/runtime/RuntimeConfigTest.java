@@ -115,7 +115,7 @@ class RuntimeConfigTest {
     changed.put("pollInterval", CONFIG.withPollInterval(Duration.ofMillis(77)));
     changed.put("recoveriesMax", CONFIG.withRecoveriesMax(77));
     changed.put("liveMax", CONFIG.withLiveMax(77));
-    changed.put("evictAfter", CONFIG.withEvictAfter(Duration.ofSeconds(77)));
+    changed.put("putAsideAfter", CONFIG.withEvictAfter(Duration.ofSeconds(77)));
     changed.put("callGrace", CONFIG.withCallGrace(Duration.ofSeconds(77)));
     changed.put("closeWait", CONFIG.withCloseWait(Duration.ofSeconds(77)));
     changed.put("observers", CONFIG.withObserver(event -> {}));
