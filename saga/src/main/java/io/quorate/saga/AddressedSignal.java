@@ -16,14 +16,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A signal as its sender sees it, with the saga that it is for.
- *
- * @param ledger the saga's facts, after the migration that the sender's release would apply
- * @param signal addressed to the step's name in that ledger
- * @param recordedName the step's name in the stored records, which every possible owner knows
+ * A signal that is about to be sent, resolved against the stored state of its saga.
+ * 
+ * <p>On a database, a signal is written to a <i>slot</i>, a write-once row for one wait; see {@link Signals}. During a rolling deployment, the sender and the saga's owner may run different releases of the application, in which the step has different names. This record determines the name and the slot that both agree on.
+ * @param ledger the saga's state, after the migration that the sender's release would apply
+ * @param signal the signal, addressed to the step's name in that ledger
+ * @param recordedName the step's name in the stored records, which every possible owner recognizes
  * @param hasDefinition whether the sender's release can run the saga
- * @param skippedNames the step's names in versions that the saga has skipped, which have other
- *     slots
+ * @param skippedNames the step's names in versions that the saga has skipped, which have other slots
  */
 record AddressedSignal(
     TxId tx,
@@ -135,7 +135,7 @@ record AddressedSignal(
   }
 
   /**
-   * A wait that an operator retries after its timeout gets a new slot; a renamed one keeps its own.
+   * Returns the slot name of a step's current wait: the step's original name and its number of timeouts. A renamed step thus keeps its slot, and a wait that an operator retries after a timeout gets a new one.
    */
   static String slot(SagaLedger ledger, String step) {
     StepFlow flow = ledger.flow(step);
@@ -184,7 +184,9 @@ record AddressedSignal(
       return false;
     }
     if (ledger.ended() != null) {
-      return true; // Its version may never be deployed again, and no signal can change it.
+      // Treat the signal as a duplicate. It cannot change an ended saga, and a release that could
+      // decide the question may never be deployed again.
+      return true;
     }
     throw new IndeterminateException(
         "saga %s: signal %s may already be stored as one of %s (expected: sent again by a release that can run version %d)"
@@ -192,7 +194,9 @@ record AddressedSignal(
         SagaRequests.refused(tx, signal, "no step has this name"));
   }
 
-  /** A late sender closes the slot itself, which also finds an earlier copy of its signal. */
+  /**
+   * Returns the content to write to the slot: the encoded signal, or {@link #CLOSED} if the wait has expired. A late sender still attempts the write, because its result shows whether an earlier copy of the signal arrived in time.
+   */
   byte[] offer(Instant now) {
     Instant until = ledger.flow(signal.step()).until();
     return until == null || now.isBefore(until)

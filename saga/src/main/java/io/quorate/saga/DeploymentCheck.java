@@ -97,8 +97,7 @@ final class DeploymentCheck {
   }
 
   /**
-   * A parked saga is never due, so only a request makes it migrate and drop the wait that has
-   * parked it.
+   * Sends an empty request to each parked saga of a version. Recovery never loads a parked saga, so this request is what makes it migrate and drop a wait that the migration has retired.
    */
   private void migrateParked(ProtocolId version) {
     TransactionRuntime active = runtime.get();

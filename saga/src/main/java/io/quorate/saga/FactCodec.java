@@ -54,13 +54,12 @@ final class FactCodec {
   private static final String KEPT_KEYS = "#keys";
 
   /**
-   * Releases without namespaces would use the wrong keys, so a new tag makes them skip the saga.
+   * The tag of a start that has a key namespace. It is a separate tag so that releases without namespaces skip the saga instead of calling participants with the wrong idempotency keys.
    */
   private static final int BEGAN_IN_NAMESPACE = 20;
 
   /**
-   * The time of a record is stored like a trace, which earlier releases ignore after the first
-   * record.
+   * The placeholder resolution that carries a record's timestamp. It uses {@link #TRACE_BRANCH}, because earlier releases ignore such a resolution after the first record.
    */
   private static final Resolution TIME =
       new Resolution(TRACE_BRANCH, Resolution.Action.UNDO, "#", "#time");
@@ -109,7 +108,8 @@ final class FactCodec {
   static byte[] encodeBegin(byte[] prefix, List<SagaFact> facts, Map<String, String> tags) {
     if (tags.isEmpty()) {
       byte[] body = encode(prefix, facts);
-      // An empty trailer is needed only if a payload at the end looks like one.
+      // Omit the trailer of tags, unless the body happens to end in bytes that would be parsed as
+      // one. In that case, an empty trailer removes the ambiguity.
       if (StoredTags.decode(body).isEmpty()) {
         return body;
       }

@@ -206,7 +206,8 @@ public final class SagaBuilder<I> {
               .formatted(id, name, step));
     }
     Step<I, Void> end = Step.passive(name, step.kind(), Codec.nothing(), StepRole.FOR_EACH);
-    // Like a step with an open condition, a list that is not computed yet has certainly not begun.
+    // Give a computed list a condition that is always true. Until the condition's value is
+    // recorded, recovery can be sure that the list has not begun.
     return then(
         (list.isComputedLater() ? end.when((context, input) -> true) : end)
             .with(copy -> copy.list = list));

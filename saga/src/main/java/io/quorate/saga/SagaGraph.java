@@ -35,7 +35,7 @@ final class SagaGraph {
     String name = step.step();
     return step.kind() != StepKind.COMPENSATABLE
         && !ledger.isGated(name)
-        && (running.contains(name) || ledger.step(name).wasAskedForward());
+        && (running.contains(name) || ledger.step(name).mayHaveTakenEffect());
   }
 
   boolean canCancel() {
@@ -120,7 +120,7 @@ final class SagaGraph {
     }
     StepState known = ledger.step(step.step());
     boolean forward = ledger.forward(step.step());
-    if (!known.needsPerson()) {
+    if (!known.needsOperator()) {
       boolean awaits =
           forward
               && step.role() == StepRole.AWAIT

@@ -99,7 +99,9 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
     return builder;
   }
 
-  /** A retired step is not called again, so only a compensation can cover its lost result. */
+  /**
+   * Marks the retired steps whose results a crash may have lost as in doubt. A step that a migration has removed is never called again, so a rollback must compensate it even without a result.
+   */
   private static SagaLedger withRetiredInDoubt(SagaDefinition<?> definition, SagaLedger ledger) {
     SagaLedger seen = ledger;
     for (Step<?, ?> step : retired(definition).values()) {
@@ -221,7 +223,7 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
             .anyMatch(
                 step ->
                     step.kind() != StepKind.COMPENSATABLE
-                        && state.step(step.name()).wasAskedForward());
+                        && state.step(step.name()).mayHaveTakenEffect());
     if (!past || !state.ledger().forward()) {
       return;
     }
@@ -262,7 +264,8 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
     Set<String> unknown = new LinkedHashSet<>(ledger.steps().keySet());
     unknown.addAll(ledger.mayBeRunning());
     unknown.removeAll(names.keySet());
-    // A step that an earlier migration has retired needs its compensation, but no new declaration.
+    // A step that an earlier migration has retired need not be mentioned again, provided that the
+    // definition still has its compensation.
     unknown.removeIf(name -> ledger.outline(name) == null && retired(definition).containsKey(name));
     if (!unknown.isEmpty()) {
       throw new UnreadableHistoryException(

@@ -63,7 +63,9 @@ record SagaLedger(
     return name;
   }
 
-  /** Returns whether the step has a condition without a value yet, so that it has never run. */
+  /**
+   * Returns whether the step has a condition that has not been evaluated yet. Such a step has never run.
+   */
   boolean isGated(String name) {
     SagaFact.Outline step = outline(name);
     return step != null && step.isConditional() && flow(name).isSelected() == null;
@@ -152,8 +154,7 @@ record SagaLedger(
   }
 
   /**
-   * A wait continues if its step keeps its role. A new condition does not stop a step that has
-   * begun.
+   * Carries the conditions, waits and signals over to the new version's steps. A wait continues only if its step keeps its role. A step that has begun is marked as selected, so that a condition added by the new version cannot skip it.
    */
   private Map<String, StepFlow> migrateFlows(SagaFact.Migrated migrated) {
     Map<String, SagaFact.Outline> next = new HashMap<>();

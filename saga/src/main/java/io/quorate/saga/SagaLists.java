@@ -5,8 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Computes lists when the saga reaches them, and bounds their parallelism. An instance serves one
- * pass over the steps.
+ * Computes the items of {@code forEach} steps when the saga reaches them, and limits how many items run in parallel. Each pass of {@link SagaPlan} over the steps uses a new instance.
  */
 final class SagaLists<I> {
   private final SagaTransitionBuilder<I> builder;
@@ -56,6 +55,6 @@ final class SagaLists<I> {
     }
     builder.note(items);
     builder.note(new SagaFact.Expanded(name, expanded.shape().outline()));
-    builder.follow(expanded);
+    builder.useDefinition(expanded);
   }
 }

@@ -40,7 +40,9 @@ final class SagaPlan<I> {
     this.busyLocks = busyLocks;
   }
 
-  /** Returns whether the log keeps a message that this release refuses. */
+  /**
+   * Returns whether the log stores signals and replies, so that another release can apply one that this release rejects.
+   */
   boolean storesMessages() {
     return probes;
   }
@@ -164,7 +166,7 @@ final class SagaPlan<I> {
       builder.call(step.name(), phase, step.timeout());
     } else {
       new SagaReply<>(builder, this)
-          .takeMessage(step, phase, new Verdict.Unknown("no reply within " + step.waitTime()));
+          .applyReplyMessage(step, phase, new Verdict.Unknown("no reply within " + step.waitTime()));
     }
   }
 
@@ -201,7 +203,8 @@ final class SagaPlan<I> {
     try {
       lock = step.lockFor(builder.state().requireInput()).orElseThrow();
     } catch (IllegalArgumentException failed) {
-      // Failing the transition instead would also drop the result of the previous step.
+      // Park the step. Failing the whole transition would also drop the result of the previous
+      // step.
       builder.waitForLock(step.name(), null);
       builder.park(step.name(), Phase.TRY, 0, String.valueOf(failed.getMessage()));
       return false;
@@ -293,7 +296,8 @@ final class SagaPlan<I> {
     Instant earliest = deadline != null && canRollBack() ? deadline : null;
     for (String step : state.ledger().steps().keySet()) {
       Instant notBefore = state.notBefore(step);
-      // An expired wait remains only while a step that a migration has put before it is unfinished.
+      // Ignore a wait that has already expired, which would wake the saga in a busy loop. Such a
+      // wait remains only if a migration has added a prerequisite that is still unfinished.
       boolean isHeldBack = state.ledger().flow(step).until() != null && !isLater(notBefore);
       if (notBefore != null
           && !state.inFlight().containsKey(step)
@@ -311,7 +315,9 @@ final class SagaPlan<I> {
     return earliest;
   }
 
-  /** A migration can move a compensation that has begun behind others, which then come first. */
+  /**
+   * Returns whether the step's compensation must wait for others. This can be true even after it has begun, if a migration has reordered the steps.
+   */
   private boolean isUndoBlocked(String step) {
     return !builder.state().ledger().forward(step) && !isNextToUndo(builder.state(), step);
   }
@@ -331,15 +337,15 @@ final class SagaPlan<I> {
     boolean needsOperator = false;
     for (var entry : state.ledger().steps().entrySet()) {
       StepState step = entry.getValue();
-      // A timer or signal may take weeks, and must not keep the saga off the operators' list
-      // meanwhile.
+      // Of all waits, only one for a reply counts as progress. A timer or signal may take weeks,
+      // and must not keep a saga with a parked step off the operators' list for that long.
       boolean awaitsReply =
           state.ledger().flow(entry.getKey()).until() != null
               && state.definitionOf(entry.getKey()).role() == StepRole.REQUEST;
       if ((step.retryAt() != null || awaitsReply) && !isUndoBlocked(entry.getKey())) {
         return false;
       }
-      needsOperator |= step.needsPerson();
+      needsOperator |= step.needsOperator();
     }
     return needsOperator;
   }

@@ -63,7 +63,9 @@ final class SagaProtocol<I>
 
   private final @Nullable SignalPort signals;
 
-  /** False in crash tests, whose stubs send placeholders. */
+  /**
+   * Whether the values of signals and replies must be decodable. False in crash tests, whose stubs send placeholders.
+   */
   private final boolean checksValues;
 
   SagaProtocol(SagaDefinition<I> definition) {
@@ -155,7 +157,8 @@ final class SagaProtocol<I>
       own = definition.expanded(step -> flows.getOrDefault(step, StepFlow.NONE));
     }
     for (Step<I, ?> step : own.steps()) {
-      // The input may lack the name of a lock exactly when its step is skipped.
+      // Validate the lock names of unconditional steps only. If a step will be skipped, the input
+      // may lack the data for its lock name.
       if (!step.isConditional()) {
         step.lockFor(decoded);
       }
@@ -250,7 +253,9 @@ final class SagaProtocol<I>
     List<LogRecord> history = recovery.history();
     SagaTransitionBuilder<I> builder = SagaHistory.read(history).resume(definition, recovery);
     SagaLedger ledger = builder.state().ledger();
-    // A first record that waits for a lock is due later than its start; an enlisted one is not.
+    // Report Began instead of Recovered for a saga that was enlisted through the outbox and has
+    // never run. Its only record is due at the start time, whereas one that waits for a lock is
+    // due later.
     Instant due = history.getFirst().due();
     if (history.size() == 1 && due != null && !due.isAfter(ledger.began().startedAt())) {
       builder.emit(new TxEvent.Began(builder.tx(), id()));
@@ -307,7 +312,7 @@ final class SagaProtocol<I>
         if (!Objects.equals(call, state.inFlight().get(call.ref().branch()))) {
           return Transition.stay(state);
         }
-        new SagaReply<>(builder, plan).take(call, verdict);
+        new SagaReply<>(builder, plan).applyCallResult(call, verdict);
       }
       case Input.Tick(Instant now) -> {}
       case Input.Cancel(String reason, Instant now) -> {
@@ -317,11 +322,11 @@ final class SagaProtocol<I>
         plan.decide("cancelled: " + reason);
       }
       case Input.Request request -> {
-        if (!new SagaRequests<>(builder, plan, checksValues).take(request.body())) {
+        if (!new SagaRequests<>(builder, plan, checksValues).apply(request.body())) {
           return Transition.stay(state);
         }
       }
-      case Input.Resolve resolve -> new SagaResolution<>(builder, plan).take(resolve.resolution());
+      case Input.Resolve resolve -> new SagaResolution<>(builder, plan).apply(resolve.resolution());
     }
     return plan.advance();
   }

@@ -36,23 +36,25 @@ final class SagaReply<I> {
    * Polls up to this delay are scheduled only in memory, so that a participant that works for hours
    * does not fill the log. A longer delay is recorded, so that the saga can be evicted.
    */
-  private static final Duration POLL_UNWRITTEN_MAX = Duration.ofSeconds(10);
+  private static final Duration POLL_IN_MEMORY_MAX = Duration.ofSeconds(10);
 
   private final SagaTransitionBuilder<I> builder;
   private final SagaPlan<I> plan;
 
   /**
-   * Whether the verdict is a reply to a message. Such a refusal is final even after a lost attempt:
-   * a broker may duplicate any request, so the participant must store its refusals.
+   * Whether the verdict arrived as a reply message to a {@link Steps#request} step, rather than as the return value of a call. A refusal in a reply is final, even if an earlier attempt is in doubt. A broker may duplicate any request, so such a participant has to store its refusals and will refuse the earlier attempt too.
    */
-  private boolean isMessage;
+  private boolean isReplyMessage;
 
   SagaReply(SagaTransitionBuilder<I> builder, SagaPlan<I> plan) {
     this.builder = builder;
     this.plan = plan;
   }
 
-  void take(Call call, Verdict verdict) {
+  /**
+   * Applies the verdict that a call has returned.
+   */
+  void applyCallResult(Call call, Verdict verdict) {
     Step<I, ?> step = builder.state().definitionOf(call.ref().branch());
     if (step.role() == StepRole.AWAIT) {
       new SagaWaits<>(builder, plan).onProbed(step, verdict);
@@ -61,14 +63,17 @@ final class SagaReply<I> {
     builder.finishCall(step.name());
     builder.emit(new TxEvent.Answered(builder.tx(), call.ref(), verdict));
     builder.returned(call);
-    apply(call, step, step.role() == StepRole.REQUEST ? ofSend(step, verdict) : verdict);
+    apply(call, step, step.role() == StepRole.REQUEST ? interpretSendResult(step, verdict) : verdict);
   }
 
   /**
-   * A failed send uses up no attempt. A refusal comes from the sender rather than the participant,
-   * so it proves nothing about a message that may have been sent before.
+   * Interprets the result of publishing a request step's message to the broker.
+   * 
+   * <p>A failure to publish is reported as "in progress", so that it is repeated within the step's retry window without counting as an attempt.
+   * 
+   * <p>A refusal at this point was raised by the application's publishing code, not by the participant. If an earlier attempt may have sent the message, the participant may still act on it, so the refusal is converted to an unknown outcome.
    */
-  private Verdict ofSend(Step<I, ?> step, Verdict verdict) {
+  private Verdict interpretSendResult(Step<I, ?> step, Verdict verdict) {
     return switch (verdict) {
       case Verdict.Unknown failed when !Deferral.appliesTo(failed) ->
           Verdict.Unknown.inProgress(failed.cause());
@@ -79,15 +84,15 @@ final class SagaReply<I> {
   }
 
   /**
-   * Applies the reply to a request, or its absence. It may overtake the broker's acknowledgement.
+   * Applies a participant's reply message to a request step, or the {@code Unknown} verdict of a reply timeout. The reply can arrive before the broker has acknowledged the request, so a publishing call that is still in flight is no longer awaited.
    */
-  void takeMessage(Step<I, ?> step, Phase phase, Verdict verdict) {
+  void applyReplyMessage(Step<I, ?> step, Phase phase, Verdict verdict) {
     Call call = new Call(builder.state().nextCall(step.name(), phase), step.timeout());
     if (builder.state().inFlight().containsKey(step.name())) {
       builder.emit(new TxEvent.Answered(builder.tx(), call.ref(), verdict));
     }
-    builder.forget(step.name());
-    isMessage = true;
+    builder.stopAwaitingCall(step.name());
+    isReplyMessage = true;
     apply(
         call,
         step,
@@ -100,19 +105,19 @@ final class SagaReply<I> {
     if (call.ref().phase() == Phase.CANCEL) {
       applyToCompensation(call, step, verdict);
     } else if (builder.state().ledger().forward(step.name())) {
-      forward(call, step, verdict);
+      applyToAction(call, step, verdict);
     } else {
       applyDuringRollback(step, verdict);
     }
   }
 
-  private void forward(Call call, Step<I, ?> step, Verdict verdict) {
+  private void applyToAction(Call call, Step<I, ?> step, Verdict verdict) {
     switch (verdict) {
-      case Verdict.Ok(byte[] result) -> done(step, result);
+      case Verdict.Ok(byte[] result) -> recordSuccess(step, result);
       case Verdict.No(String reason) -> {
         if (step.kind() == StepKind.RETRIABLE) {
           retryOrGiveUp(call, step, step.retry(), new Verdict.Unknown("refused: " + reason));
-        } else if (!isMessage && hasEarlierAttemptInDoubt(step)) {
+        } else if (!isReplyMessage && hasEarlierAttemptInDoubt(step)) {
           plan.decide(step.name() + " refused: " + reason);
         } else {
           plan.refuse(step, reason);
@@ -125,7 +130,7 @@ final class SagaReply<I> {
           plan.refuse(step, "conflict: " + fact);
         }
       }
-      case Verdict.Unknown unknown -> unknown(call, step, step.retry(), unknown);
+      case Verdict.Unknown unknown -> onUnknownOutcome(call, step, step.retry(), unknown);
       case Verdict.Ongoing(Duration pollAfter) -> poll(call, step, pollAfter);
     }
   }
@@ -141,7 +146,7 @@ final class SagaReply<I> {
     return step.kind() == StepKind.COMPENSATABLE && known.mayHaveRun();
   }
 
-  private void done(Step<I, ?> step, byte[] result) {
+  private void recordSuccess(Step<I, ?> step, byte[] result) {
     boolean decides = !builder.state().pastNoReturn() || step.kind() == StepKind.PIVOT;
     builder.note(new SagaFact.Done(step.name(), result));
     if (decides && step.kind() == StepKind.PIVOT) {
@@ -176,12 +181,12 @@ final class SagaReply<I> {
       case Verdict.No(String reason) -> park(call, step, "compensation refused: " + reason);
       case Verdict.Conflict(String fact) ->
           builder.note(new SagaFact.Conflicted(step.name(), Phase.CANCEL, fact));
-      case Verdict.Unknown unknown -> unknown(call, step, step.undoRetry(), unknown);
+      case Verdict.Unknown unknown -> onUnknownOutcome(call, step, step.undoRetry(), unknown);
       case Verdict.Ongoing(Duration pollAfter) -> poll(call, step, pollAfter);
     }
   }
 
-  private void unknown(Call call, Step<I, ?> step, Retry retry, Verdict.Unknown failure) {
+  private void onUnknownOutcome(Call call, Step<I, ?> step, Retry retry, Verdict.Unknown failure) {
     if (Deferral.appliesTo(failure)) {
       defer(call, step, retry, failure);
     } else if (BarrierRetention.isExceededBy(failure)) {
@@ -196,6 +201,9 @@ final class SagaReply<I> {
     }
   }
 
+  /**
+   * Handles a call that was not sent, or that found an earlier attempt in progress. It is repeated without counting as an attempt until the step's retry window expires. After that, an action that was never sent fails without compensation (a retriable one is parked), and any other call counts as a failed attempt.
+   */
   private void defer(Call call, Step<I, ?> step, Retry retry, Verdict.Unknown failure) {
     String name = step.name();
     StepState before = builder.state().step(name);
@@ -237,6 +245,9 @@ final class SagaReply<I> {
     }
   }
 
+  /**
+   * Schedules the next poll of a participant that is still working, or starts a request's reply timeout.
+   */
   private void poll(Call call, Step<I, ?> step, Duration pollAfter) {
     Duration delay = pollAfter.compareTo(POLL_MIN) < 0 ? POLL_MIN : pollAfter;
     delay = delay.compareTo(POLL_MAX) > 0 ? POLL_MAX : delay;
@@ -245,7 +256,7 @@ final class SagaReply<I> {
       builder.note(new SagaFact.Waiting(step.name(), builder.now().plus(timeout)));
       return;
     }
-    if (delay.compareTo(POLL_UNWRITTEN_MAX) <= 0) {
+    if (delay.compareTo(POLL_IN_MEMORY_MAX) <= 0) {
       StepState known = builder.state().step(step.name());
       builder.update(step.name(), known.with(Deferral.SENT, known.detail()));
       builder.pollAt(step.name(), builder.now().plus(delay));

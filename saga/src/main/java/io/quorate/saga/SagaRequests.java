@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Signals and replies are idempotent, because they may be delivered more than once.
  */
 final class SagaRequests<I> {
-  /** The attempt of a reply that names none. */
+  /**
+   * The attempt number of a reply that does not specify which attempt it answers.
+   */
   static final int ANY_ATTEMPT = 0;
 
   private final SagaTransitionBuilder<I> builder;
@@ -57,16 +59,16 @@ final class SagaRequests<I> {
   }
 
   /** Applies a request, and returns whether it changed the saga. */
-  boolean take(byte[] request) {
+  boolean apply(byte[] request) {
     List<SagaFact> facts = decode(builder.tx(), request);
     if (facts.isEmpty()) {
       return false;
     }
     return switch (facts.getFirst()) {
       case SagaFact.Signaled signal ->
-          takeSignal(signal.to(builder.state().currentName(signal.step())));
+          applySignal(signal.to(builder.state().currentName(signal.step())));
       case SagaFact.Replied reply ->
-          takeReply(
+          applyReply(
               builder.state().currentName(reply.step()),
               reply.phase(),
               facts.getLast() instanceof SagaFact.Tried tried ? tried.attempt() : ANY_ATTEMPT,
@@ -80,7 +82,7 @@ final class SagaRequests<I> {
     };
   }
 
-  private boolean takeSignal(SagaFact.Signaled signal) {
+  private boolean applySignal(SagaFact.Signaled signal) {
     SagaShape<I> shape = builder.state().definition().shape();
     Codec<?> codec =
         checksValues && shape.has(signal.step())
@@ -90,7 +92,7 @@ final class SagaRequests<I> {
     if (isNew) {
       builder.note(signal);
       StepState step = builder.state().step(signal.step());
-      if (awaitsReader(step) || SagaWaits.lacksEndTime(step)) {
+      if (isParkedOnUnreadableSignal(step) || SagaWaits.lacksEndTime(step)) {
         builder.note(new SagaFact.Done(signal.step(), signal.value()));
       }
     }
@@ -108,9 +110,9 @@ final class SagaRequests<I> {
       requireSame(tx, signal, recorded, codec);
       return false;
     }
-    String obstacle = obstacle(ledger, signal.step());
-    if (obstacle != null) {
-      throw refused(tx, signal, obstacle);
+    String rejectionReason = rejectionReason(ledger, signal.step());
+    if (rejectionReason != null) {
+      throw refused(tx, signal, rejectionReason);
     }
     try {
       codec.decode(signal.value());
@@ -120,14 +122,13 @@ final class SagaRequests<I> {
     }
   }
 
-  private static boolean awaitsReader(StepState step) {
+  private static boolean isParkedOnUnreadableSignal(StepState step) {
     return step.is(StepState.Status.PARKED)
         && step.detail().startsWith(SagaWaits.UNREADABLE_SIGNAL);
   }
 
   /**
-   * Returns whether another release could apply a request that one has refused. Only the saga's
-   * records can tell: a refusal may come from a replica that lacks the step or the payload's type.
+   * Returns whether a rejected request should be kept, because another release may be able to apply it. The decision uses only the saga's records, since the replica that rejected the request may merely lack the step or the payload's type.
    */
   static boolean mayApplyLater(SagaLedger ledger, byte[] request) {
     if (ledger.ended() != null) {
@@ -141,7 +142,7 @@ final class SagaRequests<I> {
               ledger.outline(step) == null && ledger.flow(step).names().former().isEmpty();
           yield ledger.forward()
               && ledger.flow(step).signal() == null
-              && (isOfNewerVersion || obstacle(ledger, step) == null);
+              && (isOfNewerVersion || rejectionReason(ledger, step) == null);
         }
         case SagaFact.Replied reply -> isRequest(ledger, reply.step());
         default -> true;
@@ -156,7 +157,7 @@ final class SagaRequests<I> {
     return step != null && step.role() == StepRole.REQUEST;
   }
 
-  private static @Nullable String obstacle(SagaLedger ledger, String step) {
+  private static @Nullable String rejectionReason(SagaLedger ledger, String step) {
     List<String> awaits =
         ledger.began().outline().stream()
             .filter(each -> each.role() == StepRole.AWAIT)
@@ -165,7 +166,7 @@ final class SagaRequests<I> {
     boolean isOpen =
         ledger.step(step).is(StepState.Status.IDLE)
             || ledger.isGated(step)
-            || awaitsReader(ledger.step(step))
+            || isParkedOnUnreadableSignal(ledger.step(step))
             || SagaWaits.lacksEndTime(ledger.step(step));
     if (!awaits.contains(step)) {
       String list = step.substring(0, Math.max(0, step.lastIndexOf(Nesting.SEPARATOR)));
@@ -199,7 +200,7 @@ final class SagaRequests<I> {
         "saga %s: signal %s: %s".formatted(tx, signal.step(), reason));
   }
 
-  private boolean takeReply(String name, Phase phase, int attempt, Verdict verdict) {
+  private boolean applyReply(String name, Phase phase, int attempt, Verdict verdict) {
     SagaState<I> state = builder.state();
     if (state.ledger().ended() != null) {
       return false;
@@ -223,14 +224,12 @@ final class SagaRequests<I> {
     if (!isExpected(step, phase, attempt, checked)) {
       return false;
     }
-    new SagaReply<>(builder, plan).takeMessage(step, phase, checked);
+    new SagaReply<>(builder, plan).applyReplyMessage(step, phase, checked);
     return true;
   }
 
   /**
-   * A reply that settles its phase counts whichever attempt it belongs to, even if the step is
-   * parked. Other replies count only while their attempt is open, so that duplicates use up no
-   * attempts.
+   * Returns whether a reply should be applied rather than ignored. A final reply, such as a success, is accepted from any attempt, even if the step is parked. Any other reply is accepted only for the attempt in progress, so that its duplicates do not use up further attempts.
    */
   private boolean isExpected(Step<I, ?> step, Phase phase, int attempt, Verdict verdict) {
     SagaState<I> state = builder.state();

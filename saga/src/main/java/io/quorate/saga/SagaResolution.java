@@ -24,11 +24,13 @@ final class SagaResolution<I> {
     this.plan = plan;
   }
 
-  void take(Resolution resolution) {
+  void apply(Resolution resolution) {
     if (resolution.action() == Resolution.Action.RETRY
         && builder.state().retired().containsKey(resolution.branch())
         && builder.state().ledger().flow(resolution.branch()).isSkipped()) {
-      return; // Loading the saga for this request has already dropped the retired wait.
+      // There is nothing to retry: a migration has removed this wait, and it was skipped when the
+      // saga was loaded for this request.
+      return;
     }
     Step<I, ?> step = step(resolution);
     boolean forward = builder.state().ledger().forward(step.name());
@@ -70,7 +72,7 @@ final class SagaResolution<I> {
     if (checked instanceof Verdict.Unknown(String cause)) {
       throw refused(resolution, cause);
     }
-    take(resolution);
+    apply(resolution);
     builder.note(new SagaFact.Done(resolution.branch(), ((Verdict.Ok) checked).result()));
   }
 
@@ -86,7 +88,7 @@ final class SagaResolution<I> {
       throw new ResolutionRefusedException(
           "transaction %s: %s".formatted(builder.tx(), unknown.getMessage()));
     }
-    if (!builder.state().step(step.name()).needsPerson()) {
+    if (!builder.state().step(step.name()).needsOperator()) {
       throw refused(
           resolution,
           "step %s is %s and needs no decision"

@@ -128,8 +128,7 @@ final class SagaShape<I> {
   }
 
   /**
-   * Inserts the steps of its recorded items before each {@code forEach} that lacks them, which
-   * keeps the kinds in order.
+   * Returns a graph in which each {@code forEach} with recorded items has one step per item. These steps are inserted directly before the {@code forEach} step, which preserves the order of compensatable, pivot and retriable steps.
    */
   SagaShape<I> expanded(String saga, Function<String, StepFlow> flows) {
     List<Step<I, ?>> all = new ArrayList<>();

@@ -125,7 +125,7 @@ final class SagaStanding {
       StepState step = entry.getValue();
       facts.add("%s: %s %s".formatted(entry.getKey(), step.status(), step.detail()).strip());
       conflict |= step.is(StepState.Status.CONFLICT);
-      if (parked == null && step.needsPerson()) {
+      if (parked == null && step.needsOperator()) {
         parked = new Outcome.Parked<>(state.tx(), entry.getKey(), step.detail(), step.attempts());
       }
     }

@@ -141,7 +141,9 @@ record SagaState<I>(
             .orElse(recorded);
   }
 
-  /** Returns the same as {@link SagaLedger#isGated}, without searching the outline. */
+  /**
+   * Returns whether the step's condition has yet to be evaluated. Unlike {@link SagaLedger#isGated}, it does not search the outline.
+   */
   boolean isGated(String name) {
     return definitionOf(name).isConditional() && ledger.flow(name).isSelected() == null;
   }

@@ -107,8 +107,10 @@ final class SagaTransitionBuilder<I> {
     state = state.with(state.ledger().apply(fact));
   }
 
-  /** Continues with a definition in which another list has its items. */
-  void follow(SagaDefinition<I> expanded) {
+  /**
+   * Switches to a definition that includes the item steps of a newly computed {@code forEach}.
+   */
+  void useDefinition(SagaDefinition<I> expanded) {
     state = state.with(expanded);
   }
 
@@ -143,7 +145,9 @@ final class SagaTransitionBuilder<I> {
     start(step, call);
   }
 
-  /** Starts a call that goes to the log rather than to a participant, and is therefore no event. */
+  /**
+   * Starts the call to {@link SignalPort#closeSlot} that confirms a signal's timeout. It emits no event, because it does not go to a participant.
+   */
   void probe(String step, Duration timeout) {
     start(step, new Call(state.nextCall(step, Phase.TRY), timeout));
   }
@@ -162,7 +166,7 @@ final class SagaTransitionBuilder<I> {
   }
 
   /** Stops waiting for the step's call, and cancels its next poll. */
-  void forget(String step) {
+  void stopAwaitingCall(String step) {
     finishCall(step);
     state = state.with(state.inFlight(), state.lockWaits(), without(state.polls(), step));
   }
@@ -173,7 +177,7 @@ final class SagaTransitionBuilder<I> {
   }
 
   /**
-   * Returns a copy with an entry, in insertion order. A sequential saga never needs a hash table.
+   * Returns a copy of the map with an added entry, in insertion order. The single-entry case avoids allocating a hash table for sequential sagas.
    */
   private static <V> Map<String, V> with(Map<String, V> map, String step, V value) {
     if (map.isEmpty()) {
@@ -230,7 +234,9 @@ final class SagaTransitionBuilder<I> {
       seq++;
       records = List.of(record(seq, wakeAt, stuck));
       if (seq == 0 && (stuck || state.ledger().ended() != null)) {
-        // The log takes the status from the kind of the last record, and the first is always BEGIN.
+        // The saga has ended or parked in its first transition, so add an empty END or PARK
+        // record. The log derives the status from the kind of the last record, and the first is
+        // always BEGIN.
         seq++;
         byte[] noFacts = FactCodec.encode(new byte[0], List.of());
         records =

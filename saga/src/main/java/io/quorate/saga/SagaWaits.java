@@ -11,7 +11,9 @@ import java.util.Optional;
 /** Starts and completes the steps that call no participant: timers, signals and list ends. */
 final class SagaWaits<I> {
 
-  /** Starts the stored reason for parking a wait that continues when its signal is delivered. */
+  /**
+   * The prefix of the stored reason for parking a step whose signal cannot be decoded. Such a step continues automatically once a release that can decode the signal delivers it.
+   */
   static final String UNREADABLE_SIGNAL = "waiting for a release that can read the signal: ";
 
   private static final String NO_END_TIME = "the end of the wait cannot be computed: ";
@@ -94,8 +96,8 @@ final class SagaWaits<I> {
     SagaState<I> state = builder.state();
     String name = state.currentName(request.step());
     Instant until = state.ledger().ended() == null ? state.ledger().flow(name).until() : null;
-    // Once its time has come, the timeout or a late sender may have closed the signal's slot for
-    // good.
+    // An expired wait for a signal cannot be extended, because its timeout may already be stored
+    // permanently in the signal's write-once slot.
     if (until == null
         || (state.definitionOf(name).role() == StepRole.AWAIT && !until.isAfter(builder.now()))) {
       throw new RequestRefusedException(
@@ -124,14 +126,14 @@ final class SagaWaits<I> {
 
   /** Applies the result of {@link SignalPort#closeSlot}. */
   void onProbed(Step<I, ?> step, Verdict verdict) {
-    builder.forget(step.name());
+    builder.stopAwaitingCall(step.name());
     if (!builder.state().ledger().forward()) {
       return;
     }
     switch (verdict) {
       case Verdict.Ok(byte[] request) -> {
         try {
-          new SagaRequests<>(builder, plan, true).take(request);
+          new SagaRequests<>(builder, plan, true).apply(request);
         } catch (RequestRefusedException undecodable) {
           builder.park(step.name(), Phase.TRY, 0, UNREADABLE_SIGNAL + undecodable.getMessage());
         }
@@ -142,7 +144,7 @@ final class SagaWaits<I> {
   }
 
   private void complete(String step, byte[] result) {
-    builder.forget(step);
+    builder.stopAwaitingCall(step);
     builder.note(new SagaFact.Done(step, result));
   }
 

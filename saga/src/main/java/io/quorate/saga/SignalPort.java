@@ -10,11 +10,13 @@ interface SignalPort {
 
   String TIMED_OUT = "the wait has timed out";
 
-  /** Returns whether a signal can be committed before its saga receives it. */
+  /**
+   * Returns whether signals are first committed to write-once slots in the database, and delivered to their saga later; see {@link Signals}.
+   */
   boolean hasSlots();
 
   /**
-   * Ends a wait. Returns {@code Ok} with the signal that filled its slot first, or else {@code No}.
+   * Tries to record a wait's timeout in its slot. Returns {@code Ok} with the signal if one was stored first, and {@code No} if the timeout stands.
    */
   Verdict closeSlot(TxId tx, SagaLedger ledger, String step);
 

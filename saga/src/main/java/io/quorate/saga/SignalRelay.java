@@ -14,8 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers the stored signals that their senders did not: those of local transactions, of standbys
- * and of crashed processes. One query per poll serves all sagas.
+ * Polls the database for stored signals and replies, and delivers them to their sagas. This covers senders that cannot deliver their own: local transactions, standbys and crashed processes. One query per poll serves all sagas.
  */
 final class SignalRelay implements AutoCloseable {
 
@@ -27,7 +26,7 @@ final class SignalRelay implements AutoCloseable {
   private static final int DELIVERIES_MAX = 64;
 
   /**
-   * A saga that no replica can run responds only with a timeout, and must not hold up the others.
+   * How long a delivery counts toward {@link #DELIVERIES_MAX}. A delivery to a saga that no replica can run ends only with a timeout, and must not hold up the others until then.
    */
   private static final long SLOT_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
@@ -88,7 +87,9 @@ final class SignalRelay implements AutoCloseable {
     return interval;
   }
 
-  /** Taking messages costs a commit, so a backlog is taken in at least half-full batches. */
+  /**
+   * Returns whether at least half a batch of deliveries can start. Fetching messages costs a commit, so smaller batches would be inefficient.
+   */
   private boolean hasCapacity() {
     return slots.size() <= DELIVERIES_MAX / 2;
   }
@@ -110,7 +111,7 @@ final class SignalRelay implements AutoCloseable {
   }
 
   /**
-   * Once many deliveries get no response, a saga that this release cannot run is left to others.
+   * Returns whether to attempt a delivery. While many deliveries are stalled, messages for sagas that this release cannot run are left to other replicas.
    */
   private boolean isWorthTrying(SignalStore.Entry entry) {
     return inProgress.size() - slots.size() < DELIVERIES_MAX

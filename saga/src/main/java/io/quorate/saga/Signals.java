@@ -105,7 +105,8 @@ final class Signals implements SignalPort {
     byte[] request = target.requireWon(store.putIfAbsent(tx, target.slot(), offer, relayAfter));
     if (deliversHere
         && scheduler.join(deliverStored(new SignalStore.Entry(tx, target.slot(), request)))) {
-      // Only the records may refuse a stored signal: they show whether a rollback came first.
+      // The saga no longer needed the signal. Report a refusal only if its records show that it
+      // began to roll back without having received the signal.
       ledgerOf(log.read(tx))
           .filter(ledger -> !ledger.forward())
           .ifPresent(target::requireRecordedIn);
@@ -132,7 +133,9 @@ final class Signals implements SignalPort {
     }
   }
 
-  /** The table of slots is optional for a coordinator whose definitions await nothing. */
+  /**
+   * Returns whether the saga's other slots must be searched for a duplicate of the signal. They are not if no definition has an {@code await} step, because the signal table may not exist then.
+   */
   private boolean needsSlots(AddressedSignal target) {
     return store != null
         && target.mayBeInAnotherSlot()
@@ -162,7 +165,8 @@ final class Signals implements SignalPort {
       try {
         return deliverIfKnown(tx, request);
       } catch (RequestRefusedException refused) {
-        // Otherwise the owner could not decode it, even if the saga has ended since.
+        // If the request step exists, the refusal means that the owner could not decode the reply.
+        // It is then stored below for another release, even if the saga has ended since.
         if (store == null || lacksRequestStep(log.read(tx), name)) {
           throw refused;
         }
@@ -176,7 +180,8 @@ final class Signals implements SignalPort {
     if (history.isEmpty()) {
       return false;
     }
-    // The relay may deliver it twice, so it must name an attempt.
+    // Bind the reply to the current attempt if it names none. The relay may deliver it twice, and
+    // the duplicate must not use up another attempt.
     int named =
         attempt != SagaRequests.ANY_ATTEMPT
             ? attempt
@@ -198,7 +203,9 @@ final class Signals implements SignalPort {
         .orElse(KeyNamespace.NONE);
   }
 
-  /** A request for a saga that no replica can run would block its caller until it times out. */
+  /**
+   * Returns whether a reply should be stored for other replicas, because this release cannot run its saga. Delivering it directly would block the caller until a timeout if no replica can.
+   */
   private boolean isLeftToOthers(TxId tx, String step) {
     List<LogRecord> history = log.read(tx);
     return lacksDefinition(history) && !lacksRequestStep(history, step);
@@ -249,7 +256,8 @@ final class Signals implements SignalPort {
         .handleAsync((standing, failure) -> settle(entry, failure), scheduler::execute)
         .exceptionally(
             failure -> {
-              // The runtime logs an outage and a saga that it cannot load.
+              // Debug level is enough, because the runtime already logs outages and unloadable
+              // sagas.
               SignalRelay.LOG.debug("signal will be delivered again tx={}", entry.tx(), failure);
               return false;
             });

@@ -408,7 +408,7 @@ public final class Step<I, R> {
     return policy.condition == null || policy.condition.test(context, input);
   }
 
-  /** Gives a wait the kind of its position; other steps keep theirs. */
+  /** Sets a wait's kind: compensatable before the point of no return, retriable after it. */
   Step<I, R> positioned(StepKind position) {
     return workRole().hasEffect() || position == kind
         ? this

@@ -88,7 +88,7 @@ record StepState(
   }
 
   /** Returns whether the step is waiting for an operator's decision. */
-  boolean needsPerson() {
+  boolean needsOperator() {
     return status == Status.PARKED || status == Status.PARKED_UNDO || status == Status.CONFLICT;
   }
 
@@ -96,7 +96,7 @@ record StepState(
    * Returns whether the action has been or may have been called, and was not refused or
    * compensated.
    */
-  boolean wasAskedForward() {
+  boolean mayHaveTakenEffect() {
     return switch (status) {
       case IDLE -> mayHaveRun;
       case DONE, DOUBTFUL, PARKED, CONFLICT -> true;

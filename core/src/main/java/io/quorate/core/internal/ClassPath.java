@@ -39,7 +39,9 @@ public record ClassPath(@Nullable ClassLoader loader) {
     try {
       return Arrays.stream(type.getMethods()).anyMatch(each -> each.getName().equals(method));
     } catch (LinkageError unknown) {
-      return true; // Another method names a class of an optional dependency.
+      // The methods cannot be listed, because one of them refers to a class of an absent optional
+      // dependency. Assume that the method exists.
+      return true;
     }
   }
 

@@ -101,7 +101,9 @@ public final class BranchAutoConfiguration {
     };
   }
 
-  /** The clock of {@link TestSagas} is in the past, so a cleanup would make its sagas too old. */
+  /**
+   * Creates the runners of {@link Branch} methods. Barrier cleanup is disabled with {@link TestSagas}, whose clock is in the past: after a cleanup, the barrier would reject its sagas as too old.
+   */
   @Bean
   @Lazy
   @DependsOnDatabaseInitialization

@@ -20,7 +20,8 @@ record ConsoleHandler(TxConsole console, String path) implements HttpRequestHand
     String uri = request.getRequestURI();
     int start = uri.indexOf(path, request.getContextPath().length());
     if (start < 0) {
-      // The path is encoded differently, so a security rule may have missed it.
+      // Reject a request that encodes the console's path differently, because it may have bypassed
+      // a security rule for that path.
       response.sendError(404);
       return;
     }

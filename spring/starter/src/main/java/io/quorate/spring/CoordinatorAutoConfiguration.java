@@ -108,7 +108,9 @@ public final class CoordinatorAutoConfiguration {
     return metered == null ? opened : metered.watch(opened);
   }
 
-  /** Silent if the application traces with a {@link TxTelemetry} bean instead. */
+  /**
+   * Creates the Micrometer observations, which are disabled if the application has a {@link TxTelemetry} bean.
+   */
   @Bean
   TxObservations quorateTxObservations(
       ObjectProvider<ObservationRegistry> registry, ObjectProvider<TxTelemetry> telemetry) {
@@ -124,7 +126,9 @@ public final class CoordinatorAutoConfiguration {
     return StrictBinding.validated("quorate.coordinator", properties.coordinator()::toConfig);
   }
 
-  /** Adds the observer and listener beans to a config, and delays the start until the context's. */
+  /**
+   * Adds the observer and listener beans to a configuration, and defers the coordinator's start until the application context starts.
+   */
   record Wiring(
       RuntimeConfig base,
       ObjectProvider<TxObserver> observers,

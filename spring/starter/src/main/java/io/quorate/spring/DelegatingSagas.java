@@ -54,10 +54,14 @@ abstract class DelegatingSagas implements Sagas {
                                     .toList())));
   }
 
-  /** Looked up on each call, so that the beans of steps can depend on this one. */
+  /**
+   * Returns the coordinator. It is resolved lazily, so that beans used by steps can inject {@link Sagas} without a circular dependency.
+   */
   abstract SagaCoordinator coordinator();
 
-  /** Checks that the caller can wait for a saga without blocking it. */
+  /**
+   * Rejects a wait that could deadlock with the saga, and releases the caller's open-in-view connection.
+   */
   void prepareToWait(String id) {
     if (sources.isInTransaction()) {
       throw new IllegalStateException(

@@ -25,8 +25,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * {@link Sagas} on {@link TestSagas}. A start or a signal is checked within its transaction, and
- * the saga has run as far as it can when that has committed.
+ * Implements {@link Sagas} for tests, on {@link TestSagas}. A start or signal is validated immediately and applied when the caller's transaction commits. By the time the commit returns, the saga has ended or is waiting.
  */
 final class InMemorySagas extends DelegatingSagas {
   private final Supplier<TestSagas> sagas;
@@ -115,12 +114,16 @@ final class InMemorySagas extends DelegatingSagas {
     await(CompletableFuture.runAsync(change.commit(), Thread::startVirtualThread));
   }
 
-  /** As in production, steps see neither the caller's transaction nor its request. */
+  /**
+   * Runs an operation on another thread and waits for it, so that steps see neither the caller's transaction nor its HTTP request, as in production.
+   */
   static <T> T detached(Supplier<T> operation) {
     return await(CompletableFuture.supplyAsync(operation, Thread::startVirtualThread));
   }
 
-  /** A change that shares the fate of its transaction, and of the savepoints set before it. */
+  /**
+   * Applies a change when its transaction commits, and discards it on a rollback of the transaction or to an earlier savepoint.
+   */
   private static final class Joined implements TransactionSynchronization {
     private final UncommittedChange change;
     private final Runnable onRollback;
@@ -158,7 +161,9 @@ final class InMemorySagas extends DelegatingSagas {
       }
     }
 
-    /** The application's callbacks must find the change, and cannot prevent it by throwing. */
+    /**
+     * Runs first, so that the application's callbacks see the change and cannot prevent it by throwing.
+     */
     @Override
     public int getOrder() {
       return HIGHEST_PRECEDENCE;

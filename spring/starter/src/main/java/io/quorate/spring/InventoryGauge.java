@@ -78,8 +78,8 @@ final class InventoryGauge implements SmartLifecycle {
 
   private Map<Tags, Long> count(Operator operator) {
     Map<Tags, Long> found = new HashMap<>();
-    // The zeros show that this instance can run a version, even if another one counts its sagas
-    // first.
+    // Report zero for each registered version without sagas. Monitoring then sees that this
+    // instance can run the version, even if another instance counts its sagas first.
     registered.stream()
         .filter(operator::canRun)
         .forEach(id -> found.put(tags(id.name(), id.version(), true), 0L));

@@ -44,7 +44,9 @@ final class MicrometerInstruments {
     return Tags.of(tags);
   }
 
-  /** Prometheus requires the same tag keys on all meters of one name. */
+  /**
+   * Converts attributes to tags, with a default error type. Prometheus requires the same tag keys on all meters of one name.
+   */
   private static Tags tagsWithError(Attributes attributes) {
     return Tags.of(TxAttributes.ERROR_TYPE.getKey(), "none").and(tags(attributes));
   }

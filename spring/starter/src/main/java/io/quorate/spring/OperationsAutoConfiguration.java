@@ -45,7 +45,9 @@ public final class OperationsAutoConfiguration {
   /** Creates the auto-configuration. Spring Boot calls this; applications need not. */
   public OperationsAutoConfiguration() {}
 
-  /** Wrapped, because a bean of type {@code OpenTelemetry} would replace the application's. */
+  /**
+   * Holds the Micrometer adapter. As a bean of type {@code OpenTelemetry}, the adapter itself would replace the application's.
+   */
   record Bridge(MicrometerTelemetry telemetry) implements AutoCloseable {
     @Override
     public void close() {

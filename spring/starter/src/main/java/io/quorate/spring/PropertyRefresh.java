@@ -11,7 +11,9 @@ import org.springframework.context.event.SmartApplicationListener;
 record PropertyRefresh(String prefix, Runnable refresh) implements SmartApplicationListener {
   private static final Logger LOG = LoggerFactory.getLogger(PropertyRefresh.class);
 
-  /** By name, because both libraries are optional. */
+  /**
+   * The events that trigger a refresh. They are matched by name, because both libraries are optional.
+   */
   private static final Set<String> EVENTS =
       Set.of(
           "io.quorate.registry.spring.ConfigurationChangedEvent",

@@ -5,8 +5,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes calls within a step that are not its effect, such as fetching a token. They carry no step
- * headers, follow redirects, and their responses decide nothing. They run again with each attempt.
+ * Makes auxiliary HTTP calls within a step, such as fetching a token. Unlike the call to the
+ * participant, they carry no step headers, follow redirects, and their responses are not converted
+ * to verdicts. They run again with each attempt.
  *
  * <pre>{@code
  * String token = SideCalls.get(() -> http.post().uri("/token").retrieve().body(String.class));

@@ -17,7 +17,9 @@ import org.springframework.context.annotation.Bean;
 /** The beans of {@link AutoConfigureSagas}. */
 @EnableConfigurationProperties(QuorateProperties.class)
 final class TestSagasConfiguration {
-  /** A coordinator needs a definition, which a service that is only a participant does not have. */
+  /**
+   * A placeholder for applications that define no saga, because a coordinator needs at least one definition.
+   */
   private static final SagaDefinition<String> NO_SAGA =
       SagaDefinition.named("none", 1, String.class)
           .then(Step.on(String.class).pivot("none", (call, input) -> {}))
@@ -34,7 +36,8 @@ final class TestSagasConfiguration {
       QuorateProperties properties,
       ObjectProvider<CoordinatorLifecycle> lifecycle) {
     SagaDefinitions definitions = new SagaDefinitions(all, properties);
-    // A slice has no coordinators, and may contain only some of the sagas.
+    // Validate the saga names in the properties only in a full application context. A test slice,
+    // which has no CoordinatorLifecycle, may contain only some of the sagas.
     lifecycle.ifAvailable(wholeApplication -> definitions.requireKnownNames());
     return definitions;
   }

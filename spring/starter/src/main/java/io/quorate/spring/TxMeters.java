@@ -14,8 +14,7 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 
 /**
- * The metrics of {@link TxTelemetry}, without its trace context, which is that of {@link
- * TxObservations}.
+ * Reports only the metrics of {@link TxTelemetry}. Tracing is left to {@link TxObservations}.
  */
 final class TxMeters implements TxObserver {
   private final TxTelemetry telemetry;

@@ -143,7 +143,8 @@ final class TxObservations implements CallScope, HandoverObserver {
             .lowCardinalityKeyValue(TxAttributes.PHASE.getKey(), phase)
             .highCardinalityKeyValue(TxAttributes.BRANCH.getKey(), ref.branch())
             .highCardinalityKeyValue(TxAttributes.ID.getKey(), ref.tx().value());
-    // A tracer prefers the thread's current span to the parent that is given.
+    // Start the call within the transaction's scope, because tracers prefer the thread's current
+    // span to an explicit parent.
     parent.transaction().scoped(() -> parent.calls().put(ref, call.start()));
   }
 
@@ -179,7 +180,8 @@ final class TxObservations implements CallScope, HandoverObserver {
     if (current == null) {
       return () -> NOTHING;
     }
-    // The log stores the OpenTelemetry context, which other tracers do not set.
+    // Propagate the OpenTelemetry context too. The log stores that context, and other tracers do
+    // not set it when an observation's scope opens.
     Context trace = Context.current();
     return () -> {
       Observation.Scope observed = current.openScope();

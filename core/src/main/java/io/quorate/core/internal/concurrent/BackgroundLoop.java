@@ -111,7 +111,8 @@ public final class BackgroundLoop implements AutoCloseable {
         handler.onFailure(failure, isFirst);
       }
     } catch (Throwable unreported) {
-      // Most likely out of memory. The next failure counts as the first, so it is logged instead.
+      // The handler itself failed, most likely for lack of memory. Treat the next failure as the
+      // first one, so that the handler gets another chance to log it.
       isFailing = false;
     }
   }

@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Pages through the due transactions that no coordinator owns, with their definitions. */
 public interface DueScan {
-  /** A place in the order of due times, in seconds, and then IDs. */
+  /**
+   * A pagination cursor. Transactions are ordered by due time, in epoch seconds, and then by ID.
+   */
   record Position(BigDecimal due, String tx) implements Comparable<Position> {
     /** Precedes every transaction. */
     public static final Position FIRST = of(Instant.MIN, "");
@@ -27,8 +29,7 @@ public interface DueScan {
   }
 
   /**
-   * Some due transactions.
-   *
+   * One page of due transactions.
    * @param end the position of the last row that was read; {@code null} if no more follow
    */
   record Page(SortedMap<Position, Membership.Candidate> due, @Nullable Position end) {}

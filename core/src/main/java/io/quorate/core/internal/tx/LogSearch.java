@@ -21,10 +21,14 @@ public interface LogSearch {
   /** Returns the number of transactions in each status that occurs. */
   Map<TxHead.Status, Long> countByStatus();
 
-  /** Reports each unfinished transaction as a usage of one, unless its first record is corrupt. */
+  /**
+   * Passes each unfinished transaction to the action, as a {@link VersionUsage} with a count of one. Transactions whose first record is corrupt are skipped.
+   */
   void forEachUnfinished(Consumer<VersionUsage> action);
 
-  /** Returns the scan for the coordinator that holds the whole log; only a database has one. */
+  /**
+   * Returns a paged scan of due transactions for a coordinator that holds the log exclusively, or empty if the log is not stored in a database.
+   */
   default Optional<DueScan> dueScan(Epoch holder) {
     return Optional.empty();
   }

@@ -31,8 +31,7 @@ public interface Membership {
   Epoch epoch();
 
   /**
-   * Returns the largest fencing token seen in this group. A new transaction uses it, because a
-   * barrier may remember the token of a purged transaction with the same ID.
+   * Returns the largest fencing token seen in this group, under which new transactions begin. A participant's barrier may still store the token of a purged transaction with the same ID, and would reject calls with a lower one.
    */
   Epoch newestEpoch();
 
@@ -43,7 +42,9 @@ public interface Membership {
    */
   Poll poll(Filter filter) throws FencedException;
 
-  /** Returns the scan for more due transactions than a poll returns. */
+  /**
+   * Returns a paged scan of due transactions, for backlogs that exceed the limit of a poll.
+   */
   DueScan dueScan();
 
   /** Returns those of these transactions that are unfinished and belong to no other member. */
@@ -100,10 +101,9 @@ public interface Membership {
   record Peer(long number, String owner, Duration lease, long renewals) {}
 
   /**
-   * A transaction as a poll saw it.
-   *
+   * A transaction that this member may try to claim, as it was when the log was polled.
    * @param protocol its {@link CurrentVersion}, or {@code null} if its first record is damaged
-   * @param holder the stored owner, which a claim compares
+   * @param holder the number of the stored owner; a claim fails if it has changed since
    */
   record Candidate(
       TxId tx, @Nullable ProtocolId protocol, long holder, long token, boolean hasEnded) {}

@@ -89,7 +89,9 @@ public final class RewindDetector {
   private final AtomicReference<Baseline> baseline =
       new AtomicReference<>(new Baseline(new Reading("", "", 0, 0, ""), 0));
 
-  /** Kept until the repair has succeeded, because the counter may catch up in the meantime. */
+  /**
+   * Describes a detected rewind, or is {@code null} if there is none. It is kept until the repair has succeeded, because the log's counter may catch up in the meantime and hide the rewind.
+   */
   private volatile @Nullable String evidence;
 
   /**
@@ -217,7 +219,8 @@ public final class RewindDetector {
     long nowNanos = ticker.nanos();
     for (int i = 0; i < RECENT_APPENDS; i++) {
       Append append = recent.get(i);
-      // Half of the retention leaves a margin for the duration of the query and for clock skew.
+      // Verify only appends that are too recent to have been purged. Using half of the retention
+      // leaves a margin for the duration of the query and for clock skew.
       if (append != null
           && nowNanos - append.nanos() < retentionNanos / 2
           && filter.test(append.tx())) {

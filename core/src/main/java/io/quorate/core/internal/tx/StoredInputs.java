@@ -8,8 +8,7 @@ public final class StoredInputs {
   private StoredInputs() {}
 
   /**
-   * Whether a start repeats the stored one. If a release has made the stored input unreadable, the
-   * id alone decides, so that a client that retries still gets the outcome.
+   * Returns whether a start has the same input as the stored transaction with its ID. If the application can no longer decode the stored input, the inputs are assumed to match, so that a client that retries still gets the outcome.
    */
   public static boolean isRepeated(Codec<?> codec, byte[] stored, byte[] input) {
     if (codec.isSame(stored, input)) {

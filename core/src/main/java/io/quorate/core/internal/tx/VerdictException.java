@@ -3,7 +3,9 @@ package io.quorate.core.internal.tx;
 import io.quorate.core.tx.Verdict;
 import org.jspecify.annotations.Nullable;
 
-/** Carries a verdict from an interceptor through application code that returns none. */
+/**
+ * Carries a participant's verdict from a client interceptor to the coordinator. It is an exception because it has to pass through application code that does not return a {@link Verdict}.
+ */
 public final class VerdictException extends RuntimeException {
   private static final long serialVersionUID = 1;
   private static final int CAUSES_MAX = 10;

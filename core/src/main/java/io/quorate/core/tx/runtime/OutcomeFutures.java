@@ -118,7 +118,7 @@ public final class OutcomeFutures {
     private static final long serialVersionUID = 1;
 
     @Override
-    @SuppressWarnings("UnsynchronizedOverridesSynchronized") // Changes nothing.
+    @SuppressWarnings("UnsynchronizedOverridesSynchronized") // Accesses no state.
     public Throwable fillInStackTrace() {
       return this;
     }

@@ -114,9 +114,8 @@ public final class TransactionRuntime implements AutoCloseable {
   }
 
   /**
-   * Continues a transaction on the calling thread, like {@link #startHere}. The transaction began
-   * at {@code at}, with a record from {@link TransactionProtocol#enlist} that is already in the
-   * log.
+   * Continues a transaction whose first record the caller has already written, and calls its participants inline on the calling thread ("here"), like {@link #startHere}. The record must come from {@link TransactionProtocol#enlist}.
+   * @param at the start time with which that record was created
    */
   public CompletableFuture<Outcome<byte[]>> goOnHere(
       ProtocolId id, TxId tx, byte[] input, Instant at) {

@@ -25,7 +25,8 @@ public record LogPool(DataSource dataSource, Runnable onClose) implements AutoCl
         application instanceof LazyConnectionDataSourceProxy lazy
             ? requireNonNull(lazy.getTargetDataSource())
             : application;
-    // A subclass or another wrapper may prepare each connection in a way that a copy would skip.
+    // Copy only a plain HikariDataSource. A subclass or wrapper may prepare each connection in a
+    // way that a copy would skip.
     if (size > 0 && pool.getClass().getName().equals("com.zaxxer.hikari.HikariDataSource")) {
       return HikariCopy.open(application, pool, size);
     }

@@ -24,12 +24,16 @@ public final class SingleUse {
     return !SAFE.contains(httpMethod);
   }
 
-  /** Notes a request, with or without a key, and returns whether an earlier one was a change. */
+  /**
+   * Records an HTTP request, and returns whether this attempt has made a modifying request before it.
+   */
   public boolean followsChange(String httpMethod) {
     return isChange(httpMethod) ? hasChanged.getAndSet(true) : hasChanged.get();
   }
 
-  /** Returns the changes of one attempt. */
+  /**
+   * Returns the tracker of a step's current attempt, and creates it on first use.
+   */
   public static SingleUse of(CurrentCall step) {
     return (SingleUse) step.attach(new SingleUse());
   }

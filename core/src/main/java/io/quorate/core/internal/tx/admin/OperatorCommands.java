@@ -51,7 +51,9 @@ public final class OperatorCommands {
     this.scheduler = scheduler;
   }
 
-  /** A standby rejects queries like commands, so that a load balancer sends both elsewhere. */
+  /**
+   * Returns the log, or throws if this instance is a standby. A standby rejects queries as well as commands, so that a load balancer routes both to the active instance.
+   */
   private TransactionLog log() {
     requireNonNull(engine.get());
     return log;
@@ -103,7 +105,7 @@ public final class OperatorCommands {
     try {
       return engine.get().views().reader(history).decisions(history);
     } catch (UnreadableHistoryException unreadable) {
-      // The standing says that its records cannot be read; the decisions cannot be read either.
+      // Show no decisions. The rest of the view already reports that the records are unreadable.
       return List.of();
     }
   }
@@ -162,7 +164,7 @@ public final class OperatorCommands {
       for (TxHead head : page) {
         for (ParkedBranch each : parkedBranches(head)) {
           if (filter.test(each)
-              && fits(each.tx(), new Resolution(each.branch(), action, by, why))) {
+              && tryResolve(each.tx(), new Resolution(each.branch(), action, by, why))) {
             resolved++;
           }
         }
@@ -189,11 +191,11 @@ public final class OperatorCommands {
         .toList();
   }
 
-  private boolean fits(TxId tx, Resolution resolution) {
+  private boolean tryResolve(TxId tx, Resolution resolution) {
     try {
       resolve(tx, resolution);
       return true;
-    } catch (ResolutionRefusedException doesNotFit) {
+    } catch (ResolutionRefusedException notApplicable) {
       return false;
     }
   }
@@ -228,7 +230,7 @@ public final class OperatorCommands {
         boolean isRetried = false;
         for (ParkedBranch each : parkedBranches(match.head())) {
           isRetried |=
-              fits(each.tx(), new Resolution(each.branch(), Resolution.Action.RETRY, by, why));
+              tryResolve(each.tx(), new Resolution(each.branch(), Resolution.Action.RETRY, by, why));
         }
         retried += isRetried ? 1 : 0;
       }

@@ -92,7 +92,7 @@ public final class Engine {
    */
   public CompletableFuture<Outcome<byte[]>> start(
       ProtocolId id, TxId tx, byte[] input, Runnable begun) {
-    return start(Start.of(protocols.require(id), tx, input, observers.here(), begun));
+    return start(Start.of(protocols.require(id), tx, input, observers.captureContext(), begun));
   }
 
   private CompletableFuture<Outcome<byte[]>> start(Start start) {
@@ -148,7 +148,7 @@ public final class Engine {
 
   /** Captures the observers' context on this thread. */
   public CallScope.Surroundings captureContext() {
-    return observers.here();
+    return observers.captureContext();
   }
 
   /** Returns how many more transactions fit into memory; negative above the limit. */

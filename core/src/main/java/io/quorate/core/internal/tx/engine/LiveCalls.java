@@ -145,7 +145,8 @@ final class LiveCalls<S> {
       if (!(verdict instanceof Verdict.Ok(byte[] result) && result.length > 0)) {
         throw rejected;
       }
-      // Logs have size limits of their own. Skipping the transaction would repeat the call forever.
+      // The result exceeds this log's own size limit. Report it to the protocol as unstorable,
+      // because quarantining and reloading the transaction would repeat the call forever.
       Verdict unstorable = new UnstorableResultException(rejected).toVerdict();
       live.step(new Input.Reply(call, unstorable, live.now()));
     }

@@ -62,7 +62,9 @@ public final class LiveTable {
 
   void remove(LiveTransaction<?> transaction) {
     loads.remove(
-        transaction.tx()); // First, so that no loader finds the ID free and its ticket valid.
+        // Invalidate the ticket before removing the transaction. In the opposite order, a loader
+        // could add a stale history between the two steps.
+        transaction.tx());
     transactions.remove(transaction.tx(), transaction);
   }
 

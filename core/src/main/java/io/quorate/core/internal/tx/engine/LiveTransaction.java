@@ -59,7 +59,9 @@ public final class LiveTransaction<S> {
       LiveTable table,
       Ownership ownership) {}
 
-  /** A wait of this length ends the transaction's span, because an open span cannot be exported. */
+  /**
+   * From this length on, a wait is reported to observers as a handover. That ends the transaction's tracing span, which cannot be exported while it is open.
+   */
   private static final Duration LONG_WAIT = Duration.ofMinutes(1);
 
   private final LogWriter writer;
@@ -76,16 +78,22 @@ public final class LiveTransaction<S> {
   /** The fencing token of this transaction's appends and calls. */
   private volatile Epoch epoch;
 
-  /** Kept because a {@code LAZY} first record may not be readable from the log yet. */
+  /**
+   * The first record, against which repeated starts are compared. It is cached because a {@code LAZY} record is written asynchronously and may not be readable from the log yet.
+   */
   private volatile @Nullable LogRecord firstRecord;
 
   private volatile @Nullable S state;
 
-  /** The latest state that is known to be durable, unlike one after {@code LAZY} records. */
+  /**
+   * The latest state that is known to be durable. It lags behind {@link #state} after {@code LAZY} appends, which a crash can lose.
+   */
   private volatile @Nullable S durableState;
 
-  /** Set before the callers' standing is remembered, so that no caller attaches after that. */
-  private volatile boolean isLeaving;
+  /**
+   * Whether eviction has begun. It is set before the status is saved for the waiting callers, so that a caller that arrives later does not wait on this instance.
+   */
+  private volatile boolean isEvicting;
 
   private volatile boolean evicted;
   private @Nullable Instant dueInLog;
@@ -178,10 +186,12 @@ public final class LiveTransaction<S> {
   }
 
   boolean isPending() {
-    return !isLeaving && standing().map(Standing::outcome).orElse(null) instanceof Outcome.Pending;
+    return !isEvicting && standing().map(Standing::outcome).orElse(null) instanceof Outcome.Pending;
   }
 
-  /** Keeps a durable decision for the callers, who are about to be released without an outcome. */
+  /**
+   * Saves the transaction's status for its waiting callers, if the decision to commit or roll back is durable. Callers that are released without an outcome then still learn the decision.
+   */
   void rememberDecision() {
     events.remember(
         tx,
@@ -274,7 +284,9 @@ public final class LiveTransaction<S> {
       if (timer != null) {
         evictIfWaitingInLog();
       } else if (isIdle()) {
-        evictIdle(); // It has ended, or only a request can continue it.
+        // No call or timer is pending: the transaction has ended, or waits for an external
+        // request.
+        evictIdle();
       }
     } catch (LogUnavailableException | IndeterminateException unavailable) {
       evict();
@@ -316,7 +328,7 @@ public final class LiveTransaction<S> {
     epoch = point.epoch();
     firstRecord = point.history().getFirst();
     state = null;
-    noteLast(point.history().getLast(), !point.afterCrash());
+    trackLastRecord(point.history().getLast(), !point.afterCrash());
     CallScope.Scope trace = events.enterTrace(protocol, point);
     try {
       commit(point.recovery(protocol, now()));
@@ -380,7 +392,7 @@ public final class LiveTransaction<S> {
       return;
     }
     if (!transition.records().isEmpty()) {
-      noteLast(transition.records().getLast(), true);
+      trackLastRecord(transition.records().getLast(), true);
       LogRecord first = transition.records().getFirst();
       if (first.seq() == 0) {
         firstRecord = first;
@@ -397,13 +409,14 @@ public final class LiveTransaction<S> {
         case Effect.Emit(TxEvent event) -> events.emit(event);
       }
     }
-    // Last, because the other effects determine whether the transaction can be evicted.
+    // Schedule the wake-up last. Doing so may evict an idle transaction, and the other effects
+    // determine whether it is idle.
     if (wakeAt != null) {
       scheduleWakeUp(wakeAt);
     }
   }
 
-  private void noteLast(LogRecord last, boolean isComplete) {
+  private void trackLastRecord(LogRecord last, boolean isComplete) {
     dueInLog = last.due();
     isUnfinished = last.kind() != LogRecord.Kind.END;
     isHistoryComplete = isComplete;
@@ -414,7 +427,9 @@ public final class LiveTransaction<S> {
     return isUnfinished;
   }
 
-  /** Returns false from a recovery after a crash until the next append. */
+  /**
+   * Returns whether the history is known to lack no {@code LAZY} records. This is false from a recovery after a crash until the next append.
+   */
   public boolean isHistoryComplete() {
     return isHistoryComplete;
   }
@@ -475,9 +490,11 @@ public final class LiveTransaction<S> {
     }
   }
 
-  /** Evicts a transaction that has ended or waits, and leaves its standing with its callers. */
+  /**
+   * Evicts a transaction that has ended or is waiting, after saving its status for waiting callers.
+   */
   private void evictIdle() {
-    isLeaving = true;
+    isEvicting = true;
     events.remember(tx, this::standing);
     remove();
   }

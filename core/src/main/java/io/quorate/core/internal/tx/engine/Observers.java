@@ -63,7 +63,7 @@ final class Observers {
   }
 
   /** Captures this thread's context with {@link CallScope#here()} of every observer. */
-  CallScope.Surroundings here() {
+  CallScope.Surroundings captureContext() {
     if (scopes.isEmpty()) {
       return NO_CONTEXT;
     }

@@ -37,13 +37,17 @@ public interface Ownership {
   /** Returns whether it is certain that the coordinator with this epoch can never write again. */
   boolean isFenced(long epoch);
 
-  /** Returns whether another kind of coordinator is responsible for this protocol. */
+  /**
+   * Returns whether this protocol belongs to another kind of coordinator on the same log, as a TCC transaction does for a saga coordinator.
+   */
   boolean isOfAnotherKind(ProtocolId id);
 
   /** Returns why this process skips a transaction, or {@code null} if it does not. */
   @Nullable String quarantineReason(TxId tx);
 
-  /** Sends a request to the transaction's owner, or returns false if {@link #load} applies. */
+  /**
+   * Forwards a request to the transaction's owner. Returns false if the caller should {@link #load} the transaction and deliver the request itself.
+   */
   default boolean forward(
       TxId tx, Function<Instant, Input> input, CompletableFuture<Standing> result) {
     return false;

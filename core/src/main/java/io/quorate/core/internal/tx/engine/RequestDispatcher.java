@@ -88,7 +88,9 @@ public final class RequestDispatcher {
     }
   }
 
-  /** Only the protocol can judge these inputs, even after the transaction has ended. */
+  /**
+   * Returns whether the protocol may reject this input. Such an input is delivered even if the transaction has ended, so that the caller receives the rejection.
+   */
   private static boolean canBeRefused(Input input) {
     return input instanceof Input.Resolve || input instanceof Input.Request;
   }

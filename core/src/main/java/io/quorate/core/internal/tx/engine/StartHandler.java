@@ -52,7 +52,8 @@ final class StartHandler {
       waiters.fail(start.tx(), start.caller(), stopped);
       return;
     }
-    // A record that was written outside the engine has the epoch that the engine publishes.
+    // If the caller has written the first record itself, it used the epoch from Engine.epoch(), so
+    // the transaction must continue under that epoch.
     Epoch token = start.writtenAt() == null ? ownership.epochForNew() : epoch;
     LiveTransaction<?> created =
         new LiveTransaction<>(collaborators, start.protocol(), start.tx(), token);
@@ -144,8 +145,9 @@ final class StartHandler {
 
   private void attach(Start start, LiveTransaction<?> live) {
     if (matchesFirstRecord(start, live)) {
-      // Needs no job, so repeated starts cannot fill the mailbox. The caller cannot miss the
-      // outcome, because a state is published before its outcome is reported.
+      // Register the caller without queuing a job, so that repeated starts cannot fill the
+      // mailbox. The caller cannot miss the outcome, because a state is published before its
+      // outcome is reported.
       events.addCaller(start.tx(), start.caller());
       if (live.isPending()) {
         return;

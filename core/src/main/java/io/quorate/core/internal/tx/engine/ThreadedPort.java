@@ -32,7 +32,9 @@ import org.slf4j.LoggerFactory;
 public final class ThreadedPort implements RuntimePort {
   private static final ThreadFactory INHERITING = Thread.ofVirtual().name("quorate-tx").factory();
 
-  /** With more concurrent tasks the carriers rarely sleep, and virtual threads are cheaper. */
+  /**
+   * The size of the platform thread pool. Further tasks run on virtual threads, which are cheaper under such load because their carrier threads rarely sleep.
+   */
   private static final int POOLED_THREADS_MAX = 8;
 
   private final ThreadFactory detached = DetachedThreads.of(Thread.ofVirtual());
@@ -118,7 +120,8 @@ public final class ThreadedPort implements RuntimePort {
     Ticker ticker = Ticker.system();
     long deadline = ticker.nanos() + timeout.toNanos();
     Duration left = timeout;
-    // A reply may be queued for a thread that is already draining, and may start the next call.
+    // Repeat until calls and mailboxes are both idle, because a job that is still in a mailbox may
+    // start another call.
     do {
       calls.awaitNone(left);
       draining.awaitNone(left);

@@ -73,7 +73,9 @@ public final class Views {
     return new Outcome.Pending<>(tx, Outcome.Direction.UNDECIDED, List.of());
   }
 
-  /** A state in memory as {@code Pending}, even if one of its branches waits for an operator. */
+  /**
+   * Converts an in-memory status to a {@code Pending} outcome, even if a branch is parked.
+   */
   static Outcome.Pending<byte[]> pending(Standing inMemory) {
     if (inMemory.outcome() instanceof Outcome.Pending<byte[]> pending) {
       return pending;
@@ -89,7 +91,9 @@ public final class Views {
     return new Outcome.Pending<>(inMemory.outcome().id(), inMemory.direction(), inFlight);
   }
 
-  /** Names the calls that are in flight now: LAZY records make the log lag behind them. */
+  /**
+   * Updates a pending outcome from the log with the calls that are in flight according to memory. The log can lag behind, because {@code LAZY} records are written asynchronously.
+   */
   static Outcome<byte[]> withCallsInFlight(Outcome<byte[]> durable, Optional<Standing> inMemory) {
     List<String> calls = inMemory.map(state -> pending(state).waitingFor()).orElse(List.of());
     return durable instanceof Outcome.Pending<byte[]> pending && !calls.isEmpty()

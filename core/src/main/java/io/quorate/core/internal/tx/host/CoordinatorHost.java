@@ -38,9 +38,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The part of a coordinator that lives until it is closed: its state, listeners, waiting callers
- * and operator. It runs transactions through a {@link Tenure}. A host that has joined or shares its
- * log replaces a fenced tenure, and is a standby while it has none. Thread-safe.
+ * The part of a coordinator that lives until it is closed: its state, listeners, waiting callers and operator API. It runs transactions through a {@link Tenure}, which is one period of holding the right to write to the log. A host created by {@link #join} or {@link #share} acquires a new tenure after it is fenced, and is a standby while it has none. Thread-safe.
  */
 public final class CoordinatorHost implements AutoCloseable {
   private static final Duration ACQUIRE_INTERVAL = Duration.ofMillis(250);
@@ -88,7 +86,7 @@ public final class CoordinatorHost implements AutoCloseable {
             epoch -> platform.newPort(epoch, config),
             health);
     acquirer =
-        new BackgroundLoop("quorate-standby", ACQUIRE_INTERVAL, this::keepTenure, this::onFailure);
+        new BackgroundLoop("quorate-standby", ACQUIRE_INTERVAL, this::ensureTenure, this::onFailure);
   }
 
   /** Waits until it holds the log alone. The host stops permanently if it is fenced. */
@@ -124,7 +122,7 @@ public final class CoordinatorHost implements AutoCloseable {
       Predicate<TxId> isPinned) {
     var host =
         new CoordinatorHost(log, protocols, config, new ReplicaAcquisition(log, isPinned), true);
-    Platform.of(config).whenReady(() -> host.scheduler.start(host.acquirer, host.keepTenure()));
+    Platform.of(config).whenReady(() -> host.scheduler.start(host.acquirer, host.ensureTenure()));
     host.watcher.start();
     return host;
   }
@@ -142,7 +140,7 @@ public final class CoordinatorHost implements AutoCloseable {
   }
 
   /** Replaces a missing or fenced tenure if the log allows it. */
-  private Duration keepTenure() {
+  private Duration ensureTenure() {
     Tenure current = tenure;
     if (current != null && current.isRunning()) {
       // Clears a failure that the previous tenure may have reported after this one began.
@@ -273,7 +271,9 @@ public final class CoordinatorHost implements AutoCloseable {
     return health.state();
   }
 
-  /** Ends a tenure, and with it a host that cannot replace it. */
+  /**
+   * Closes a tenure. A host that never reacquires the log is closed as well.
+   */
   public void end(Tenure ending) {
     if (reacquires) {
       ending.close();

@@ -14,8 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * The only source of a coordinator's state. It combines the reports of the parts, and notifies the
- * listeners of each change, once and in order. Thread-safe.
+ * Derives a coordinator's state from the successes and failures of its background tasks, and notifies the listeners of each change, once and in order. Thread-safe.
  */
 final class Health implements HealthReporter {
   static final String CLOSED = "the coordinator was closed";
@@ -81,7 +80,7 @@ final class Health implements HealthReporter {
   }
 
   private void stop(String why, Level level) {
-    if (become(new CoordinatorState(CoordinatorState.Status.STOPPED, why))) {
+    if (transitionTo(new CoordinatorState(CoordinatorState.Status.STOPPED, why))) {
       logger.atLevel(level).log("coordinator stopped epoch={} cause={}", epoch, why);
     }
   }
@@ -90,7 +89,7 @@ final class Health implements HealthReporter {
     lock.lock();
     try {
       failing.add(part);
-      return become(new CoordinatorState(CoordinatorState.Status.LOG_AWAY, why));
+      return transitionTo(new CoordinatorState(CoordinatorState.Status.LOG_AWAY, why));
     } finally {
       lock.unlock();
     }
@@ -100,7 +99,7 @@ final class Health implements HealthReporter {
     lock.lock();
     try {
       boolean hadFailed = failing.removeAll(parts);
-      if (failing.isEmpty() && become(RUNNING)) {
+      if (failing.isEmpty() && transitionTo(RUNNING)) {
         logger.info("log available again epoch={}", epoch);
       }
       return hadFailed;
@@ -110,7 +109,7 @@ final class Health implements HealthReporter {
   }
 
   /** Returns whether the status has changed. {@code STOPPED} is final. */
-  private boolean become(CoordinatorState next) {
+  private boolean transitionTo(CoordinatorState next) {
     lock.lock();
     try {
       if (state.status() == next.status() || state.status() == CoordinatorState.Status.STOPPED) {

@@ -85,7 +85,8 @@ final class OutcomeWatcher {
 
   private Duration runOnce() {
     long startNanos = scheduler.ticker().nanos();
-    // Later callers wait for the next round: their start may not have been validated yet.
+    // Complete only the callers that were registered before the log is read. The start of a later
+    // caller may not have been validated yet, so it waits for the next round.
     Map<TxId, List<OutcomeFuture>> callers = waiters.snapshot(isLocal.negate());
     seen.keySet().retainAll(callers.keySet());
     List<TxId> all = List.copyOf(callers.keySet());
@@ -94,11 +95,14 @@ final class OutcomeWatcher {
           .forEach(
               outcome -> waiters.completeEach(outcome, requireNonNull(callers.get(outcome.id()))));
     }
-    // However many callers wait, polling takes at most half of the time.
+    // Wait at least as long as this round took, so that polling uses at most half of the time
+    // however many callers there are.
     return Duration.ofNanos(Math.max(interval.toNanos(), scheduler.ticker().nanos() - startNanos));
   }
 
-  /** Returns the outcomes that end a wait. */
+  /**
+   * Reads a batch of transactions, and returns the outcomes of those whose callers can stop waiting.
+   */
   private List<Outcome<byte[]>> poll(List<TxId> batch) {
     Map<TxId, Integer> sequences;
     try {

@@ -38,9 +38,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The {@link Ownership} of an equal replica. Each turn releases evicted transactions, exchanges
- * requests, claims due work and removes dead members. It continues, without claiming, while the
- * engine drains.
+ * The {@link Ownership} of a replica that shares the log with other active replicas. Each iteration releases evicted transactions, exchanges requests with the other replicas, claims due transactions and removes dead members. While the engine drains, the loop continues but claims no due transactions.
  */
 final class ClaimLoop implements Ownership {
 
@@ -64,14 +62,13 @@ final class ClaimLoop implements Ownership {
   private final BackgroundLoop loop;
 
   /**
-   * Completing one of these futures runs an action of {@link #whileOwning} on the completing
-   * thread.
+   * The pending {@link #whileOwning} actions. Each is chained to its future, so the loop runs it on its own thread by completing that future.
    */
   private final Queue<Map.Entry<TxId, CompletableFuture<TxId>>> tasks =
       new ConcurrentLinkedQueue<>();
 
   /**
-   * When to look for stranded transactions: after a failure, and once per lease for late commits.
+   * When to look next for stranded transactions, which this replica owns in the log but does not have in memory. The check runs after each failure, and also once per lease, because a write that seemed to fail can still commit later.
    */
   private volatile long auditAtNanos;
 
@@ -137,7 +134,8 @@ final class ClaimLoop implements Ownership {
         auditAtNanos = ticker.nanos();
       }
     }
-    // Selected first, so that the evictions which preceded these requests are released in time.
+    // Select the requests before releasing. A transaction that was evicted before its request
+    // arrived is then released first, and can be claimed again for that request.
     RequestSender.Batch requests = sender.nextBatch();
     claims.respondAndRelease();
     claims.claimForRequests(requests.transactions(), requests::deliverTo);

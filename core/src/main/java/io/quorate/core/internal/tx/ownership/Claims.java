@@ -48,7 +48,9 @@ import org.slf4j.Logger;
  */
 final class Claims {
 
-  /** Keeps the result of a claim small enough to be sent without waiting for the client. */
+  /**
+   * The maximum number of transactions in a batch of claims. It keeps the result small enough for the database to send without waiting for the client to read.
+   */
   static final int BATCH_MAX = 256;
 
   private final TransactionLog log;
@@ -72,7 +74,9 @@ final class Claims {
   /** Quarantined transactions whose backoff has elapsed. */
   private final Set<TxId> retries = ConcurrentHashMap.newKeySet();
 
-  /** Pinned transactions to load again, which takes a claim from this member itself. */
+  /**
+   * Pinned transactions that must be loaded again. A pinned transaction depends on resources of this process and is not released on eviction, so this member claims it from itself.
+   */
   private final Map<TxId, Candidate> reclaims = new HashMap<>();
 
   /** The transactions that the previous search found owned but not in memory. */
@@ -123,7 +127,9 @@ final class Claims {
     return Math.clamp(engine.freeCapacity(), 0, Math.min(BATCH_MAX, slots.free()));
   }
 
-  /** Claims commit one after another, so a backlog is claimed in at least half-full batches. */
+  /**
+   * Wakes the claim loop if there is a backlog and at least half a batch fits into memory. Claims commit one after another, so smaller batches would lower the throughput.
+   */
   private void nudgeIfWorthwhile() {
     if (hasBacklog
         && !engine.isMemoryLow()
@@ -162,7 +168,9 @@ final class Claims {
     }
   }
 
-  /** Responds first, so that the next owner does not receive the same requests. */
+  /**
+   * Stores the pending responses, and then releases the evicted transactions. In this order, the next owner does not receive requests that were already applied.
+   */
   void respondAndRelease() {
     List<Held> evicted = List.copyOf(releases.values());
     receiver.write();
@@ -172,7 +180,8 @@ final class Claims {
       for (Held held : evicted) {
         releases.remove(held.tx(), held);
         if (!quarantine.contains(held.tx())) {
-          quarantine.forget(held.tx()); // It may end on another replica.
+          // Drop its failure count, because it may finish on another replica.
+          quarantine.forget(held.tx());
         }
       }
     }
@@ -186,7 +195,7 @@ final class Claims {
             .map(SetAsideTransaction::tx)
             .filter(tx -> !retried.contains(tx))
             .toList();
-    int limit = queues.isPaging() ? 0 : DueQueues.FEW;
+    int limit = queues.isPaging() ? 0 : DueQueues.PAGING_THRESHOLD;
     Membership.Poll poll = membership.poll(new Membership.Filter(limit, unknownProtocols, skipped));
     Map<TxId, Candidate> wanted = new LinkedHashMap<>();
     if (poll.due().size() < limit) {
@@ -280,7 +289,9 @@ final class Claims {
     return false;
   }
 
-  /** Returns false if the transaction has to be claimed first. */
+  /**
+   * Handles a request whose transaction has ended or belongs to this replica. Returns false if the transaction has to be claimed first.
+   */
   private boolean deliverWithoutClaim(Message message) {
     Candidate target = message.target();
     if (target.hasEnded()) {
@@ -341,7 +352,9 @@ final class Claims {
     }
   }
 
-  /** Replaces any instance with the same ID, which is a repeated start or has an older token. */
+  /**
+   * Adds a loaded transaction to memory and runs it. An existing instance with the same ID is evicted first; it comes from a repeated start or has an older fencing token.
+   */
   private void admit(LiveTransaction<?> loaded, Consumer<LiveTransaction<?>> onLoaded) {
     LiveTransaction<?> stale = table.putIfAbsent(loaded);
     if (stale == null) {

@@ -22,20 +22,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes due transactions from their definitions in turn, and the oldest first within a definition.
- * Not thread-safe.
- *
- * <p>A log orders its due transactions by time alone. Filtering a backlog by definition would read
- * all of it in every poll, so this class reads it once, in pages, and queues the first few
- * transactions of each definition. A queued entry is only a hint, which a claim or a load verifies.
- *
- * <p>A row can appear behind the pages that were read: a start is committed some time after it is
- * due, and a dead replica leaves overdue work. Each poll therefore rereads both ends of the order,
- * and one page of an endless sweep over all of it.
+ * Schedules due transactions fairly: round-robin across definitions, and oldest first within a definition. Not thread-safe.
+ * 
+ * <p>A log orders its due transactions by time alone. Filtering a backlog by definition would read all of it in every poll, so this class reads it once, in pages, and queues the oldest transactions of each definition. A queued entry is only a hint, which a claim or a load verifies.
+ * 
+ * <p>A row can appear in a range that was already read: a start is committed some time after it is due, and a dead replica leaves overdue work. Each poll therefore rereads the oldest and the newest rows, and one page of a sweep that cycles through the whole backlog.
  */
 final class DueQueues {
-  /** With fewer due transactions than this, the caller's own query finds them all. */
-  static final int FEW = 64;
+  /**
+   * The number of due transactions from which they are read in pages. Below it, the caller fetches all of them with one query.
+   */
+  static final int PAGING_THRESHOLD = 64;
 
   private static final int PAGE = 500;
   private static final int QUEUED_MAX = 1_000;
@@ -46,7 +43,9 @@ final class DueQueues {
   private static final class DefinitionQueue {
     final TreeMap<Position, Candidate> entries = new TreeMap<>();
 
-    /** The first row that may not have fitted; {@code null} if all have. */
+    /**
+     * The position from which to refill this queue after it was full and dropped rows; {@code null} if it has dropped none.
+     */
     @Nullable Position overflow;
   }
 
@@ -54,7 +53,9 @@ final class DueQueues {
   private final Duration interval;
   private final Predicate<Candidate> isWanted;
 
-  /** In the order of their next turns. Transactions with a corrupt first record share one queue. */
+  /**
+   * One queue per definition, in round-robin order. Transactions with a corrupt first record share one queue.
+   */
   private final LinkedHashMap<Optional<ProtocolId>, DefinitionQueue> queues = new LinkedHashMap<>();
 
   private boolean isPaging;
@@ -98,7 +99,7 @@ final class DueQueues {
     }
     if (isNudged && isPaging) {
       isNudged = false;
-      offer(scan.latest(now, FEW));
+      offer(scan.latest(now, PAGING_THRESHOLD));
     }
     if (unread != null) {
       unread = offer(scan.from(unread, now, PAGE));
@@ -114,7 +115,7 @@ final class DueQueues {
   }
 
   private void poll(DueScan scan, Instant now) throws FencedException {
-    DueScan.Page oldest = scan.from(Position.FIRST, now, FEW);
+    DueScan.Page oldest = scan.from(Position.FIRST, now, PAGING_THRESHOLD);
     if (oldest.end() == null) {
       replace(oldest.due().values());
       return;

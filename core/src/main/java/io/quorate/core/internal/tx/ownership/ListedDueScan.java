@@ -20,7 +20,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
 
-/** The scan of a log that can only list its most overdue transactions. Not thread-safe. */
+/**
+ * Implements {@link DueScan} for a log without paged queries, by caching a list of its most overdue transactions and paging through that list. Not thread-safe.
+ */
 final class ListedDueScan implements DueScan {
   /** Bounds the memory of the list. Later transactions move up as earlier ones finish. */
   private static final int LISTED_MAX = 100_000;
@@ -39,7 +41,8 @@ final class ListedDueScan implements DueScan {
   private long staleAtNanos;
 
   /**
-   * Creates a scan whose list is longer by the number of due transactions that its caller skips.
+   * Creates a scan.
+   * @param skipped returns how many due transactions the caller may ignore, for example because they are already running; the list is extended by that number
    */
   ListedDueScan(TransactionLog log, Epoch epoch, Ticker ticker, IntSupplier skipped) {
     this.log = log;

@@ -64,10 +64,11 @@ public final class RecoveryLoop implements Ownership {
   private volatile boolean awaitsCapacity;
 
   /**
-   * Whether to look for the transactions of a closed engine of this epoch, which the log does not
-   * report as due.
+   * Whether the next poll must look for orphaned transactions.
+   * 
+   * <p>Coordinators of one JVM that use the same log share an epoch. If one of them is closed and reopened while another keeps the epoch alive, the transactions that it left running still carry the current epoch. The log therefore does not report them as due, and they have to be found by listing all open transactions.
    */
-  private volatile boolean adopts;
+  private volatile boolean needsOrphanScan;
 
   RecoveryLoop(Tenure.Setup setup, Engine engine, RuntimePort port, SharedEpoch shared) {
     this.engine = engine;
@@ -82,26 +83,30 @@ public final class RecoveryLoop implements Ownership {
     slots = new RecoverySlots(port, config.recoveriesMax(), () -> {});
     loader = new TransactionLoader(log, engine, shared);
     logger = Loggers.recovery(port);
-    queues = new DueQueues(log::now, config.pollInterval(), due -> !isKnown(due.tx()));
+    queues = new DueQueues(log::now, config.pollInterval(), due -> !isTracked(due.tx()));
     loop =
         new BackgroundLoop(
             "quorate-recovery-" + epoch.number(),
             config.pollInterval(),
             this::runOnce,
             this::onFailure);
-    adopts = shared.hasServed(setup.protocols().families());
+    needsOrphanScan = shared.hasHadEngineFor(setup.protocols().families());
   }
 
   @Override
   public void start() {
+    // Retry all transactions that the engines of this epoch have quarantined, because this new
+    // engine may have the definitions that they lacked.
     for (Engine other : shared.members()) {
       for (SetAsideTransaction skipped : other.quarantine().list(null, Integer.MAX_VALUE)) {
         other.ownership().retryLater(skipped.tx());
       }
     }
-    if (adopts) {
-      // LAZY first records become visible later.
-      port.after(config.lease(), () -> adopts = true);
+    if (needsOrphanScan) {
+      // Scan for orphans a second time after one lease. The closed coordinator may have begun
+      // transactions with LAZY records, which are written asynchronously and can be missing from
+      // the first scan.
+      port.after(config.lease(), () -> needsOrphanScan = true);
     }
     scheduler.start(loop, Duration.ZERO);
   }
@@ -196,9 +201,9 @@ public final class RecoveryLoop implements Ownership {
 
   /** Resumes the transactions that are due; returns whether another poll would find more. */
   public boolean poll() throws FencedException {
-    if (adopts) {
-      adopt();
-      adopts = false;
+    if (needsOrphanScan) {
+      resumeOrphans();
+      needsOrphanScan = false;
     }
     int batch = config.recoveriesMax();
     List<TxId> retried = retries.stream().limit(batch).toList();
@@ -208,8 +213,8 @@ public final class RecoveryLoop implements Ownership {
       }
       retryIfScheduled(tx);
     }
-    List<TxHead> due = log.due(epoch, DueQueues.FEW);
-    if (due.size() < DueQueues.FEW) {
+    List<TxHead> due = log.due(epoch, DueQueues.PAGING_THRESHOLD);
+    if (due.size() < DueQueues.PAGING_THRESHOLD) {
       scan = null;
       queues.replace(List.of());
       resumeAll(due);
@@ -248,7 +253,10 @@ public final class RecoveryLoop implements Ownership {
                 .sum());
   }
 
-  private void adopt() throws FencedException {
+  /**
+   * Resumes the open transactions that have no due time and that no engine is tracking.
+   */
+  private void resumeOrphans() throws FencedException {
     Set<TxHead.Status> open = Set.of(TxHead.Status.OPEN);
     List<TxHead> page = log.list(open, null, PAGE_SIZE);
     while (!page.isEmpty()) {
@@ -257,7 +265,10 @@ public final class RecoveryLoop implements Ownership {
     }
   }
 
-  private boolean isKnown(TxId tx) {
+  /**
+   * Returns whether any engine of this epoch is running, has quarantined or will retry a transaction.
+   */
+  private boolean isTracked(TxId tx) {
     return shared.members().stream()
         .anyMatch(
             member ->
@@ -279,13 +290,15 @@ public final class RecoveryLoop implements Ownership {
 
   private void resumeAll(List<TxHead> due) throws FencedException {
     for (TxHead head : due) {
-      if (!isKnown(head.tx()) && awaitCapacity()) {
+      if (!isTracked(head.tx()) && awaitCapacity()) {
         resume(head.tx(), head);
       }
     }
   }
 
-  /** Loads a transaction, or skips it, so that its failure does not affect the next one. */
+  /**
+   * Loads and resumes a transaction. If that fails, the transaction is quarantined, so that the poll can continue with the next one.
+   */
   public void resume(TxId tx, @Nullable TxHead head) throws FencedException {
     Runnable release = slots.acquire();
     boolean isSlotHandedOver = false;

@@ -113,7 +113,9 @@ final class RequestReceiver {
     onResponse.run();
   }
 
-  /** Stores the responses, after the records that they report. */
+  /**
+   * Stores the pending responses. The log is flushed first, so that no response acknowledges a request whose records could still be lost.
+   */
   void write() {
     if (responses.isEmpty()) {
       return;

@@ -69,7 +69,7 @@ final class RequestSender {
     this.lifecycle = lifecycle;
     this.port = port;
     this.membership = membership;
-    // Long enough for an owner that drains, or that dies and is replaced.
+    // The timeout allows for an owner that shuts down gracefully, or that dies and is replaced.
     timeout = config.lease().multipliedBy(3).plus(config.closeWait());
   }
 
@@ -77,7 +77,8 @@ final class RequestSender {
     if (open.size() >= config.liveMax()) {
       throw new OverloadedException(head.tx(), config.liveMax());
     }
-    // Owners serve the requests of all senders in the order of these numbers.
+    // Derive the ID from the time. An owner processes requests in ID order, which then
+    // approximates the order in which all replicas sent them.
     long nowMicros = input.now().toEpochMilli() * 1_000;
     long id = lastId.updateAndGet(last -> Math.max(last + 1, nowMicros));
     open.put(
@@ -100,8 +101,7 @@ final class RequestSender {
   }
 
   /**
-   * Returns the oldest new requests. They stay new until {@link Batch#forwardRest}, in case the
-   * turn fails.
+   * Returns the oldest requests that have not been routed yet. They stay queued until they are delivered or forwarded, so none is lost if this iteration of the claim loop fails.
    */
   Batch nextBatch() {
     return new Batch(unrouted.stream().limit(Claims.BATCH_MAX).toList());
@@ -166,7 +166,8 @@ final class RequestSender {
                   return requireNonNull(standing);
                 }),
         () -> {
-          // It was not applied, and another release may be able to load the transaction.
+          // The transaction was evicted before it applied the request. Send the request through
+          // the inbox, because a replica that runs another release may be able to load it.
           unsent.add(id);
           nudge.run();
         });

@@ -24,8 +24,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An epoch, and the engines of this JVM that write under it: one for each family of protocols. The
- * last one that leaves releases the log. Thread-safe.
+ * An epoch (the fencing token of a log) that the coordinators of one JVM share. It has one engine for each kind of coordinator, or protocol family: saga, TCC or two-phase commit. The last engine to leave releases the log. Thread-safe.
  */
 public final class SharedEpoch {
   private final TransactionLog storage;
@@ -40,7 +39,9 @@ public final class SharedEpoch {
   private volatile Duration lease = Duration.ZERO;
   private volatile boolean isSuperseded;
 
-  /** The log is healthy, but another coordinator of this JVM runs the same kind on it. */
+  /**
+   * Thrown when this JVM already has a coordinator of the same protocol family on the log.
+   */
   public static final class InUseException extends IllegalStateException {
     private static final long serialVersionUID = 1;
 
@@ -69,7 +70,7 @@ public final class SharedEpoch {
       Tenure tenure = null;
       shared.joining.lock();
       try {
-        if (shared.admits(log, setup.protocols().families(), config)) {
+        if (shared.prepareEpoch(log, setup.protocols().families(), config)) {
           tenure = make.apply(shared);
           return tenure;
         }
@@ -118,7 +119,9 @@ public final class SharedEpoch {
         && EpochRegistry.open().anyMatch(each -> each.epoch.owner().equals(held.holder()));
   }
 
-  /** Returns whether coordinators of other kinds hold this very log object alone. */
+  /**
+   * Returns whether this log object is held exclusively by coordinators of this JVM, none of which runs one of the given families.
+   */
   public static boolean isHeldByOtherKinds(TransactionLog log, Set<String> families) {
     return EpochRegistry.open()
         .filter(each -> each.isOn(log.unwrapped()) && !each.members.isEmpty())
@@ -126,7 +129,7 @@ public final class SharedEpoch {
   }
 
   /** Acquires or renews the epoch for a joining engine. Returns false if a new epoch is needed. */
-  private boolean admits(TransactionLog log, Set<String> wanted, RuntimeConfig config)
+  private boolean prepareEpoch(TransactionLog log, Set<String> wanted, RuntimeConfig config)
       throws EpochHeldException {
     if (isSuperseded) {
       return false;
@@ -149,10 +152,12 @@ public final class SharedEpoch {
           "log: has an open coordinator for %s (expected: one of each kind; register all definitions with it, close it first, or use another log)"
               .formatted(wanted));
     }
-    return false; // A named owner takes over on purpose.
+    // An explicit owner name requests a takeover, so a new epoch must fence the running
+    // coordinator.
+    return false;
   }
 
-  @SuppressWarnings("ReferenceEquality") // A log is a resource, not a value.
+  @SuppressWarnings("ReferenceEquality") // Logs are compared by identity.
   boolean isOn(TransactionLog unwrapped) {
     return storage == unwrapped;
   }
@@ -175,7 +180,7 @@ public final class SharedEpoch {
   }
 
   /** Returns whether an earlier engine has run one of these families under this epoch. */
-  boolean hasServed(Set<String> wanted) {
+  boolean hasHadEngineFor(Set<String> wanted) {
     return !Collections.disjoint(families, wanted);
   }
 

@@ -69,7 +69,7 @@ public final class Tenure implements AutoCloseable {
       BiFunction<Engine, RuntimePort, Ownership> ownership) {
     this.setup = setup;
     this.shared = shared;
-    isEpochReused = shared.hasServed(setup.protocols().families());
+    isEpochReused = shared.hasHadEngineFor(setup.protocols().families());
     renewalInterval = shared.lease().dividedBy(RENEWALS_PER_LEASE);
     renewals =
         new BackgroundLoop(
@@ -156,7 +156,9 @@ public final class Tenure implements AutoCloseable {
     return isEpochReused;
   }
 
-  /** Closes the engine, and releases the log unless another kind still uses it. Idempotent. */
+  /**
+   * Closes the engine, and releases the log unless another coordinator of this JVM shares the epoch. Idempotent.
+   */
   @Override
   public void close() {
     engine.close();

@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Loads transactions from a log that this process owns into the engine that has their protocol. */
 final class TransactionLoader {
-  /** After a single crash, recovery costs no additional write. */
+  /**
+   * The number of epochs without progress after which a transaction is suspected of crashing the process, so that its calls are recorded before they are made. With a value of two, recovery after a single crash needs no such writes.
+   */
   private static final int SUSPECT_AFTER_EPOCHS = 2;
 
   private final LiveTable live;
@@ -116,7 +118,8 @@ final class TransactionLoader {
       return engine.views().reader(history);
     } catch (UnreadableHistoryException unreadable) {
       if (isOfAnotherKind(history.getFirst()) && shared.quarantineReason(tx) == null) {
-        // Logged only at the next attempt: the coordinator of that kind may be about to open.
+        // Quarantine the transaction without logging an error, because the coordinator for its
+        // protocol family may be about to open. The error is logged if the next attempt fails too.
         quarantine.put(tx, unreadable.getMessage() + " yet", false);
       } else {
         engine.events().onFailure(tx, unreadable);

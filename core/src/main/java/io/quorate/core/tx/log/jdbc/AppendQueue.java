@@ -129,9 +129,7 @@ final class AppendQueue {
   }
 
   /**
-   * Lends the session to a caller whose append is the only one waited for, which saves two thread
-   * switches. The caller must then commit the returned batch and call {@link #returnSession}.
-   *
+   * Lets the caller commit the batch on its own thread if no other caller is waiting, which saves two thread switches; otherwise wakes the writer. A caller that receives a batch has borrowed the {@link WriterSession}, and must commit the batch and call {@link #returnSession}.
    * @return {@code null} if another thread writes the append
    */
   @Nullable Batch takeOrWakeWriter(PendingAppend append, boolean canWrite) {
@@ -204,7 +202,9 @@ final class AppendQueue {
       session.onWriterIdle(lendsSession);
       while (true) {
         while (session.isLent()) {
-          wakeNanos = Database.nanos(); // In the past, so that returning the session signals.
+          // Set the wake-up time to now, so that returnSession finds it expired and signals this
+          // thread.
+          wakeNanos = Database.nanos();
           hasWork.awaitUninterruptibly();
         }
         Batch failed = session.takeUnfinished();

@@ -31,13 +31,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class AppendStatement {
 
-  /** An uncommitted BEGIN in an application's transaction must not stall the whole shard. */
+  /**
+   * The maximum wait for a row lock. It is short, so that a {@code BEGIN} record in an application's uncommitted transaction cannot stall the whole shard.
+   */
   static final String LOCK_TIMEOUT = "50ms";
 
-  /** Up to this many records are bound as scalars, which is cheaper. */
+  /**
+   * The maximum number of records that are bound as scalar parameters, which is cheaper than arrays.
+   */
   private static final int SCALAR_RECORDS_MAX = 4;
 
-  /** A single caller's batch often carries the LAZY end of its previous transaction. */
+  /**
+   * The maximum number of heads that are bound as scalar parameters. It is two because even a single caller's batch often includes the {@code LAZY} last record of its previous transaction.
+   */
   private static final int SCALAR_HEADS_MAX = 2;
 
   private static final List<String> HEAD_TYPES =
@@ -98,7 +104,9 @@ final class AppendStatement {
       select shard, tx, seq, status, coalesce(due::numeric, now), held, epoch, now, now
       """;
 
-  /** Scalar subqueries stay index lookups, whatever the planner estimates. */
+  /**
+   * Verifies and writes any number of heads. It uses scalar subqueries instead of a join, because those remain index lookups whatever the planner estimates.
+   */
   private static final String ANY_HEADS =
       """
       verified as materialized (
@@ -144,8 +152,7 @@ final class AppendStatement {
   private static final String ENDED = "array(select tx from heads where status = 2)";
 
   /**
-   * An ordered range selects the primary key. For an equality on a small table, the planner prefers
-   * the index by transaction, and that cached plan reads all locks of the shard for each name.
+   * Checks that no other transaction holds the requested semantic locks. Each name is looked up as an ordered range, which makes the planner use the primary key. For an equality on a small table, it prefers the index by transaction, and that cached plan reads all locks of the shard for each name.
    */
   private static final String LOCKS_ARE_FREE =
       """
@@ -155,7 +162,9 @@ final class AppendStatement {
         order by l.name limit 1) limit 1) is null
       """;
 
-  /** A lock that was taken since the snapshot gets a null holder, which the table rejects. */
+  /**
+   * Inserts the semantic locks. If another transaction has taken one since the snapshot, the upsert sets its holder to null, so that the NOT NULL constraint rolls the statement back.
+   */
   private static final String TAKE_LOCKS =
       """
       , taken as (
@@ -171,7 +180,9 @@ final class AppendStatement {
         delete from {lock} where shard = (select shard from verified) and tx = any({ended}) {kept locks})
       """;
 
-  /** The main query runs before the other writes, so the heads come first. */
+  /**
+   * The main query, which returns a row if the batch was written. Reading {@code moved} makes PostgreSQL write the heads before it runs the other data-modifying CTEs.
+   */
   private static final String RESULT = "select from moved having count(*) > 0";
 
   private final String shard;
@@ -246,7 +257,9 @@ final class AppendStatement {
     return cells;
   }
 
-  /** As text, because the driver's binary encoding of a numeric is slow. */
+  /**
+   * Formats a time as decimal seconds. Text is used because the driver's binary encoding of a numeric is slow.
+   */
   private static @Nullable String seconds(@Nullable Instant time) {
     return time == null ? null : Columns.seconds(time).toPlainString();
   }

@@ -107,7 +107,9 @@ final class BatchPlan {
     return plan.refused.isEmpty() && plan.keepsAllLocks() ? plan : null;
   }
 
-  /** A lock that is taken and freed within the batch is never written, and so never verified. */
+  /**
+   * Returns false if a transaction both takes a semantic lock and ends within the batch. Such a lock is never written, so an optimistic statement would not verify that it was free.
+   */
   private boolean keepsAllLocks() {
     for (Row row : rows) {
       if (!row.record().locks().isEmpty() && ended.contains(row.record().tx())) {

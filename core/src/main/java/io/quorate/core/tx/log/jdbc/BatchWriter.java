@@ -80,7 +80,8 @@ final class BatchWriter implements Runnable {
   PendingAppend append(Epoch epoch, @Nullable Member member, List<LogRecord> records) {
     PendingAppend append = queue.put(epoch, member, records);
     if (append.awaited) {
-      // An interrupt would close the socket that a virtual thread reads from.
+      // Commit on the caller's thread only if it is an uninterrupted platform thread. Interrupting
+      // a virtual thread would close the socket of the writer's connection.
       Thread caller = Thread.currentThread();
       Batch batch = queue.takeOrWakeWriter(append, !caller.isVirtual() && !caller.isInterrupted());
       if (batch != null) {
@@ -202,7 +203,9 @@ final class BatchWriter implements Runnable {
     }
   }
 
-  /** One append that cannot be written must not fail those that share its batch. */
+  /**
+   * Commits each append separately, so that one that cannot be written does not fail the others.
+   */
   private void commitOneByOne(List<PendingAppend> batch) {
     for (int i = 0; i < batch.size(); i++) {
       @Nullable SQLException failure = tryCommit(new Batch(batch.subList(i, i + 1)));

@@ -40,7 +40,8 @@ final class ClaimQueries {
     if (claimed.isEmpty()) {
       return List.of();
     }
-    // Read after the commit: a frozen client would block a large result, and with it the locks.
+    // Read the histories only after the claim has committed. If this process froze while receiving
+    // a large result within that transaction, the claimed rows would stay locked.
     Map<TxId, List<LogRecord>> histories =
         heads.readAll(connection, claimed.stream().map(Claimed::tx).toList());
     List<Membership.Claim> claims = new ArrayList<>();

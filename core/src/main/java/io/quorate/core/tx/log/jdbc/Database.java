@@ -110,7 +110,8 @@ final class Database implements AutoCloseable {
     try {
       SQLException failure = lastFailure;
       if (failure != null && failedNanos - startNanos > 0) {
-        throw unavailable(operation, failure); // Another caller has given up while this one waited.
+        // Fail fast: another caller exhausted its retries while this one waited for a permit.
+        throw unavailable(operation, failure);
       }
       return onOwnThread(() -> withRetries(operation, call));
     } finally {

@@ -64,14 +64,15 @@ interface Dialect {
     return false;
   }
 
-  /** Returns a query that also finds the row that has made an insert fail. */
+  /**
+   * Rewrites a query so that it sees the latest committed rows. After an insert has hit a duplicate key, the conflicting row may be missing from the transaction's snapshot.
+   */
   default String latest(String query) {
     return query;
   }
 
   /**
-   * Returns whether an application's failed insert may hold the row of a query, so that an update
-   * would wait.
+   * Returns whether the row of a query is locked, so that an update would wait. This matters only for databases on which an application's failed insert keeps the existing row locked.
    */
   default boolean isLocked(Connection connection, String query, Object... parameters)
       throws SQLException {
@@ -79,7 +80,7 @@ interface Dialect {
   }
 
   /**
-   * Returns a table that is read by an index. Another plan could scan, or wait for, unrelated rows.
+   * Returns a table reference with an index hint, where supported. Without the hint, the planner could scan, or wait for, unrelated rows.
    */
   default String indexed(String table, String index) {
     return table;
@@ -170,7 +171,7 @@ interface Dialect {
   default void beginSearch(Connection connection, long timeoutMillis) throws SQLException {}
 
   /**
-   * Returns the ordering that reads an index whose first columns are constant. H2 needs those too.
+   * Returns the ORDER BY list for reading an index in the order of {@code column}. The query fixes the leading columns of the index, {@code constants}, but H2 needs them in the list too.
    */
   default String indexOrder(String constants, String column) {
     return constants + ", " + column;

@@ -73,7 +73,9 @@ final class ExclusiveEpochs {
     clock.hold(taken.time());
     queue.forgetHeads();
     acquired.add(taken.epoch());
-    clock.now(database::update); // Raises the ceiling before any caller needs it.
+    // Read the clock once, so that it stores its upper bound now and not during a caller's
+    // request.
+    clock.now(database::update);
     LOG.info("epoch acquired: shard={} epoch={} lease={}", shard, taken.epoch(), length);
     return taken.epoch();
   }
@@ -90,7 +92,9 @@ final class ExclusiveEpochs {
     acquired.remove(epoch);
     Instant lastTime = isLatest ? clock.release() : Instant.MAX;
     try {
-      guard.check("release"); // The last chance to report why this epoch was fenced.
+      // Check for lost commits one last time. If they are why this epoch was fenced, no later poll
+      // would report them.
+      guard.check("release");
       database.transact(
           "release",
           connection -> {

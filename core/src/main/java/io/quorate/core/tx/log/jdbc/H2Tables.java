@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Commits a batch on H2 with separate statements. H2 is usually embedded, so round trips are cheap.
+ * Commits a batch on H2. {@link #read} locks the shard's epoch row, which blocks a takeover until the database transaction ends. {@link #commit} then writes the heads (one status row per transaction), the records and the semantic locks. These are separate statements, because H2 is usually embedded and round trips are cheap.
  */
 final class H2Tables implements LogTables {
   private final String shard;
@@ -79,7 +79,7 @@ final class H2Tables implements LogTables {
       }
     }
     try (PreparedStatement select = connection.prepareStatement(readHeads)) {
-      bindMany(connection, select, LogTables.ids(BatchPlan.transactions(batch)));
+      bindShardAndKeys(connection, select, LogTables.ids(BatchPlan.transactions(batch)));
       try (ResultSet row = select.executeQuery()) {
         while (row.next()) {
           heads.put(
@@ -89,7 +89,7 @@ final class H2Tables implements LogTables {
     }
     if (!locks.isEmpty()) {
       try (PreparedStatement select = connection.prepareStatement(readLocks)) {
-        bindMany(connection, select, LogTables.escaped(locks));
+        bindShardAndKeys(connection, select, LogTables.escaped(locks));
         try (ResultSet row = select.executeQuery()) {
           while (row.next()) {
             holders.put(Columns.unescaped(row.getString(1)), row.getString(2));
@@ -135,7 +135,9 @@ final class H2Tables implements LogTables {
     return true;
   }
 
-  /** The batch holds the lock on the epoch's row until it is committed or rolled back. */
+  /**
+   * Returns work that waits until a batch whose COMMIT got no response has committed or rolled back. The batch holds the lock on the epoch row until then, so the work acquires and releases that lock.
+   */
   @Override
   public Database.Work<?> settlement(BatchPlan unanswered) {
     return connection -> {
@@ -154,7 +156,9 @@ final class H2Tables implements LogTables {
     force(connection);
   }
 
-  /** COMMIT leaves the last changes in memory for up to half a second. */
+  /**
+   * Fsyncs committed changes with a checkpoint. H2's COMMIT alone leaves them in memory for up to half a second.
+   */
   @Override
   public void force(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
@@ -190,12 +194,12 @@ final class H2Tables implements LogTables {
         }
         write.addBatch();
       }
-      return (!inserts || allOne(insert.executeBatch()))
-          && (!updates || allOne(update.executeBatch()));
+      return (!inserts || eachChangedOneRow(insert.executeBatch()))
+          && (!updates || eachChangedOneRow(update.executeBatch()));
     }
   }
 
-  private static boolean allOne(int[] counts) {
+  private static boolean eachChangedOneRow(int[] counts) {
     return Arrays.stream(counts).allMatch(count -> count == 1);
   }
 
@@ -216,7 +220,7 @@ final class H2Tables implements LogTables {
     insert.setBytes(9, record.body());
   }
 
-  private void bindMany(Connection connection, PreparedStatement statement, String[] names)
+  private void bindShardAndKeys(Connection connection, PreparedStatement statement, String[] names)
       throws SQLException {
     statement.setString(1, shard);
     statement.setArray(2, connection.createArrayOf("varchar", names));
@@ -225,15 +229,15 @@ final class H2Tables implements LogTables {
   private void delete(Connection connection, String sql, String[] names) throws SQLException {
     if (names.length > 0) {
       try (PreparedStatement delete = connection.prepareStatement(sql)) {
-        bindMany(connection, delete, names);
+        bindShardAndKeys(connection, delete, names);
         delete.executeUpdate();
       }
     }
   }
 
   @Override
-  public boolean holds(Connection callers, Epoch epoch) throws SQLException {
-    return Statements.query(callers, lockEpoch, row -> row.getLong(1), shard)
+  public boolean holds(Connection callersTransaction, Epoch epoch) throws SQLException {
+    return Statements.query(callersTransaction, lockEpoch, row -> row.getLong(1), shard)
         .contains(epoch.number());
   }
 }

@@ -16,7 +16,9 @@ record IdentityTable(String shard, TableNames names) {
     if (!stored.isEmpty() || !isAllowed(connection, "insert")) {
       return stored;
     }
-    // Naming the key makes the statement fail during a restore, which creates the key last.
+    // The explicit conflict target makes the insert fail while a dump is being restored, because
+    // the restore creates the primary key last. A new identity would collide with the restored
+    // one.
     String insert =
         "insert into "
             + names.identity()

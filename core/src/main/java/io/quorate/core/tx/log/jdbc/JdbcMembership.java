@@ -187,7 +187,9 @@ final class JdbcMembership implements Membership {
         parameters.toArray());
   }
 
-  /** Has no effect for a former member, whose number may belong to another by now. */
+  /**
+   * Runs a statement on the inbox, on the condition that this replica is still a member. After its removal, its member number may have been issued to another replica.
+   */
   private void update(String sql, Object... parameters) {
     Object[] all =
         Stream.concat(Stream.of(parameters), Stream.of(shard, member.number(), member.identity()))

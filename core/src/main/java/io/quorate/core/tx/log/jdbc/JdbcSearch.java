@@ -86,7 +86,7 @@ final class JdbcSearch implements LogSearch {
     for (Position after = criteria.after(); found.size() < limit; ) {
       int wanted = Math.min(LOADED_MAX, limit - found.size());
       List<Position> matches = plan.next(after, wanted);
-      // A match may have changed its status or been purged since.
+      // Apply the criteria again, because a match may have changed its status since it was found.
       load(connection, matches).stream().filter(criteria::matches).forEach(found::add);
       if (matches.size() < wanted) {
         break;

@@ -124,7 +124,9 @@ final class Leases {
     return new Acquired(epoch, clock.read(connection));
   }
 
-  /** Keeps the epoch that was just acquired for a group from writing as a single coordinator. */
+  /**
+   * Fences all writers, including the epoch that was just acquired. A replica group calls this, because only its members may write, and not the epoch with which it acquired the log.
+   */
   void fenceAll(Connection connection) throws SQLException {
     tables.fenceAllBut(connection, Epoch.NONE);
   }

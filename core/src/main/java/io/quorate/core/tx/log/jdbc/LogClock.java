@@ -47,7 +47,9 @@ final class LogClock {
 
   private static final int SLEW_DIVISOR = 10;
 
-  /** Bounds one correction, which would be a step after a long time without a reading. */
+  /**
+   * The maximum size of one correction. Without it, the clock would jump after a long time without a reading.
+   */
   private static final long SLEW_NANOS_MAX = Duration.ofMillis(400).toNanos();
 
   /**
@@ -141,7 +143,9 @@ final class LogClock {
     }
   }
 
-  /** Continues the time of the previous holder; from now on no time is beyond the ceiling. */
+  /**
+   * Switches to the role of the epoch's holder: continues from the previous holder's ceiling, and from now on returns no time beyond the stored ceiling.
+   */
   void hold(Reading reading) {
     lock.lock();
     try {
@@ -201,8 +205,7 @@ final class LogClock {
   }
 
   /**
-   * Follows a replica that is ahead of the database, as after a wrong reading of its clock. That
-   * replica keeps the durable ceiling at most {@link #SLACK} above its own time.
+   * Steps this clock forward if the stored ceiling shows that another replica is far ahead, for example after a wrong reading of the database's clock. That replica keeps the ceiling at most {@link #SLACK} above its own time.
    */
   void followCeiling(Instant durable) {
     lock.lock();
@@ -237,7 +240,8 @@ final class LogClock {
           later(
               uncapped.minusNanos(slewNanosMax),
               earlier(database, uncapped.plusNanos(slewNanosMax)));
-      // A reading is always in the past, so a step cannot overtake the database.
+      // Step a lagging replica forward. The reading is already old when it arrives, so the step
+      // cannot put this clock ahead of the database's.
       if (isReplica && database.isAfter(start.plus(SLACK))) {
         stepTo(database);
       }

@@ -33,7 +33,9 @@ interface LogTables {
    */
   boolean commit(Connection connection, BatchPlan plan) throws SQLException;
 
-  /** Returns idempotent work after which an unanswered commit has either happened or never will. */
+  /**
+   * Returns idempotent work that settles a COMMIT whose response was lost. Once the work has run, that commit has either happened or never will, so reading the tables gives a final result.
+   */
   Database.Work<?> settlement(BatchPlan unanswered);
 
   /** Sets up the session of a borrowed connection. */
@@ -43,8 +45,7 @@ interface LogTables {
   default void exit(Connection connection) throws SQLException {}
 
   /**
-   * Fences all writers but the given epoch, if any, where the caller's exclusive lock on the epoch
-   * row does not.
+   * Fences all writers except the given epoch, or all of them for {@link Epoch#NONE}. The default does nothing, because on most databases the caller's lock on the epoch row is sufficient.
    */
   default void fenceAllBut(Connection connection, Epoch epoch) throws SQLException {}
 

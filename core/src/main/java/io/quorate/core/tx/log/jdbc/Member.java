@@ -5,14 +5,14 @@ import java.util.UUID;
 
 /**
  * Identifies a member of a group of replicas in the tables.
- *
  * @param group the number of the epoch with which the group acquired the log
- * @param number the key of the member's row, and the {@code held} of the heads that it owns
- * @param identity the {@code owner} of its row, which tells it from a member that was given the
- *     same number after the log had lost commits
+ * @param number the key of the member's row, which is also stored in the {@code held} column of the transactions that it owns
+ * @param identity the unique value in the {@code owner} column of its row. It distinguishes two members that were given the same number because the log had lost commits
  */
 record Member(long group, long number, String identity) {
-  /** Contains a space, which the name of a single coordinator cannot. */
+  /**
+   * The prefix of a group's owner name. It contains a space, so it cannot collide with the name of a single coordinator.
+   */
   static final String GROUP_PREFIX = "replica group ";
 
   /** Returns the owner's name, shortened if necessary, followed by a space and a random value. */
@@ -33,8 +33,7 @@ record Member(long group, long number, String identity) {
   }
 
   /**
-   * Returns the {@code held} of a head that was released with all its records. It names the group,
-   * because a single coordinator that held the log in between may have lost records.
+   * Returns the value of the {@code held} column that marks a transaction as released cleanly, with no records lost. The value is specific to the group: a later group must not trust the mark, because a single coordinator may have held the log in between and lost records.
    */
   long released() {
     return -group;

@@ -47,7 +47,9 @@ record MySqlDialect(boolean isMariaDb, long packetBytes, boolean checksSnapshots
     }
   }
 
-  /** A session cannot choose its durability, and statement logging fails at READ COMMITTED. */
+  /**
+   * Checks that the server fsyncs each commit, which MySQL does not let a session choose. Also rejects statement-based binary logging, which fails at READ COMMITTED.
+   */
   @Override
   public void requireDurable(Connection connection) throws SQLException {
     require(
@@ -61,7 +63,7 @@ record MySqlDialect(boolean isMariaDb, long packetBytes, boolean checksSnapshots
   }
 
   /**
-   * A driver may send each byte as two, and the server drops a connection that exceeds its limit.
+   * Rejects a body that might exceed {@code max_allowed_packet}, which would make the server drop the connection. The limit is halved because a driver may escape each byte as two.
    */
   @Override
   public void requireStorable(byte[] body) {
@@ -212,7 +214,9 @@ record MySqlDialect(boolean isMariaDb, long packetBytes, boolean checksSnapshots
     return isMariaDb ? "max_statement_time" : "max_execution_time";
   }
 
-  /** {@link MySqlSession} restores the setting. */
+  /**
+   * Sets the session's statement timeout, which {@link MySqlSession} restores afterwards.
+   */
   @Override
   public void beginSearch(Connection connection, long timeoutMillis) throws SQLException {
     Statements.update(
@@ -239,7 +243,9 @@ record MySqlDialect(boolean isMariaDb, long packetBytes, boolean checksSnapshots
     return column;
   }
 
-  /** Without partial indexes, each status is a range of its own. */
+  /**
+   * Reads open and parked transactions as two index ranges, because MySQL has no partial indexes.
+   */
   @Override
   public String unfinishedAfter(
       TableNames names, String shard, String after, int limit, List<Object> parameters) {

@@ -24,7 +24,9 @@ record MySqlReplicas(String shard, TableNames names) implements ReplicaTables {
       "renewals = renewals + 1, expires = " + MySqlDialect.NOW + " + lease";
   private static final String OF_MEMBER = " where shard = ? and number = ?";
 
-  /** After a failure, returning the borrowed connection rolls back. */
+  /**
+   * Runs work in one transaction. After a failure, closing the {@link BorrowedConnection} rolls it back.
+   */
   private static <T> T transact(Connection connection, Database.Work<T> work) throws SQLException {
     connection.setAutoCommit(false);
     T result = work.on(connection);
@@ -34,7 +36,7 @@ record MySqlReplicas(String shard, TableNames names) implements ReplicaTables {
 
   @Override
   public boolean areTablesPresent(Connection connection) {
-    return true; // They are part of the only script.
+    return true; // MySQL's schema script always creates the replica tables.
   }
 
   @Override
@@ -94,7 +96,9 @@ record MySqlReplicas(String shard, TableNames names) implements ReplicaTables {
     return added;
   }
 
-  /** Each statement commits by itself, so a member that freezes here keeps nothing locked. */
+  /**
+   * Renews the leases in autocommit mode, so that a member that freezes here keeps no row locked.
+   */
   @Override
   public boolean renew(Connection connection, Member member, Instant logTime) throws SQLException {
     String renew =
@@ -143,7 +147,7 @@ record MySqlReplicas(String shard, TableNames names) implements ReplicaTables {
         shard,
         member.number(),
         member.identity());
-    // The lock keeps others from joining.
+    // Release the log if no member is left. Locking the epoch row prevents a concurrent join.
     String lock = "select 1 from " + names.epoch() + " where shard = ? and owner = ? for update";
     String others = "select 1 from " + names.member() + " where shard = ?";
     String release = "update " + names.epoch() + " set owner = '', expires = 0 where shard = ?";
@@ -161,7 +165,7 @@ record MySqlReplicas(String shard, TableNames names) implements ReplicaTables {
       throws SQLException {
     return transact(
         connection,
-        on -> isMember(on, member) ? take(on, member, lockUnchanged(on, candidates)) : List.of());
+        on -> isMember(on, member) ? assignToMember(on, member, lockUnchanged(on, candidates)) : List.of());
   }
 
   private boolean isMember(Connection connection, Member member) throws SQLException {
@@ -170,7 +174,7 @@ record MySqlReplicas(String shard, TableNames names) implements ReplicaTables {
   }
 
   /**
-   * Returns the candidates that are as they were seen, in their order and with their old tokens.
+   * Locks the candidates, and returns those whose owner and token have not changed since the poll, in their original order and with their old tokens.
    */
   private List<Claimed> lockUnchanged(
       Connection connection, Collection<Membership.Candidate> candidates) throws SQLException {
@@ -205,7 +209,7 @@ record MySqlReplicas(String shard, TableNames names) implements ReplicaTables {
     return unchanged;
   }
 
-  private List<Claimed> take(Connection connection, Member member, List<Claimed> heads)
+  private List<Claimed> assignToMember(Connection connection, Member member, List<Claimed> heads)
       throws SQLException {
     if (heads.isEmpty()) {
       return heads;

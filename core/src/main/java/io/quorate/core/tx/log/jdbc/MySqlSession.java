@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * loses its lease.
  */
 final class MySqlSession {
-  private static final String SILENCE = "{silence}";
+  private static final String IDLE_TIMEOUT_PLACEHOLDER = "{silence}";
   private final SessionTimeouts timeouts;
   private final String enter;
   private final String exit;
@@ -27,14 +27,14 @@ final class MySqlSession {
     Map<String, String> settings = new TreeMap<>();
     settings.put(
         dialect.isMariaDb() ? "tx_isolation" : "transaction_isolation", "'READ-COMMITTED'");
-    settings.put("wait_timeout", SILENCE);
-    settings.put("net_read_timeout", SILENCE);
-    settings.put("net_write_timeout", SILENCE);
+    settings.put("wait_timeout", IDLE_TIMEOUT_PLACEHOLDER);
+    settings.put("net_read_timeout", IDLE_TIMEOUT_PLACEHOLDER);
+    settings.put("net_write_timeout", IDLE_TIMEOUT_PLACEHOLDER);
     settings.put("innodb_lock_wait_timeout", "1");
     settings.put("sql_safe_updates", "0");
     settings.put(dialect.statementTimeout(), "0");
     if (dialect.isMariaDb()) {
-      // A long list would become a join, which may scan and lock other rows.
+      // Stop MariaDB from converting a long IN list to a join, which may scan and lock other rows.
       settings.put("in_predicate_conversion_threshold", "0");
     }
     StringJoiner saving = new StringJoiner(", ", "set ", "");
@@ -51,7 +51,7 @@ final class MySqlSession {
   void enter(Connection connection) throws SQLException {
     run(
         connection,
-        enter.replace(SILENCE, Long.toString(Math.max(1, timeouts.idleMillis() / 1_000))));
+        enter.replace(IDLE_TIMEOUT_PLACEHOLDER, Long.toString(Math.max(1, timeouts.idleMillis() / 1_000))));
   }
 
   void exit(Connection connection) throws SQLException {

@@ -21,11 +21,9 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Commits a batch on MySQL as an interactive transaction: one locking read, the records, the heads,
- * and COMMIT. Every decision rests on a locked row or a unique key, and none on an update count.
- *
- * <p>InnoDB has no lock that admits a renewal but not a takeover, so a batch locks its writer's row
- * in the fence table instead of the epoch row.
+ * Commits a batch on MySQL as an interactive transaction: one locking read, the inserts of records and heads, and COMMIT. All checks rely on locked rows or unique keys, never on update counts.
+ * 
+ * <p>While a batch is in flight, it must block a takeover but not a lease renewal. Both update the epoch row, and InnoDB has no lock mode that distinguishes them. Each writer therefore has a row in a separate fence table, which its batches lock and a takeover deletes.
  */
 final class MySqlTables implements LogTables {
   /**
@@ -147,7 +145,9 @@ final class MySqlTables implements LogTables {
         shard, epoch, members, heads, holders(connection, BatchPlan.locks(batch)));
   }
 
-  /** Returns the newest epoch for the message of a rejection; never one of the rejected. */
+  /**
+   * Returns the current epoch for the message of a {@code FencedException}. Returns -1 if it equals a rejected writer's number, so that the plan still rejects that writer.
+   */
   private long successor(Connection connection, Object[] rejected) throws SQLException {
     requirePrimary(connection);
     return Statements.query(
@@ -161,7 +161,9 @@ final class MySqlTables implements LogTables {
         .orElse(-1L);
   }
 
-  /** Takes no locks: the primary key rejects a semantic lock that is taken after this read. */
+  /**
+   * Returns the holders of semantic locks. The read takes no row locks: if another writer takes a semantic lock afterwards, this batch's insert violates the primary key.
+   */
   private Map<String, String> holders(Connection connection, Set<String> locks)
       throws SQLException {
     Map<String, String> holders = new HashMap<>();
@@ -203,7 +205,8 @@ final class MySqlTables implements LogTables {
           record.body());
     }
     records.flush();
-    writeHeads(connection, plan); // In the same order as an application, to avoid deadlocks.
+    // Write heads after records, in the same order as JoinedBegin, to avoid deadlocks.
+    writeHeads(connection, plan);
 
     TagRows.of(plan).insert(connection, shard, names);
     writeLocks(connection, plan);
@@ -237,8 +240,7 @@ final class MySqlTables implements LogTables {
   }
 
   /**
-   * A range delete could wait for a neighbouring row of another writer, so each lock is deleted by
-   * its key.
+   * Releases the semantic locks of ended transactions and inserts the new ones. Locks are deleted by primary key, because a range delete could wait for a neighbouring row of another writer.
    */
   private void writeLocks(Connection connection, BatchPlan plan) throws SQLException {
     Set<TxId> owners = new HashSet<>(plan.ended());
@@ -275,7 +277,9 @@ final class MySqlTables implements LogTables {
     taken.flush();
   }
 
-  /** The batch holds all of its fences until it ends, so it is enough to wait for one. */
+  /**
+   * Returns work that waits until a batch whose COMMIT got no response has committed or rolled back. The batch locks the fence rows of all its writers until then, so waiting for one row is enough.
+   */
   @Override
   public Database.Work<?> settlement(BatchPlan unanswered) {
     long number =
@@ -300,7 +304,9 @@ final class MySqlTables implements LogTables {
     connection.commit();
   }
 
-  /** Only an application writes a head without an epoch, and a dirty read shows it. */
+  /**
+   * Returns false if the last batch was blocked by an application's uncommitted start of the same transaction. A dirty read detects that case, because only an application writes a head with epoch 0.
+   */
   @Override
   public boolean isAnotherCommitting(Connection connection) throws SQLException {
     if (beginning.length == 0) {

@@ -42,7 +42,8 @@ final class PipelinedTransaction {
     try (PreparedStatement statement = prepare(connection)) {
       bind(connection, statement, parameters);
       statement.execute();
-      statement.getMoreResults(); // The settings.
+      // Advance to the result of the settings query, which is ignored.
+      statement.getMoreResults();
       boolean hasRows = false;
       if (statement.getMoreResults()) {
         try (ResultSet row = statement.getResultSet()) {
@@ -98,7 +99,9 @@ final class PipelinedTransaction {
     }
   }
 
-  /** After an error the server skips the COMMIT, and the pool is unaware of the transaction. */
+  /**
+   * Rolls back after an error. The server has skipped the COMMIT, and the pool would not clean up, because the connection appears to be in autocommit mode.
+   */
   private static void rollBack(Connection connection, Throwable failure) {
     try {
       connection.setAutoCommit(false);
@@ -120,7 +123,8 @@ final class PipelinedTransaction {
   static boolean wasRolledBack(Connection connection, SQLException failure) {
     String state = String.valueOf(failure.getSQLState());
     if (state.equals("53100")) {
-      // A full disk fails a statement, but during COMMIT it stops the server.
+      // The disk is full. That only fails a statement, but during COMMIT it stops the server. A
+      // connection that is still valid therefore proves a rollback.
       try {
         return connection.isValid(1);
       } catch (SQLException broken) {

@@ -61,17 +61,16 @@ final class PoolWait implements AutoCloseable {
   private static final class Waiter {
     private final Thread thread = Thread.currentThread();
     private final ReentrantLock lock = new ReentrantLock();
-    private boolean isOver;
+    private boolean hasEnded;
     private boolean isInterrupted;
 
     /**
-     * Interrupts the thread if it is waiting. A running driver is spared, since H2 would close its
-     * files.
+     * Interrupts the thread, but only if it is waiting. Interrupting it while it runs driver code could make H2 close its files.
      */
     void interrupt() {
       lock.lock();
       try {
-        if (!isOver && thread.getState() != Thread.State.RUNNABLE) {
+        if (!hasEnded && thread.getState() != Thread.State.RUNNABLE) {
           isInterrupted = true;
           thread.interrupt();
         }
@@ -84,7 +83,7 @@ final class PoolWait implements AutoCloseable {
     boolean end() {
       lock.lock();
       try {
-        isOver = true;
+        hasEnded = true;
         Thread.interrupted();
         return isInterrupted;
       } finally {

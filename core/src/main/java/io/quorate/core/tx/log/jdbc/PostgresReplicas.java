@@ -19,7 +19,9 @@ import java.util.Optional;
 final class PostgresReplicas implements ReplicaTables {
   private static final String NOW = "extract(epoch from clock_timestamp())::numeric";
 
-  /** The lock timeout bounds the wait for a session whose request has arrived only in part. */
+  /**
+   * Enables synchronous commit and sets a lock timeout. Another session can hold a lock indefinitely if the network has delivered its statement but not its COMMIT.
+   */
   static final String SETTINGS =
       PostgresTables.SYNCHRONOUS + " || set_config('lock_timeout', '500ms', true)";
 
@@ -141,7 +143,8 @@ final class PostgresReplicas implements ReplicaTables {
     String delete =
         "delete from %s where shard = ? and number = ? and owner = ?".formatted(names.member());
     commit(connection, delete, shard, member.number(), member.identity());
-    // A member that joins concurrently is not in the snapshot, but it has changed the number.
+    // Release the log if no member is left. A member that joins concurrently is missing from the
+    // snapshot, but it increments the epoch number, so the comparison of that number fails.
     String release =
         """
         update %1$s e set owner = '', expires = 0

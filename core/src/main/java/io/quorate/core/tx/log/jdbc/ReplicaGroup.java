@@ -31,7 +31,9 @@ final class ReplicaGroup {
   private final Optional<ReplicaTables> tables;
   private final RewindGuard guard;
 
-  /** Includes former members, whose late appends must not pass as a single coordinator's. */
+  /**
+   * The members by the owner name in their epochs. Former members are kept, so that their late appends are not mistaken for those of a single coordinator.
+   */
   private final Map<String, Member> byOwner = new ConcurrentHashMap<>();
 
   private final Set<Member> current = ConcurrentHashMap.newKeySet();
@@ -105,7 +107,8 @@ final class ReplicaGroup {
 
   /** Acquires the log for a new group, unless another replica has just done so. */
   private void createGroup(Duration lease) throws EpochHeldException {
-    // Not under the caller's name: a single coordinator with that name may still be draining.
+    // Acquire the log under a random name. The caller's own name would immediately take the lease
+    // from a single coordinator of the same name, which may still be draining.
     String founder = "founder-" + UUID.randomUUID();
     Leases.Status status = database.autocommit("join", on -> leases.inspect(on, founder));
     if (status instanceof Leases.Free) {

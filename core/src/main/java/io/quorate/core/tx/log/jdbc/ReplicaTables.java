@@ -44,17 +44,16 @@ interface ReplicaTables {
    */
   boolean renew(Connection connection, Member member, Instant logTime) throws SQLException;
 
-  /** Returns false if the peer has renewed its lease, or one of its transactions is still open. */
+  /**
+   * Removes a peer whose lease has expired. Returns false if it has renewed the lease since, or one of its database transactions still locks its row.
+   */
   boolean remove(Connection connection, Membership.Peer peer) throws SQLException;
 
   /** Removes a member, and releases the log if it was the last; returns whether it was. */
   boolean leave(Connection connection, Member member) throws SQLException;
 
   /**
-   * A compare-and-set on owner and token. An owner that was no member at the time of the poll never
-   * becomes one, so the list of members need not be read again. The new token is drawn after the
-   * heads are locked, and is therefore larger than any that they have had, even if the counter has
-   * gone back.
+   * Claims transactions with a compare-and-set on their owner and fencing token, and returns those that succeeded. An owner that was not a member at the time of the poll never becomes one, so the members need not be read again. The new token is generated after the heads are locked, and is larger than their previous tokens even if lost commits have set the counter back.
    */
   List<Claimed> claim(
       Connection connection, Member member, Collection<Membership.Candidate> candidates)
@@ -65,8 +64,7 @@ interface ReplicaTables {
       throws SQLException;
 
   /**
-   * Reads the rows of {@link PollQuery} from one snapshot; on a read-only server, without the
-   * group's.
+   * Reads the rows of {@link PollQuery} from one snapshot. A read-only server omits the group's row.
    */
   void poll(Connection connection, Wanted wanted, Statements.RowHandler rows) throws SQLException;
 

@@ -89,8 +89,7 @@ final class RewindGuard implements RewindDetector.Storage {
   }
 
   /**
-   * Lets the next reading show that the whole shard was lost. Naming the key makes the statement
-   * fail during a restore, which creates the key after the rows.
+   * Inserts the missing epoch row with a counter of zero, so that the next reading detects the loss of the shard. On PostgreSQL, the explicit conflict target makes the insert fail while a dump is being restored, because the restore creates the primary key after the rows.
    */
   private void recreateRow() {
     String insert = names.dialect().insertIfAbsent(Leases.insertSql(names), "shard");
@@ -112,7 +111,9 @@ final class RewindGuard implements RewindDetector.Storage {
         "head", on -> new HeadQueries(shard, names).lastSequences(on, transactions));
   }
 
-  /** The exclusive lock waits for the appends in flight, like that of a takeover. */
+  /**
+   * Repairs the log under an exclusive lock on the epoch row. As in a takeover, the repair waits for the appends in flight.
+   */
   @Override
   public void repair(Reading highest) {
     database.transact(
@@ -130,7 +131,8 @@ final class RewindGuard implements RewindDetector.Storage {
     long raised = Math.max(row.number(), highest.counter()) + RewindDetector.TOKEN_GAP;
     String raise = "update " + names.epoch() + " set number = ?, owner = ? where shard = ?";
     if (row.holder().startsWith(Member.GROUP_PREFIX)) {
-      // Any member may hold a token that was issued twice, or a state whose records are gone.
+      // Fence all members, because any of them may hold a token that was issued twice, or
+      // in-memory state whose records were lost.
       Statements.update(connection, "delete from " + names.member() + " where shard = ?", shard);
       tables.fenceAllBut(connection, Epoch.NONE);
       Statements.update(connection, raise, raised, row.holder(), shard);

@@ -92,7 +92,7 @@ final class Schema {
   }
 
   /**
-   * The log opens without the tables of a feature, which reports them as missing when it is used.
+   * Creates the tables of an optional feature, unless a lock or a missing privilege prevents it. The log still opens in that case, and the feature reports the missing tables when it is used.
    */
   private static void runIfPossible(
       Connection connection, Dialect dialect, String feature, String tablePrefix)

@@ -25,7 +25,9 @@ final class SearchPlan {
   /** Sorting up to this many matches of one filter is cheaper than walking the start times. */
   private static final int SORTED_MAX = 4_000;
 
-  /** Common filters usually fill a page from this many, which spares a sort of the whole log. */
+  /**
+   * The number of oldest transactions that a search by start time tests first. For unselective filters, they usually fill the page, which avoids sorting the whole log.
+   */
   private static final int OLDEST_FIRST = 20_000;
 
   private final Connection connection;
@@ -81,7 +83,9 @@ final class SearchPlan {
 
   private record Block(SearchFilter filter, List<String> ids) {}
 
-  /** Returns the first block that is not full, or else the one with the largest ID. */
+  /**
+   * Reads a block of IDs for each filter, and returns that of the most selective one: the first block that is not full, or else the one that reaches the largest ID.
+   */
   private Block sparsest(String after, int size) throws SQLException {
     List<Block> full = new ArrayList<>();
     for (SearchFilter filter : filters) {
@@ -102,7 +106,7 @@ final class SearchPlan {
       String sql = range + " " + dialect.limit("?");
       ids.addAll(Statements.query(connection, sql, row -> row.getString(1), parameters.toArray()));
     }
-    // A transaction may have moved from one range to the next in between.
+    // Merge the ranges and remove duplicates, which occur if a status changes between the queries.
     return filter.ranges().size() == 1
         ? ids
         : ids.stream().sorted().distinct().limit(limit).toList();
@@ -114,7 +118,8 @@ final class SearchPlan {
     if (filters.size() == 1 || block.ids().size() < SORTED_MAX) {
       return block;
     }
-    // No match precedes this block, and another filter may be rare from there on.
+    // No match precedes this block, so compare the filters again from its first ID. Another filter
+    // may be more selective from there on.
     String first = block.ids().getFirst();
     return sparsest(first.substring(0, first.length() - 1), SORTED_MAX);
   }

@@ -23,7 +23,9 @@ import java.util.stream.Collectors;
 /** The {@link SignalStore} of a JDBC log. */
 final class SignalTable implements SignalStore {
 
-  /** The number of messages that are compared at each end of a backlog. */
+  /**
+   * The number of oldest and of newest messages that {@link #selectFairly} considers.
+   */
   private static final int WINDOW = 200;
 
   private record Key(String tx, String slot) {}
@@ -70,7 +72,9 @@ final class SignalTable implements SignalStore {
                         .formatted(tx, slot)));
   }
 
-  /** An application's open transaction is no outage, and must not occupy the pool for long. */
+  /**
+   * Fills a slot, or returns empty if an application's open transaction has locked it. The wait is short and is not retried like an outage, so that it does not tie up a pooled connection.
+   */
   private Optional<byte[]> putUnlessLocked(
       Connection connection, TxId tx, String slot, byte[] body, Instant due) throws SQLException {
     try {
@@ -157,7 +161,7 @@ final class SignalTable implements SignalStore {
     if (due.isEmpty()) {
       return List.of();
     }
-    // In the order of their keys, so that two relays do not deadlock.
+    // Lock the rows in key order, so that two processes that deliver signals do not deadlock.
     due.sort(Comparator.comparing(Key::tx).thenComparing(Key::slot));
     String take =
         "update " + table + " set due = ? where shard = ? and tx = ? and slot = ? and due <= ?";
@@ -227,7 +231,9 @@ final class SignalTable implements SignalStore {
                 && Statements.update(on, sql, shard, tx.value(), slot) > 0);
   }
 
-  /** A locked signal stays pending, and is taken later. */
+  /**
+   * Returns whether another transaction has locked a signal's row. Callers skip such a signal, which stays pending until a later poll.
+   */
   private boolean isLocked(Connection connection, Key key) throws SQLException {
     return dialect.isLocked(
         connection,

@@ -19,7 +19,9 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 final class WriteGeneration {
 
-  /** Takes {@link #lockKey} as its parameter. */
+  /**
+   * The SQL with which a batch takes its generation's shared lock. Its parameter is {@link #lockKey}.
+   */
   static final String ENTER = "pg_advisory_xact_lock_shared(?)::text";
 
   private static final String AWAIT_BATCHES = "pg_advisory_xact_lock(?)::text";
@@ -56,7 +58,8 @@ final class WriteGeneration {
 
   /** Starts the next generation, and returns the idempotent work that revokes the plan's. */
   Database.Work<?> advance(BatchPlan unanswered) {
-    // A batch needs all of its fences, so it is enough to close one.
+    // Raise the counter of only one writer. That is enough, because the batch commits only if the
+    // checks of all its writers pass.
     boolean isMember = !unanswered.members().isEmpty();
     String table = isMember ? names.member() : names.epoch();
     long row = isMember ? unanswered.members().iterator().next().number() : unanswered.epoch();

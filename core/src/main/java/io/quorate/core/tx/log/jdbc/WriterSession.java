@@ -81,8 +81,9 @@ final class WriterSession implements AutoCloseable {
       batch.unanswered = null;
       throw earlier.failure;
     }
-    // Before the epoch is locked: raising the clock's ceiling writes the same row.
-    Instant now = clock.nowBy(update -> raise(connection, update));
+    // Read the time before locking the epoch row, because the clock may store its ceiling in that
+    // row.
+    Instant now = clock.nowBy(update -> raiseCeiling(connection, update));
     if (!isOpen()) {
       throw new SQLException("the connection broke while the clock was updated", "08006");
     }
@@ -115,7 +116,9 @@ final class WriterSession implements AutoCloseable {
     }
   }
 
-  /** The result is final, because borrowing the connection has settled the commit. */
+  /**
+   * Reads back whether a plan whose COMMIT got no response was written. The result is final, because {@link Database#borrow} has made sure that the commit can no longer take effect later.
+   */
   private boolean wasCommitted(Connection connection, BatchPlan plan) throws SQLException {
     tables.requirePrimary(connection);
     for (BatchPlan.Row row : plan.rows()) {
@@ -132,8 +135,10 @@ final class WriterSession implements AutoCloseable {
     return true;
   }
 
-  /** The batch that follows a failed raise must not commit a part of it. */
-  private void raise(Connection connection, Database.Work<?> update) throws SQLException {
+  /**
+   * Runs the update of the clock's ceiling. A failure is rolled back, so that the next batch does not commit a part of the update.
+   */
+  private void raiseCeiling(Connection connection, Database.Work<?> update) throws SQLException {
     try {
       update.on(connection);
     } catch (SQLException failure) {
@@ -142,10 +147,13 @@ final class WriterSession implements AutoCloseable {
     }
   }
 
-  /** After a lock timeout, returns whether the lock will be released without the application. */
+  /**
+   * Returns whether a lock timeout is worth retrying. It is if the lock belongs to a slow commit, and not if it belongs to an application's open transaction.
+   */
   boolean isLockWaitTransient() {
     if (borrowed == null) {
-      // Borrowing has waited for an unanswered commit, whose request may have arrived only in part.
+      // The timeout occurred while borrowing a connection, which waits for an earlier COMMIT that
+      // got no response. That session may be stuck on a partly received request, so terminate it.
       database.terminateSilentSessions();
       return true;
     }

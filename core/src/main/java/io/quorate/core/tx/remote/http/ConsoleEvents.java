@@ -73,7 +73,8 @@ record ConsoleEvents(boolean showPayloads) {
     byte[] shown = Arrays.copyOf(bytes, Math.min(bytes.length, PAYLOAD_BYTES_MAX));
     boolean isTruncated = shown.length < bytes.length;
     CharBuffer decoded = CharBuffer.allocate(shown.length);
-    // Truncation may split a character, which is no error while more input is announced.
+    // Truncation may split a character. Passing endOfInput = false keeps the decoder from
+    // reporting that as malformed input.
     boolean isMalformed =
         UTF_8.newDecoder().decode(ByteBuffer.wrap(shown), decoded, !isTruncated).isError();
     String text = decoded.flip().toString();

@@ -77,7 +77,8 @@ final class ConsoleQueries {
     if (!end.matches("[1-9][0-9]{0,8}")) {
       throw new AdminException(400, "end: " + end + " (expected: 1..999999999)");
     }
-    // In this order, the head is never older than the records, so an ended one has its end time.
+    // Read the records before the summary. If the records show that the transaction has ended, the
+    // summary then has its end time.
     ConsoleSource.History history =
         source.history(tx).orElseThrow(() -> AdminException.unknown(tx));
     TxSummary summary = source.search().get(tx).orElseThrow(() -> AdminException.unknown(tx));

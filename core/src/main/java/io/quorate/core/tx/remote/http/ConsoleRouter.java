@@ -69,7 +69,8 @@ record ConsoleRouter(
           JsonBodies.problem(request.method() + " (expected: " + allowed + ")"));
     }
     if (path.isEmpty()) {
-      // The page's relative links need the slash. A relative redirect survives a proxy's prefix.
+      // Redirect to the path with a trailing slash, which the page's relative links need. The
+      // location is relative, so that it also works behind a proxy that adds a path prefix.
       String folder = request.mount().substring(request.mount().lastIndexOf('/') + 1);
       String location = "./" + URLEncoder.encode(folder, UTF_8).replace("+", "%20") + "/";
       return response(302, Map.of("Location", location), new byte[0]);

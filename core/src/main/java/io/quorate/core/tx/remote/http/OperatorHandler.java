@@ -138,8 +138,8 @@ record OperatorHandler(Operator operator, HttpHandler console) implements HttpHa
         operator.setAside(after.isEmpty() ? null : new TxId(after), limit + 1);
     List<SetAsideTransaction> page = found.subList(0, Math.min(limit, found.size()));
     String next = found.size() > limit ? page.getLast().tx().value() : null;
-    return OperatorJson.ASIDES.encode(
-        new OperatorJson.Asides(page.stream().map(OperatorJson.Aside::of).toList(), next));
+    return OperatorJson.SKIPPED_PAGE.encode(
+        new OperatorJson.SkippedPage(page.stream().map(OperatorJson.Skipped::of).toList(), next));
   }
 
   private static RequestQuery query(HttpExchange exchange, Set<String> names) {
@@ -187,14 +187,14 @@ record OperatorHandler(Operator operator, HttpHandler console) implements HttpHa
     TxId tx = new TxId(id);
     Command command = parser.apply(body(exchange, codec), tx);
     LOG.info("operator {} {}", verb, command);
-    return OperatorJson.STANDS.encode(OperatorJson.Stands.of(command.run(operator)));
+    return OperatorJson.TRANSACTION_STATE.encode(OperatorJson.TransactionState.of(command.run(operator)));
   }
 
   private byte[] retryAll(HttpExchange exchange, String id, OperatorJson.Audit asked) {
     requireNoId("retry-all", id);
     RequestQuery query = query(exchange, Set.of("definition", "branch", "cause", "since"));
     var filter =
-        new OperatorJson.ToRetry(
+        new OperatorJson.RetryFilter(
             query.value("definition"),
             query.value("branch"),
             query.value("cause"),

@@ -32,9 +32,9 @@ final class OperatorJson {
   static final int RECORDS_MAX = 1_000;
 
   static final Codec<Heads> HEADS = Codec.json(Heads.class);
-  static final Codec<Asides> ASIDES = Codec.json(Asides.class);
+  static final Codec<SkippedPage> SKIPPED_PAGE = Codec.json(SkippedPage.class);
   static final Codec<View> VIEW = Codec.json(View.class);
-  static final Codec<Stands> STANDS = Codec.json(Stands.class);
+  static final Codec<TransactionState> TRANSACTION_STATE = Codec.json(TransactionState.class);
   static final Codec<ToResolve> TO_RESOLVE = Codec.json(ToResolve.class);
   static final Codec<Audit> AUDIT = Codec.json(Audit.class);
 
@@ -80,7 +80,7 @@ final class OperatorJson {
   }
 
   /** A filter that selects the parked branches to retry. All given conditions must match. */
-  record ToRetry(
+  record RetryFilter(
       Optional<String> definition,
       Optional<String> branch,
       Optional<String> cause,
@@ -115,12 +115,12 @@ final class OperatorJson {
   record Heads(List<Head> transactions, @Nullable String next) {}
 
   /** A page of skipped transactions. */
-  record Asides(List<Aside> setAside, @Nullable String next) {}
+  record SkippedPage(List<Skipped> setAside, @Nullable String next) {}
 
   /** One skipped transaction. */
-  record Aside(String id, String why, int attempts) {
-    static Aside of(SetAsideTransaction aside) {
-      return new Aside(aside.tx().value(), ForeignText.reason(aside.why()), aside.attempts());
+  record Skipped(String id, String why, int attempts) {
+    static Skipped of(SetAsideTransaction aside) {
+      return new Skipped(aside.tx().value(), ForeignText.reason(aside.why()), aside.attempts());
     }
   }
 
@@ -149,9 +149,9 @@ final class OperatorJson {
   record View(
       Head head,
       String protocol,
-      Stands standing,
-      List<Line> records,
-      List<Decided> decisions,
+      TransactionState standing,
+      List<RecordSummary> records,
+      List<OperatorDecision> decisions,
       @Nullable String setAside) {
     static View of(TransactionView view) {
       List<LogRecord> history = view.history();
@@ -161,17 +161,17 @@ final class OperatorJson {
       return new View(
           Head.of(view.head()),
           ForeignText.reason(view.protocol().toString()),
-          Stands.of(view.standing()),
-          latest.stream().map(Line::of).toList(),
-          view.decisions().stream().map(Decided::of).toList(),
+          TransactionState.of(view.standing()),
+          latest.stream().map(RecordSummary::of).toList(),
+          view.decisions().stream().map(OperatorDecision::of).toList(),
           setAside == null ? null : ForeignText.reason(setAside));
     }
   }
 
   /** A transaction's state, as its protocol reports it. */
-  record Stands(InquiryHandler.Answer outcome, String direction, List<Branch> branches) {
-    static Stands of(Standing standing) {
-      return new Stands(
+  record TransactionState(InquiryHandler.Answer outcome, String direction, List<Branch> branches) {
+    static TransactionState of(Standing standing) {
+      return new TransactionState(
           InquiryHandler.Answer.of(standing.outcome()),
           lowerCase(standing.direction()),
           standing.branches().stream().map(Branch::of).toList());
@@ -198,10 +198,10 @@ final class OperatorJson {
   }
 
   /** One log record, without its body. */
-  record Line(
+  record RecordSummary(
       int seq, String kind, String force, @Nullable Instant due, List<String> locks, int bytes) {
-    static Line of(LogRecord record) {
-      return new Line(
+    static RecordSummary of(LogRecord record) {
+      return new RecordSummary(
           record.seq(),
           lowerCase(record.kind()),
           lowerCase(record.force()),
@@ -212,10 +212,10 @@ final class OperatorJson {
   }
 
   /** One decision by an operator. */
-  record Decided(Instant at, String branch, String action, String by, String why) {
-    static Decided of(Decision decision) {
+  record OperatorDecision(Instant at, String branch, String action, String by, String why) {
+    static OperatorDecision of(Decision decision) {
       Resolution resolution = decision.resolution();
-      return new Decided(
+      return new OperatorDecision(
           decision.at(),
           ForeignText.reason(resolution.branch()),
           lowerCase(resolution.action()),

@@ -28,16 +28,16 @@ final class AdviceOrder {
   static final Pointcut BRANCHES = new AnnotationMatchingPointcut(null, Branch.class, true);
 
   /** An attribute of the invocation: what the method threw, or {@code true} if it returned. */
-  private static final String ENDING = AdviceOrder.class.getName();
+  private static final String METHOD_OUTCOME = AdviceOrder.class.getName();
 
   private static final Set<String> VALIDATION_FAILURES =
       Set.of(
           "jakarta.validation.ConstraintViolationException",
           "org.springframework.validation.method.MethodValidationException");
 
-  private static final String DECISION = ENDING + ".decision";
-  private static final String INSTEAD = ENDING + ".instead";
-  private static final Advisor INNERMOST = forBranches(AdviceOrder::recordEnding);
+  private static final String DECISION = METHOD_OUTCOME + ".decision";
+  private static final String FORCED_FAILURE = METHOD_OUTCOME + ".instead";
+  private static final Advisor INNERMOST = forBranches(AdviceOrder::recordMethodOutcome);
 
   private AdviceOrder() {}
 
@@ -79,7 +79,7 @@ final class AdviceOrder {
    */
   private static @Nullable Object requireDecided(MethodInvocation call) throws Throwable {
     Object result = call.proceed();
-    return CurrentCall.get() == null ? result : unlessHidden(call, DECISION, result);
+    return CurrentCall.get() == null ? result : rethrowIfSwallowed(call, DECISION, result);
   }
 
   static boolean isArranged(Object bean) {
@@ -93,8 +93,8 @@ final class AdviceOrder {
    *     aspects have been entered
    */
   static void begin(MethodInvocation call, @Nullable Exception failure) {
-    ((ProxyMethodInvocation) call).setUserAttribute(ENDING, null);
-    ((ProxyMethodInvocation) call).setUserAttribute(INSTEAD, failure);
+    ((ProxyMethodInvocation) call).setUserAttribute(METHOD_OUTCOME, null);
+    ((ProxyMethodInvocation) call).setUserAttribute(FORCED_FAILURE, failure);
   }
 
   private static Advisor narrowed(PointcutAdvisor advisor, MethodMatcher methods) {
@@ -118,16 +118,16 @@ final class AdviceOrder {
       result = call.proceed();
     } catch (RuntimeException thrown) {
       boolean isInvalid =
-          invocation.getUserAttribute(ENDING) == null
+          invocation.getUserAttribute(METHOD_OUTCOME) == null
               && VALIDATION_FAILURES.contains(thrown.getClass().getName());
       throw isInvalid && methods.get(call).phase() == Phase.TRY
           ? new Refusal("invalid request: " + thrown.getMessage())
           : thrown;
     }
-    return unlessHidden(call, ENDING, result);
+    return rethrowIfSwallowed(call, METHOD_OUTCOME, result);
   }
 
-  private static @Nullable Object unlessHidden(
+  private static @Nullable Object rethrowIfSwallowed(
       MethodInvocation call, String attribute, @Nullable Object result) throws Throwable {
     return switch (((ProxyMethodInvocation) call).getUserAttribute(attribute)) {
       case Throwable swallowed -> throw swallowed;
@@ -139,21 +139,22 @@ final class AdviceOrder {
     };
   }
 
-  private static @Nullable Object recordEnding(MethodInvocation call) throws Throwable {
+  private static @Nullable Object recordMethodOutcome(MethodInvocation call) throws Throwable {
     ProxyMethodInvocation invocation = (ProxyMethodInvocation) call;
     Object ending = true;
     try {
-      if (invocation.getUserAttribute(INSTEAD) instanceof Throwable failure) {
+      if (invocation.getUserAttribute(FORCED_FAILURE) instanceof Throwable failure) {
         throw failure;
       }
       return call.proceed();
     } catch (Throwable thrown) {
       ending = thrown;
-      // An aspect that retries would commit the work of the failed attempt too.
-      invocation.setUserAttribute(INSTEAD, thrown);
+      // Make further invocations within this barrier transaction fail too. Otherwise a retry
+      // aspect could succeed, and commit the partial work of the failed attempt as well.
+      invocation.setUserAttribute(FORCED_FAILURE, thrown);
       throw thrown;
     } finally {
-      invocation.setUserAttribute(ENDING, ending);
+      invocation.setUserAttribute(METHOD_OUTCOME, ending);
     }
   }
 }

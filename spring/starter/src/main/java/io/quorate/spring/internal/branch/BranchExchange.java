@@ -115,7 +115,9 @@ final class BranchExchange {
     }
   }
 
-  /** Puts the stored bytes in place of the decoded result, which may be inside an envelope. */
+  /**
+   * Responds to a duplicate call with the original result. If decoding and re-encoding has changed that result, the stored bytes are substituted in the body, which may wrap them in an envelope.
+   */
   private void replay(HeldResponse response, BranchCall duplicate) throws IOException {
     StoredResults.Drift drift = requireNonNull(duplicate.drift);
     if (response.substitute(drift.reencoded(), drift.stored())

@@ -15,13 +15,16 @@ import org.springframework.web.util.WebUtils;
 
 /** Applies the check of {@link BranchExchange} after all other filters have had the response. */
 record BranchFilter(BranchRoutes routes) implements Filter {
-  /** Precedes even an application's filter with the highest precedence. It reads only headers. */
+  /**
+   * Registers the filter ahead of all others, even an application's filter with the highest precedence. That is safe because it reads only the request's headers.
+   */
   static final class Registration extends FilterRegistrationBean<BranchFilter>
       implements PriorityOrdered {
     Registration(BranchRoutes routes) {
       super(new BranchFilter(routes));
       setOrder(HIGHEST_PRECEDENCE);
-      // The container ends the response after a forward, so the check cannot wait any longer.
+      // Include forwards. The container completes the response after a forward, so checking it at
+      // the end of the original dispatch would be too late.
       setDispatcherTypes(
           DispatcherType.REQUEST,
           DispatcherType.FORWARD,

@@ -38,7 +38,7 @@ public final class BranchMethods
   }
 
   /**
-   * Returns the advisor, which runs inside method security because that must see duplicates too.
+   * Returns the advisor that applies the barrier. It runs inside method security, so that a duplicate call is authorized before it receives the stored result.
    */
   public Advisor advisor(BeanFactory beans) {
     var advisor =

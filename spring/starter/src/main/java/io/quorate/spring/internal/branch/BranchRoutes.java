@@ -120,8 +120,7 @@ final class BranchRoutes {
   }
 
   /**
-   * Spring records no dependency for what is injected lazily or through a provider, but a field
-   * shows it.
+   * Returns the names of the beans that a bean depends on. Its fields are inspected too, because Spring records no dependency for lazy injection or a provider.
    */
   private List<String> dependencies(String bean) {
     List<String> names = new ArrayList<>(List.of(beans.getDependenciesForBean(bean)));

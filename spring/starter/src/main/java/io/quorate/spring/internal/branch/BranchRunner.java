@@ -107,8 +107,7 @@ record BranchRunner(
   }
 
   /**
-   * Stores the refusal in a second transaction. A savepoint would leave JPA's pending changes and
-   * the after-commit callbacks in place. A concurrent duplicate may have decided the branch since.
+   * Stores the refusal of a try in a second transaction, after the method's own has rolled back. A rollback to a savepoint would leave JPA's pending changes and the after-commit callbacks in place. If a concurrent duplicate has committed in between, its result is returned instead.
    */
   private BarrierResult<Optional<Object>> refuse(BranchCall call, Refusal refusal) {
     if (call.ref.phase() != Phase.TRY) {

@@ -73,7 +73,9 @@ public final class BranchRunners implements AutoCloseable {
     }
   }
 
-  /** The managers for JDBC, JPA and Hibernate all have this property, but no common type for it. */
+  /**
+   * Returns a manager's data source by reflection. The managers for JDBC, JPA and Hibernate all have this getter, but share no type that declares it.
+   */
   private static DataSource dataSourceOf(PlatformTransactionManager manager, String name) {
     Method getter = ReflectionUtils.findMethod(manager.getClass(), "getDataSource");
     if (getter != null

@@ -67,7 +67,7 @@ final class InvalidArguments {
   }
 
   /**
-   * A converter can also fail for a transient reason, such as a timeout when it loads an entity.
+   * Returns whether a conversion failed because of the value itself. A converter can also fail for a transient reason, such as a timeout when it loads an entity.
    */
   private static boolean isMalformed(Throwable cause) {
     return cause instanceof IllegalArgumentException || cause instanceof DateTimeException;
@@ -99,7 +99,9 @@ final class InvalidArguments {
               if (describe(unbound) == null
                   && !parameter.hasParameterAnnotation(RequestBody.class)
                   && !Errors.class.isAssignableFrom(parameter.getParameterType())) {
-                throw unbound; // The resolver may be the one that authenticates.
+                // Propagate other failures, because this resolver may be the one that
+                // authenticates the caller.
+                throw unbound;
               }
               return substitute(parameter.getParameterType(), thrown);
             }
@@ -116,7 +118,9 @@ final class InvalidArguments {
     method.invokeAndHandle(request, new ModelAndViewContainer());
   }
 
-  /** The body can be read only once, but an access rule may refer to it. */
+  /**
+   * Returns a stand-in for an argument that cannot be bound: the object that failed validation, or else the type's default value. The request body cannot be read again, but a method security rule may refer to that object.
+   */
   private static @Nullable Object substitute(Class<?> type, Exception thrown) {
     if (thrown instanceof BindException invalid && type.isInstance(invalid.getTarget())) {
       return invalid.getTarget();

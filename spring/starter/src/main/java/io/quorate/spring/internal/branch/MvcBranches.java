@@ -45,8 +45,7 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
 import org.springframework.web.util.WebUtils;
 
 /**
- * The header contract in Spring MVC. It precedes the application's exception handlers, but renders
- * only the barrier's own decisions: a {@link Refusal} from elsewhere may follow a committed change.
+ * Implements the participant's HTTP protocol in Spring MVC: it reads the branch from the request headers, and converts the barrier's decisions to responses. It precedes the application's exception handlers, but handles only exceptions that the barrier has raised. A {@link Refusal} from other code may follow a committed change, and must not be reported as having had no effect.
  */
 public final class MvcBranches
     implements BranchInterceptor.Request,
@@ -106,7 +105,9 @@ public final class MvcBranches
     }
   }
 
-  /** As the last interceptor, it runs after authorization and within the request's tenant. */
+  /**
+   * Registers this interceptor last, so that it runs after those that authorize the request or select its tenant.
+   */
   @Override
   public void addInterceptors(InterceptorRegistry registry) {
     registry.addInterceptor(this).order(LOWEST_PRECEDENCE);

@@ -79,7 +79,9 @@ public final class RegistryLocator implements ServiceInterceptor.Locator, AutoCl
     return urls;
   }
 
-  /** Prefers TLS, and never drops it. */
+  /**
+   * Returns {@code https} if the instance offers it, or else the URL's scheme if it offers that. HTTPS is never downgraded.
+   */
   private static Optional<String> scheme(Instance instance, URI url) {
     return Stream.of("https", url.getScheme()).filter(instance.ports()::containsKey).findFirst();
   }

@@ -19,12 +19,16 @@ import org.springframework.util.ClassUtils;
 public final class ServiceCall implements Callable<ClientHttpResponse> {
   private static final int CAUSES_MAX = 10;
 
-  /** Spring 6 runs later interceptors only once, so the headers that they add must be kept. */
+  /**
+   * Whether Spring runs the later interceptors again for each send. Spring 6 runs them only once, so the headers that they add must be kept for retries.
+   */
   private static final boolean REPEATS_INTERCEPTORS =
       ClassUtils.hasMethod(
           ClientHttpRequestInterceptor.class, "andThen", ClientHttpRequestInterceptor.class);
 
-  /** Tells the request factory, which has no argument for it, to follow no redirect. */
+  /**
+   * Whether this thread is sending a step's request, which must not follow redirects. It is a thread-local because the request factory has no parameter for this.
+   */
   private static final ThreadLocal<Boolean> FOR_STEP = ThreadLocal.withInitial(() -> false);
 
   private final boolean isForStep;
@@ -56,7 +60,9 @@ public final class ServiceCall implements Callable<ClientHttpResponse> {
     return sends.get();
   }
 
-  /** Makes one attempt. A killed instance stays registered for a while, so it tries several. */
+  /**
+   * Makes one attempt. If an instance cannot be connected to, the next one is tried, because a crashed instance stays registered for a while.
+   */
   @Override
   public ClientHttpResponse call() throws IOException {
     List<URI> instances = locator.locate(request.getURI());

@@ -69,7 +69,9 @@ public record ServiceInterceptor(Supplier<Locator> locator, Supplier<Guard> guar
       HttpRequest request, byte[] body, ClientHttpRequestExecution execution) throws IOException {
     HttpRequest original = request;
     while (original instanceof HttpRequestWrapper wrapper) {
-      original = wrapper.getRequest(); // Spring Cloud's load balancer has replaced the name.
+      // Unwrap to find the service name, which Spring Cloud's load balancer replaces with an
+      // address.
+      original = wrapper.getRequest();
     }
     String service = host(original.getURI());
     String method = request.getMethod().name();

@@ -37,9 +37,8 @@ record StepRequest(String service, Map<String, String> headers, boolean isFirst)
   private static final Set<Integer> UNAVAILABLE = Set.of(429, 502, 503, 504);
 
   /**
-   * Gives a request the step's key, unless it has its own.
-   *
-   * @throws IllegalStateException for the step's second change at the same host
+   * Prepares a request with the step's headers and idempotency key, unless it has a key of its own.
+   * @throws IllegalStateException if the step has already sent a different modifying request to the same host, which would discard this one as a duplicate
    */
   static StepRequest claim(
       CurrentCall step, String method, URI url, @Nullable Object body, boolean hasOwnKey) {
@@ -59,9 +58,7 @@ record StepRequest(String service, Map<String, String> headers, boolean isFirst)
   }
 
   /**
-   * Like {@link #claim}, but sends a second change without the headers. A barrier then rejects it,
-   * while a step that makes several calls to another kind of API keeps working. A plain 409 after
-   * any earlier change is no refusal, because that change may need its compensation.
+   * Works like {@link #claim}, but prepares a second modifying request without the step's headers instead of throwing. A participant with a barrier then rejects it, while a step that makes several calls to an ordinary API keeps working. After any earlier modifying request, a plain 409 does not count as a refusal, because the earlier request may need to be compensated.
    */
   static StepRequest claimIfFree(
       CurrentCall step, String method, URI url, @Nullable Object body, boolean hasOwnKey) {
@@ -90,15 +87,16 @@ record StepRequest(String service, Map<String, String> headers, boolean isFirst)
   }
 
   /**
-   * An unavailable service counts as in progress, which uses up no attempt during the step's retry
-   * window. It never counts as not sent, because the step may have had other effects.
+   * Returns the exception that reports an unavailable service. Its verdict is "in progress", which uses up no attempt during the step's retry window. It is never "not sent", because the step may have had other effects.
    */
   RuntimeException unavailable(Throwable failure) {
     return new VerdictException(
         Verdict.Unknown.inProgress(service + ": " + ForeignText.reason(failure)), failure);
   }
 
-  /** Returns the exception that ends the step after a response that is not for its code. */
+  /**
+   * Converts a response that is not {@linkplain #isForCaller passed to the step's code} to an exception that carries the verdict.
+   */
   RuntimeException toException(
       int status, Function<String, @Nullable String> responseHeaders, Callable<InputStream> body) {
     String location = status / 100 == 3 ? responseHeaders.apply("Location") : null;
@@ -132,7 +130,9 @@ record StepRequest(String service, Map<String, String> headers, boolean isFirst)
       return verdict;
     }
     RuntimeException thrown = usual.get();
-    // Counted as an attempt, because repeating the step would repeat its earlier changes too.
+    // An ambiguous 409 gets no verdict as its cause, and so counts as an ordinary failed attempt.
+    // As "in progress" it would be retried throughout the retry window, repeating the step's
+    // earlier changes each time.
     boolean isUnclear =
         status == 409 && VerdictException.toVerdict(verdict) instanceof Verdict.Unknown;
     if (verdict instanceof Refusal refusal) {

@@ -42,7 +42,7 @@ public final class WebClientSteps implements ExchangeFilterFunction {
           all.remove(FILTER);
           all.addFirst(FILTER);
         });
-    // A retry subscribes on another thread.
+    // Capture the step when the request is built, because a retry subscribes on another thread.
     builder.defaultRequest(
         request ->
             Optional.ofNullable(CurrentCall.get())
