@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import java.util.UUID;
 
 /**
- * Where and how libraries of other languages store the instances of services in etcd. Pass a layout
+ * The format of the etcd keys and values in which another service discovery library stores instances. Pass a layout
  * to {@link Registry#withLayout} to discover their services, and to register instances that their
  * clients can discover. Immutable.
  *
@@ -16,10 +16,10 @@ import java.util.UUID;
  * ServiceView users = goZero.view("user.rpc"); // reads user.rpc/7587869 = 10.0.0.7:8080
  * }</pre>
  *
- * <p>In both layouts the keys of a service start with {@code PREFIX/SERVICE/}, and a view reads
- * values of either format. The layouts have no status, which has three consequences: a registered
+ * <p>Two layouts are supported, {@link #endpoints} and {@link #hostPort}. In both, the keys of a service start with {@code PREFIX/SERVICE/}, and a view reads
+ * values of either format. Neither layout stores an instance's status, which has three consequences: a registered
  * instance has a key only while it is {@code SERVING}; {@link Registry#drain} is not supported; and
- * instances that disappear are never {@linkplain ServiceSnapshot#held() held}, because a deleted
+ * instances that disappear are never {@linkplain ServiceSnapshot#held() kept in a view by self-preservation}, because a deleted
  * key is also how an instance shuts down gracefully.
  */
 public final class ServiceLayout {
@@ -33,7 +33,9 @@ public final class ServiceLayout {
 
   private final Format format;
 
-  /** Empty, or ends with a slash. */
+  /**
+   * The prefix of all keys, which is empty or ends with a slash.
+   */
   private final String root;
 
   private final String protocol;
@@ -83,14 +85,15 @@ public final class ServiceLayout {
   }
 
   /**
-   * Returns a copy whose addresses have another protocol. A value holds a single port, which is the
-   * entry of this name in {@link Instance#ports}; {@code grpc} by default.
+   * Returns a copy for services that use another protocol than the default, {@code grpc}. These layouts store only one port per instance, and {@code name} selects which entry of {@link Instance#ports} that is.
    */
   public ServiceLayout protocol(String name) {
     return new ServiceLayout(format, root, name);
   }
 
-  /** Returns whether values have a status and an owner, and operators can drain instances. */
+  /**
+   * Returns whether this is the registry's own layout. Only that layout stores an instance's status and owner, and lets operators drain instances.
+   */
   boolean isQuorate() {
     return format == Format.QUORATE;
   }
@@ -123,9 +126,9 @@ public final class ServiceLayout {
           "ports: %s (expected: one named %s, or another protocol in the layout)"
               .formatted(instance.ports(), protocol));
     }
-    // go-zero ends the key with the lease id or a configured number. Our lease can change and is
-    // shared between instances, so derive the number from the instance id. A restarted instance
-    // then replaces its own key.
+    // In go-zero's layout a key ends with a number, usually the etcd lease id. This registry's
+    // lease can change and is shared between instances, so use a hash of the instance id instead,
+    // unless the id is already a number. A restarted instance then replaces its own key.
     String id = instance.id();
     String name = format == Format.HOST_PORT && !id.matches("\\d{1,18}") ? "" + digest(id) : id;
     return prefix(instance.service()).concat(ByteString.copyFromUtf8(name));
@@ -135,7 +138,9 @@ public final class ServiceLayout {
     return UUID.nameUUIDFromBytes(text.getBytes(UTF_8)).getMostSignificantBits() >>> 1;
   }
 
-  /** Returns the value of an instance's key; empty if the instance must not have a key now. */
+  /**
+   * Encodes the value to store under an instance's key. Returns no bytes if the key must be absent, which is how a layout without a status represents an instance that is not serving.
+   */
   ByteString write(Instance instance, String owner, long epoch) {
     if (isQuorate()) {
       return StoredInstance.of(instance, owner, epoch).write();

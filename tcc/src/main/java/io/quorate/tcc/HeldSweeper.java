@@ -89,7 +89,7 @@ public final class HeldSweeper implements AutoCloseable {
   }
 
   /** Starts a sweeper for those of a coordinator's participants that use a database barrier. */
-  static HeldSweeper ofOwn(
+  static HeldSweeper startForCoordinator(
       Inquiry inquiry, Duration lease, Collection<Participant<?, ?>> participants) {
     return started(new HeldSweeper(inquiry, lease, jdbcBackends(participants)));
   }
@@ -180,6 +180,9 @@ public final class HeldSweeper implements AutoCloseable {
     }
   }
 
+  /**
+   * Queries the coordinator for the outcome of a reservation's transaction, and cancels the reservation if {@link Inquiry.Finding#isOver} reports that the transaction can never be confirmed. Returns whether the reservation was cancelled.
+   */
   private boolean cancelIfOrphaned(JdbcBackend participant, HeldBranch row, HeldPayload held)
       throws Exception {
     Inquiry.Finding finding = inquiry.ask(row.tx());
@@ -193,7 +196,7 @@ public final class HeldSweeper implements AutoCloseable {
           released);
       return released;
     }
-    if (finding.fate() == Inquiry.Fate.DONE && participant.closeHeld(row)) {
+    if (finding.fate() == Inquiry.Fate.DONE && participant.markConfirmed(row)) {
       LOGGER.error(
           "reservation still held although its transaction is done tx={} branch={} cause={}",
           row.tx(),

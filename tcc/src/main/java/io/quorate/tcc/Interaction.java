@@ -14,21 +14,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The state that all scopes of one interactive transaction share. */
+/**
+ * The state that all scopes of one interactive transaction share. In such a transaction, application code makes reservations as it runs, and this class sends them to the commitment protocol as requests ({@link Ask}).
+ */
 final class Interaction {
   private final TransactionRuntime runtime;
   private final ParticipantTable registry;
-  private final PendingReservations awaited;
+  private final PendingReservations pendingReservations;
   private final TxId tx;
 
   /** The branch and scope names that are in use. */
   private final Set<String> names = ConcurrentHashMap.newKeySet();
 
   Interaction(
-      TransactionRuntime runtime, ParticipantTable registry, PendingReservations awaited, TxId tx) {
+      TransactionRuntime runtime, ParticipantTable registry, PendingReservations pendingReservations, TxId tx) {
     this.runtime = runtime;
     this.registry = registry;
-    this.awaited = awaited;
+    this.pendingReservations = pendingReservations;
     this.tx = tx;
   }
 
@@ -54,7 +56,7 @@ final class Interaction {
     plans.forEach(plan -> claimName(plan.name()));
     List<CompletableFuture<byte[]>> responses = new ArrayList<>(plans.size());
     for (BranchPlan plan : plans) {
-      responses.add(awaited.expect(tx, plan.name(), registry.terms(plan.participant())));
+      responses.add(pendingReservations.expect(tx, plan.name(), registry.terms(plan.participant())));
     }
     CompletableFuture<Standing> request = runtime.request(tx, new Ask.Add(plans).encode());
     CompletableFuture<Standing> unused =
@@ -70,9 +72,9 @@ final class Interaction {
 
   void cancelScope(String scope, Throwable cause) {
     String why = cause instanceof Refusal refusal ? refusal.reason() : cause.toString();
-    awaited.cancelScope(tx, scope, why);
-    // The request is rejected if the whole transaction is being cancelled, which includes this
-    // scope.
+    pendingReservations.cancelScope(tx, scope, why);
+    // Request the cancellation of the scope's branches. The protocol rejects this if the whole
+    // transaction is already being cancelled, which is harmless because that includes this scope.
     try {
       runtime.request(tx, new Ask.LetGo(scope).encode()).join();
     } catch (CompletionException | CoordinatorStoppedException cancelled) {

@@ -70,17 +70,17 @@ final class JdbcBackend implements Backend {
    * Marks a row as confirmed without running the participant's code, so that no later sweep cancels
    * it. An operator has to check the reservation. Returns whether this call changed the row.
    */
-  boolean closeHeld(HeldBranch row) {
-    AtomicBoolean open = new AtomicBoolean();
+  boolean markConfirmed(HeldBranch row) {
+    AtomicBoolean wasChanged = new AtomicBoolean();
     Verdict verdict =
         barrier.execute(
             dataSource,
             ref(row, Phase.CONFIRM),
             connection -> {
-              open.set(true);
+              wasChanged.set(true);
               return new byte[0];
             });
-    return verdict instanceof Verdict.Ok && open.get();
+    return verdict instanceof Verdict.Ok && wasChanged.get();
   }
 
   private static BranchRef ref(HeldBranch row, Phase phase) {
@@ -96,8 +96,8 @@ final class JdbcBackend implements Backend {
   @Override
   public Verdict perform(BranchRef ref, byte[] input, byte @Nullable [] held) throws Exception {
     if (ref.phase() != Phase.TRY) {
-      // If the try's response is missing, it must be read from the row, which rules out the fast
-      // path.
+      // Confirm or cancel. If the caller has not supplied the try's response, it must first be
+      // read from the barrier's row, so the work cannot be sent in a single round trip.
       SqlWork<byte[]> finish = connection -> finish(connection, ref, input, held);
       SqlWork<byte[]> code = mode == TryMode.EXTERNAL ? (ExternalWork) finish::on : finish;
       return barrier.execute(dataSource, ref, held == null ? code : work(ref, input, held, code));
@@ -116,7 +116,7 @@ final class JdbcBackend implements Backend {
   }
 
   /**
-   * Returns the statements of an {@link SqlResource} for the fast path, or otherwise {@code code}.
+   * Returns the work for the barrier to run: the statements of an {@link SqlResource}, which it can send in a single round trip, or {@code code} for any other resource.
    */
   private SqlWork<byte[]> work(
       BranchRef ref, byte[] input, byte @Nullable [] held, SqlWork<byte[]> code) {
@@ -171,7 +171,8 @@ final class JdbcBackend implements Backend {
       // cancel, which the committed row now needs.
       return Verdict.Unknown.inProgress(verdict.cause());
     }
-    // A cancel may have run in the meantime and found nothing to undo.
+    // Check the row again, because a cancel may have run in the meantime and found nothing to
+    // undo.
     Verdict recheck = barrier.execute(dataSource, ref, connection -> attempt);
     if (recheck instanceof Verdict.No) {
       undoLate(ref, input, response);

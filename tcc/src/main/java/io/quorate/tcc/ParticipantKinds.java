@@ -89,7 +89,7 @@ public final class ParticipantKinds<I, R> {
    */
   public Participant<I, R> http(HttpParticipant participant) {
     requireNonNull(participant, "participant");
-    return of((ref, body, held) -> checked(ref.phase(), participant.call(ref, body)), false);
+    return of((ref, body, held) -> validateResponse(ref.phase(), participant.call(ref, body)), false);
   }
 
   /**
@@ -103,7 +103,7 @@ public final class ParticipantKinds<I, R> {
           @Override
           public Verdict perform(BranchRef ref, byte[] body, byte @Nullable [] held)
               throws Exception {
-            return checked(ref.phase(), call.perform(ref, input.decode(body)));
+            return validateResponse(ref.phase(), call.perform(ref, input.decode(body)));
           }
 
           @Override
@@ -118,9 +118,9 @@ public final class ParticipantKinds<I, R> {
    * Throws if a try's response is too large or cannot be decoded, such as a proxy's error page. The
    * outcome of the try then counts as unknown.
    */
-  private Verdict checked(Phase phase, Verdict verdict) {
+  private Verdict validateResponse(Phase phase, Verdict verdict) {
     if (phase == Phase.TRY && verdict instanceof Verdict.Ok(byte[] bytes)) {
-      answer.decode(Payloads.bounded(bytes));
+      answer.decode(Payloads.requireWithinLimit(bytes));
     }
     return verdict;
   }

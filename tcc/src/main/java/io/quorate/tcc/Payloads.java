@@ -66,14 +66,14 @@ record Payloads<I, R>(Codec<I> input, Codec<R> answer, Resource<I, R> resource) 
 
   private byte[] encoded(R value) {
     try {
-      return bounded(answer.encode(value));
+      return requireWithinLimit(answer.encode(value));
     } catch (PayloadException unencodable) {
       throw new UnstorableResultException(unencodable);
     }
   }
 
   /** Enforces the response size limit, which exists because all responses share one log record. */
-  static byte[] bounded(byte[] answer) {
+  static byte[] requireWithinLimit(byte[] answer) {
     if (answer.length > Participant.ANSWER_BYTES_MAX) {
       throw new UnstorableResultException(
           "answer: %d bytes (expected: <= %d)"

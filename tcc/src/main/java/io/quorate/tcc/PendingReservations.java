@@ -21,16 +21,16 @@ import java.util.concurrent.ConcurrentHashMap;
  * discarded, such as one that arrived after its timeout.
  */
 final class PendingReservations implements TxObserver {
-  private final Map<TxId, Map<String, Reserving>> open = new ConcurrentHashMap<>();
+  private final Map<TxId, Map<String, PendingTry>> open = new ConcurrentHashMap<>();
 
-  private record Reserving(Terms terms, CompletableFuture<byte[]> response) {}
+  private record PendingTry(Terms terms, CompletableFuture<byte[]> response) {}
 
   void begin(TxId tx) {
     open.put(tx, new ConcurrentHashMap<>());
   }
 
   void end(TxId tx, String why) {
-    Map<String, Reserving> left = open.remove(tx);
+    Map<String, PendingTry> left = open.remove(tx);
     if (left != null) {
       cancelScope(left, "", why);
     }
@@ -42,11 +42,11 @@ final class PendingReservations implements TxObserver {
    */
   CompletableFuture<byte[]> expect(TxId tx, String branch, Terms terms) {
     CompletableFuture<byte[]> response = new CompletableFuture<>();
-    Map<String, Reserving> branches = open.get(tx);
+    Map<String, PendingTry> branches = open.get(tx);
     if (branches == null) {
       response.completeExceptionally(new Refusal("transaction " + tx + " is over"));
     } else {
-      branches.put(branch, new Reserving(terms, response));
+      branches.put(branch, new PendingTry(terms, response));
       if (!open.containsKey(tx)) {
         cancelScope(branches, "", "transaction " + tx + " is over");
       }
@@ -58,33 +58,33 @@ final class PendingReservations implements TxObserver {
    * Fails the pending reservations of a cancelled scope, or all of them if {@code scope} is empty.
    */
   void cancelScope(TxId tx, String scope, String why) {
-    Map<String, Reserving> branches = open.get(tx);
+    Map<String, PendingTry> branches = open.get(tx);
     if (branches != null) {
       cancelScope(branches, scope, why);
     }
   }
 
-  private static void cancelScope(Map<String, Reserving> branches, String scope, String why) {
+  private static void cancelScope(Map<String, PendingTry> branches, String scope, String why) {
     String prefix = scope.isEmpty() ? "" : scope + BranchPlan.SCOPE_SEPARATOR;
     branches.forEach(
-        (branch, reserving) -> {
+        (branch, pendingTry) -> {
           if (branch.startsWith(prefix)) {
-            reserving.response.completeExceptionally(new Refusal(why));
+            pendingTry.response.completeExceptionally(new Refusal(why));
           }
         });
   }
 
   @Override
   public void on(TxEvent event) {
-    Map<String, Reserving> branches = open.get(event.tx());
+    Map<String, PendingTry> branches = open.get(event.tx());
     if (branches == null) {
       return;
     }
     if (event instanceof TxEvent.Answered(TxId tx, BranchRef ref, Verdict verdict)
         && ref.phase() == Phase.TRY) {
-      Reserving reserving = branches.get(ref.branch());
-      if (reserving != null) {
-        onTryResponse(branches, reserving, ref, verdict);
+      PendingTry pendingTry = branches.get(ref.branch());
+      if (pendingTry != null) {
+        onTryResponse(branches, pendingTry, ref, verdict);
       }
     } else if (event instanceof TxEvent.Decided(TxId tx, boolean forward, String why) && !forward) {
       cancelScope(branches, "", why);
@@ -93,17 +93,17 @@ final class PendingReservations implements TxObserver {
 
   /** Handles the response to a try. As in the protocol, a failed try fails its whole scope. */
   private static void onTryResponse(
-      Map<String, Reserving> branches, Reserving reserving, BranchRef ref, Verdict verdict) {
+      Map<String, PendingTry> branches, PendingTry pendingTry, BranchRef ref, Verdict verdict) {
     String branch = ref.branch();
     String scope = branch.substring(0, Math.max(0, branch.lastIndexOf(BranchPlan.SCOPE_SEPARATOR)));
     switch (verdict) {
-      case Verdict.Ok(byte[] response) -> reserving.response.complete(response);
+      case Verdict.Ok(byte[] response) -> pendingTry.response.complete(response);
       case Verdict.No(String reason) ->
           cancelScope(branches, scope, branch + " refused: " + reason);
       case Verdict.Conflict(String fact) ->
           cancelScope(branches, scope, branch + " is in conflict: " + fact);
       case Verdict.Unknown unknown -> {
-        boolean isLast = !reserving.terms.tries().allowsAfter(ref.attempt());
+        boolean isLast = !pendingTry.terms.tries().allowsAfter(ref.attempt());
         if (UnstorableResultException.isReportedBy(unknown)
             || (isLast && !Deferral.appliesTo(unknown))) {
           cancelScope(branches, scope, branch + " has no known outcome: " + unknown.cause());

@@ -5,10 +5,14 @@ import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.barrier.SqlChanges;
 import java.sql.SQLException;
 
-/** Runs the statements of an {@link SqlResource} one after the other. */
+/**
+ * Adapts an {@link SqlResource} to a {@link Resource} that runs its statements one at a time.
+ */
 record SqlCode<I, R>(SqlResource<I, R> resource) implements Resource<I, R> {
 
-  /** The statements for the phase of the call. */
+  /**
+   * Returns the resource's statements for the given phase.
+   */
   SqlChanges changes(Phase phase, TccCall<R> call, I input) {
     return switch (phase) {
       case TRY -> resource.reserve(call, input);

@@ -60,22 +60,22 @@ public final class TccCoordinator implements AutoCloseable {
   private final RuntimeHandle runtime;
   private final ParticipantTable registry;
   private final TccConfig config;
-  private final PendingReservations awaited;
+  private final PendingReservations pendingReservations;
   private final @Nullable HeldSweeper sweeper;
 
   private TccCoordinator(
       RuntimeHandle runtime,
       ParticipantTable registry,
       TccConfig config,
-      PendingReservations awaited) {
+      PendingReservations pendingReservations) {
     this.runtime = runtime;
     this.registry = registry;
     this.config = config;
-    this.awaited = awaited;
+    this.pendingReservations = pendingReservations;
     this.sweeper =
         config.lease() == null
             ? null
-            : HeldSweeper.ofOwn(this::ask, config.lease(), registry.all());
+            : HeldSweeper.startForCoordinator(this::ask, config.lease(), registry.all());
   }
 
   /**
@@ -99,11 +99,11 @@ public final class TccCoordinator implements AutoCloseable {
       TransactionLog log, TccConfig config, Participant<?, ?>... participants)
       throws EpochHeldException {
     ParticipantTable registry = new ParticipantTable(participants);
-    PendingReservations awaited = new PendingReservations();
-    RuntimeConfig observed = config.runtime().withObserver(awaited);
+    PendingReservations pendingReservations = new PendingReservations();
+    RuntimeConfig observed = config.runtime().withObserver(pendingReservations);
     TransactionRuntime runtime =
         TransactionRuntime.open(log, List.of(protocol(config, registry)), observed);
-    return new TccCoordinator(new RuntimeHandle.Fixed(runtime), registry, config, awaited);
+    return new TccCoordinator(new RuntimeHandle.Fixed(runtime), registry, config, pendingReservations);
   }
 
   /**
@@ -131,13 +131,14 @@ public final class TccCoordinator implements AutoCloseable {
       JoinableLog log, TccConfig config, Participant<?, ?>... participants) {
     ParticipantTable registry = new ParticipantTable(participants);
     requireOutcomeQueries(config, registry);
-    PendingReservations awaited = new PendingReservations();
-    // An interactive transaction has to stay with the replica that runs its code.
+    PendingReservations pendingReservations = new PendingReservations();
+    // Disable eviction from memory. Another replica could resume an evicted transaction, but the
+    // code of an interactive transaction runs only on this one.
     RuntimeConfig pinned =
-        config.runtime().withObserver(awaited).withEvictAfter(RuntimeConfig.DURATION_MAX);
+        config.runtime().withObserver(pendingReservations).withEvictAfter(RuntimeConfig.DURATION_MAX);
     var protocol = Commitment.protocol(PROTOCOL, Registration.FORCED, registry);
     return new TccCoordinator(
-        RuntimeHandle.share(log, List.of(protocol), pinned), registry, config, awaited);
+        RuntimeHandle.share(log, List.of(protocol), pinned), registry, config, pendingReservations);
   }
 
   /**
@@ -175,6 +176,9 @@ public final class TccCoordinator implements AutoCloseable {
     return opening(ParticipantTable.of(reservations), timeout, reservations);
   }
 
+  /**
+   * Validates the reservations, and encodes them as the protocol's input, an {@link Opening}.
+   */
   private static byte[] opening(
       ParticipantTable registry, Duration timeout, Reservation<?>... reservations) {
     var plans = registry.plans("", reservations);
@@ -267,23 +271,24 @@ public final class TccCoordinator implements AutoCloseable {
     requireNonNull(returned, "returned");
     requireNonNull(work, "work");
     byte[] opening = new Opening(config.requireTimeout(timeout), List.of(), false).encode();
-    CompletableFuture<Boolean> begunHere = new CompletableFuture<>();
+    CompletableFuture<Boolean> begunByThisCall = new CompletableFuture<>();
     CompletableFuture<Outcome<byte[]>> result =
-        runtime.get().start(PROTOCOL, id, opening, () -> begunHere.complete(true));
+        runtime.get().start(PROTOCOL, id, opening, () -> begunByThisCall.complete(true));
     CompletableFuture<Outcome<byte[]>> derived =
-        result.whenComplete((outcome, refused) -> begunHere.complete(false));
-    if (isBegunHere(id, begunHere, timeout)) {
-      awaited.begin(id);
+        result.whenComplete((outcome, refused) -> begunByThisCall.complete(false));
+    if (awaitBegin(id, begunByThisCall, timeout)) {
+      pendingReservations.begin(id);
       CompletableFuture<?> unused =
           derived.whenComplete(
               (outcome, lost) ->
-                  awaited.end(id, "transaction " + id + ": its outcome is not known here"));
+                  pendingReservations.end(id, "transaction " + id + ": its outcome is not known here"));
       runWork(id, returned, work);
     }
-    // If the start is still pending, wait on the derived future. Abandoning the original would
-    // complete begunHere with false, and a transaction that begins later would not be cancelled.
+    // Wait for the outcome. If the start is still pending, wait on the derived future, because a
+    // wait that times out abandons its future. Abandoning the original would complete
+    // begunByThisCall with false, and a transaction that begins later would not be cancelled.
     return OutcomeFutures.mapValue(
-        await(id, begunHere.isDone() ? result : derived, timeout),
+        await(id, begunByThisCall.isDone() ? result : derived, timeout),
         done -> TccResults.decode(done).value(returned));
   }
 
@@ -292,9 +297,9 @@ public final class TccCoordinator implements AutoCloseable {
    * interrupt it returns false, and arranges to cancel the transaction if this call still begins
    * it.
    */
-  private boolean isBegunHere(TxId id, CompletableFuture<Boolean> begunHere, Duration timeout) {
+  private boolean awaitBegin(TxId id, CompletableFuture<Boolean> begunByThisCall, Duration timeout) {
     try {
-      return begunHere.get(timeout.plus(config.outcomeWait()).toNanos(), TimeUnit.NANOSECONDS);
+      return begunByThisCall.get(timeout.plus(config.outcomeWait()).toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     } catch (TimeoutException notYet) {
@@ -304,7 +309,7 @@ public final class TccCoordinator implements AutoCloseable {
       throw new CompletionException(impossible.getCause());
     }
     CompletableFuture<Void> unused =
-        begunHere.thenAcceptAsync(
+        begunByThisCall.thenAcceptAsync(
             begun -> {
               if (begun) {
                 requestCancel(id, "its caller stopped waiting before anything was reserved");
@@ -319,7 +324,7 @@ public final class TccCoordinator implements AutoCloseable {
     try {
       value =
           returned.encode(
-              work.run(new TccScope(new Interaction(runtime.get(), registry, awaited, id), "")));
+              work.run(new TccScope(new Interaction(runtime.get(), registry, pendingReservations, id), "")));
       if (value.length > ParticipantTable.VALUE_BYTES_MAX) {
         throw new IllegalArgumentException(
             "value: %d bytes (expected: <= %d)"

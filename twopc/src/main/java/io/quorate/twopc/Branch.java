@@ -30,7 +30,7 @@ interface Branch {
   @Nullable EnlistedConnection enlistedConnection();
 
   /** Returns whether the branch is still active, that is, it has neither voted nor ended. */
-  boolean isWorking();
+  boolean isActive();
 
   /**
    * Returns whether the branch is read-only. A read-only branch skips both phases, but keeps its

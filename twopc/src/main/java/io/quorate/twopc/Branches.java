@@ -69,14 +69,14 @@ final class Branches implements Participants, PooledCalls {
     return false;
   }
 
-  boolean knows(Participant participant) {
+  boolean isRegistered(Participant participant) {
     return participants.get(participant.name()) == participant;
   }
 
   /** Returns whether the branch is in the log's database, and thus acts as the last resource. */
-  boolean isLast(Branch branch) {
+  boolean isLastResource(Branch branch) {
     Participant registered = participants.get(branch.participant());
-    return registered != null && registered.isLast();
+    return registered != null && registered.isLastResource();
   }
 
   /** Returns the transactions in flight in this process. The recovery scan skips their branches. */
@@ -84,7 +84,10 @@ final class Branches implements Participants, PooledCalls {
     return live;
   }
 
-  static BranchPlan toPrepare(Branch branch) {
+  /**
+   * Returns the protocol's description of a branch for an ordinary two-phase commit.
+   */
+  static BranchPlan preparePlan(Branch branch) {
     return new BranchPlan(branch.id().branch(), branch.participant(), Branch.NOTHING.result());
   }
 
@@ -92,11 +95,14 @@ final class Branches implements Participants, PooledCalls {
    * Returns the plan for a branch of a staged commit. It includes the data that a recovering
    * coordinator needs to verify whether the branch was prepared.
    */
-  static BranchPlan toStage(Branch branch) {
+  static BranchPlan stagedPlan(Branch branch) {
     return new BranchPlan(branch.id().branch(), branch.participant(), branch.evidence());
   }
 
-  static BranchPlan toReadBack(Branch branch) {
+  /**
+   * Returns the plan for a branch whose one-phase commit has an outcome to look up.
+   */
+  static BranchPlan outcomeLookupPlan(Branch branch) {
     return new BranchPlan(branch.id().branch(), branch.participant() + OUTCOME, branch.evidence());
   }
 
@@ -112,6 +118,9 @@ final class Branches implements Participants, PooledCalls {
     return outcome ? readBackTerms : twoPhaseTerms;
   }
 
+  /**
+   * Returns whether the branch needs a second phase. An empty result is a read-only vote.
+   */
   @Override
   public boolean isHeld(String participant, byte[] result) {
     return result.length > 0;
@@ -191,17 +200,17 @@ final class Branches implements Participants, PooledCalls {
    * record its database, so the decision is sent to every XA participant.
    */
   Verdict finishAnywhere(BranchId id, boolean commit, int attempt) {
-    int asked = 0;
+    int storesCalled = 0;
     for (Participant participant : participants.values()) {
       if (participant.store() instanceof XaStore store) {
         Verdict verdict = store.finish(id, commit, Branch.NOTHING.result(), attempt);
         if (!(verdict instanceof Verdict.Ok)) {
           return verdict;
         }
-        asked++;
+        storesCalled++;
       }
     }
-    return asked > 0
+    return storesCalled > 0
         ? Branch.NOTHING
         : new Verdict.Unknown("no Participant.xa is registered to recover this branch");
   }

@@ -40,8 +40,9 @@ final class CommitExecutor {
     this.strategies = strategies;
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // The inner future is composed.
+  @SuppressWarnings("FutureReturnValueIgnored") // thenCompose uses the inner future.
   CompletableFuture<Outcome<TxId>> commitAsync(TwoPhaseTransaction tx) {
+    // Capture the caller's context, such as its trace, to restore it on the committing thread.
     CallScope.Surroundings caller = runtime.here();
     Supplier<CompletableFuture<Outcome<TxId>>> commit =
         () -> {
@@ -59,7 +60,7 @@ final class CommitExecutor {
 
   Outcome<TxId> await(TwoPhaseTransaction tx, CompletableFuture<Outcome<TxId>> future) {
     try {
-      return OutcomeFutures.get(future, config.commitWait(), tx::leavePending);
+      return OutcomeFutures.get(future, config.commitWait(), tx::stopWaiting);
     } catch (ExecutionException broken) {
       if (broken.getCause() instanceof Error error) {
         throw error;

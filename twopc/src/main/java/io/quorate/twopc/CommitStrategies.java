@@ -18,11 +18,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses and runs the cheapest commit protocol that keeps a transaction atomic.
- *
- * <p>A transaction without writers needs no protocol, and a single writer commits in one phase.
- * Several writers use {@link LastResourceCommit} if one of them can commit the decision in the
- * log's database. Otherwise they use two-phase commit, with sequential or concurrent prepares.
+ * Chooses and runs the cheapest commit protocol that keeps a transaction atomic. The choice depends on its <em>writers</em>, the branches that may have changed data.
+ * 
+ * <p>A transaction without writers needs no protocol, and a single writer commits in one phase. Several writers use {@link LastResourceCommit} if one of them is in the database that also holds the coordinator's log. Otherwise they use two-phase commit, with sequential or concurrent prepares.
+ * 
+ * <p>Two-phase commit is carried out by the state machine of {@link io.quorate.core.tx.commitment}, called "the protocol" below. Its input is an {@link Opening}, which lists the branches and, if they are already prepared, their votes.
  */
 final class CommitStrategies {
   private final TransactionRuntime runtime;
@@ -54,26 +54,29 @@ final class CommitStrategies {
     return outcomes;
   }
 
+  /**
+   * Runs the pre-commit checks, and then commits with the protocol that suits the transaction's writers. Rolls back if a check fails.
+   */
   CompletableFuture<Outcome<TxId>> commitActive(TwoPhaseTransaction tx) {
     EnlistedBranch[] writers = {};
-    String refusal;
+    String rollbackReason;
     tx.beginChecks();
     try {
-      refusal = PreCommitChecks.refusal(tx);
-      if (refusal == null) {
+      rollbackReason = PreCommitChecks.rollbackReason(tx);
+      if (rollbackReason == null) {
         writers = checks.writers(tx.parts());
       }
     } catch (Throwable failure) {
-      refusal = String.valueOf(failure.getMessage());
+      rollbackReason = String.valueOf(failure.getMessage());
     }
     if (!tx.endChecks()) {
-      refusal = "a database did not answer in time";
+      rollbackReason = "a database did not answer in time";
     }
-    if (refusal != null || writers.length < 2) {
+    if (rollbackReason != null || writers.length < 2) {
       tx.applyNetworkTimeout(config.callTimeout());
     }
-    if (refusal != null) {
-      return completedFuture(outcomes.undo(tx, refusal));
+    if (rollbackReason != null) {
+      return completedFuture(outcomes.undo(tx, rollbackReason));
     }
     if (writers.length == 0) {
       return completedFuture(outcomes.ended(tx, new Outcome.Done<>(tx.id(), tx.id())));
@@ -83,7 +86,7 @@ final class CommitStrategies {
     }
     for (EnlistedBranch part : writers) {
       if (lastResource != null
-          && (branches.isLast(part.branch()) || lastResource.canBeLastResource(part, writers[0]))) {
+          && (branches.isLastResource(part.branch()) || lastResource.canBeLastResource(part, writers[0]))) {
         tx.applyNetworkTimeout(config.callTimeout());
         return lastResource.commit(this, tx, writers, part, config.commitWait());
       }
@@ -91,18 +94,22 @@ final class CommitStrategies {
     return commitTwoPhase(tx, writers);
   }
 
+  /**
+   * Commits the only writer without preparing it. Nothing is logged unless the response is lost or late. A lost response is a hazard if the database cannot look up the outcome, as with XA.
+   */
   CompletableFuture<Outcome<TxId>> commitOnePhase(TwoPhaseTransaction tx, EnlistedBranch part) {
     Verdict verdict = part.commitOnePhase();
     if (verdict instanceof Verdict.Unknown(String cause)) {
       if (part.branch().evidence().length > 0) {
-        return readBack(tx, part);
+        return resolveOnePhaseCommit(tx, part);
       }
       verdict = new Verdict.Conflict("unknown whether it has committed: " + cause);
     }
     if (tx.hasCallerStoppedWaiting()) {
-      // The caller has timed out and can learn the outcome only from the log.
+      // The caller has timed out and received Pending, so it can learn the outcome only from the
+      // log. Pass the known result to the protocol, which logs it.
       part.setCommitResult(verdict);
-      return readBack(tx, part);
+      return resolveOnePhaseCommit(tx, part);
     }
     return completedFuture(
         switch (verdict) {
@@ -116,13 +123,12 @@ final class CommitStrategies {
   }
 
   /**
-   * Logs a one-phase commit whose response was lost or came too late for the caller. The protocol
-   * then queries the database until the outcome is known.
+   * Starts the protocol for a one-phase commit whose response was lost or came too late for the caller. Instead of preparing the branch, the protocol queries the database until the outcome is known, and then logs that outcome.
    */
-  private CompletableFuture<Outcome<TxId>> readBack(TwoPhaseTransaction tx, EnlistedBranch part) {
+  private CompletableFuture<Outcome<TxId>> resolveOnePhaseCommit(TwoPhaseTransaction tx, EnlistedBranch part) {
     part.markInDoubt();
-    tx.keep(new EnlistedBranch[] {part});
-    byte[] opening = new Opening(null, List.of(Branches.toReadBack(part.branch())), true).encode();
+    tx.retainBranches(new EnlistedBranch[] {part});
+    byte[] opening = new Opening(null, List.of(Branches.outcomeLookupPlan(part.branch())), true).encode();
     return outcomes.trackOutcome(
         tx,
         () -> runtime.start(PROTOCOL, tx.id(), opening),
@@ -131,30 +137,38 @@ final class CommitStrategies {
                 tx, List.of(part.name() + ": unknown whether it has committed: " + why)));
   }
 
+  /**
+   * Runs two-phase commit. The branches are prepared concurrently if possible, and otherwise sequentially on the current thread, as resources that the application enlisted itself always are.
+   * 
+   * <p>With {@link TwoPhaseConfig#answerEarly}, a concurrent commit is <em>staged</em>: the caller receives {@code Done} once the list of branches is durable and all are prepared. Recovery must then be able to check whether each branch was prepared, which requires its {@link Branch#evidence}.
+   */
   private CompletableFuture<Outcome<TxId>> commitTwoPhase(
       TwoPhaseTransaction tx, EnlistedBranch[] writers) {
-    // If the log shares a participant's pool, it may get no connection. The sequential path logs
-    // nothing before the decision, so it can still roll everything back in that case.
-    boolean here = !config.parallel() || (lastResource != null && lastResource.sharesPool());
-    boolean early = config.answerEarly();
+    // Prepare sequentially if the log shares a connection pool with a participant, because open
+    // transactions may hold all of its connections. The sequential path logs nothing before the
+    // decision, so it can still roll everything back if the log gets no connection.
+    boolean onCurrentThread = !config.parallel() || (lastResource != null && lastResource.sharesPool());
+    boolean isStaged = config.answerEarly();
     for (EnlistedBranch part : writers) {
-      here |= part.branch().participant().equals(Branches.ENLISTED);
-      early = early && part.branch().evidence().length > 0;
+      onCurrentThread |= part.branch().participant().equals(Branches.ENLISTED);
+      isStaged = isStaged && part.branch().evidence().length > 0;
     }
-    if (here) {
+    if (onCurrentThread) {
       tx.applyNetworkTimeout(config.callTimeout());
       return commitSequentially(tx, writers);
     }
-    tx.keep(writers);
+    tx.retainBranches(writers);
     if (log.unwrapped() instanceof SharedLog shared) {
-      // Lets the log write the first record in the same database commit as the decision.
+      // Declare that the ID is new. The log then need not check for a duplicate before the
+      // prepares start, and can write the first record in the same database commit as the
+      // decision.
       shared.assumeUnused(tx.id());
     }
     List<BranchPlan> plans = new ArrayList<>(writers.length);
     for (EnlistedBranch part : writers) {
-      plans.add(early ? Branches.toStage(part.branch()) : Branches.toPrepare(part.branch()));
+      plans.add(isStaged ? Branches.stagedPlan(part.branch()) : Branches.preparePlan(part.branch()));
     }
-    if (!early) {
+    if (!isStaged) {
       return startProtocol(tx, new Opening(null, plans, true), false);
     }
     tx.answeredEarly();
@@ -167,28 +181,28 @@ final class CommitStrategies {
    */
   private CompletableFuture<Outcome<TxId>> commitSequentially(
       TwoPhaseTransaction tx, EnlistedBranch[] writers) {
-    PreparedBranches held = new PreparedBranches(writers.length);
+    PreparedBranches prepared = new PreparedBranches(writers.length);
     for (int i = 0; i < writers.length; i++) {
-      if (i == writers.length - 1 && held.isEmpty()) {
+      if (i == writers.length - 1 && prepared.isEmpty()) {
         return commitOnePhase(tx, writers[i]);
       }
-      String refusal = held.prepare(writers[i]);
-      if (refusal != null) {
-        return completedFuture(outcomes.undo(tx, refusal));
+      String rollbackReason = prepared.prepare(writers[i]);
+      if (rollbackReason != null) {
+        return completedFuture(outcomes.undo(tx, rollbackReason));
       }
     }
-    tx.keep(held.parts());
-    return startProtocol(tx, held.opening(), true);
+    tx.retainBranches(prepared.parts());
+    return startProtocol(tx, prepared.opening(), true);
   }
 
   /** Starts the commitment protocol, either on the current thread or on the runtime's threads. */
   private CompletableFuture<Outcome<TxId>> startProtocol(
-      TwoPhaseTransaction tx, Opening opening, boolean here) {
+      TwoPhaseTransaction tx, Opening opening, boolean onCurrentThread) {
     CompletableFuture<Outcome<TxId>> future =
         outcomes.trackOutcome(
             tx,
             () ->
-                here
+                onCurrentThread
                     ? runtime.startHere(PROTOCOL, tx.id(), opening.encode())
                     : runtime.start(PROTOCOL, tx.id(), opening.encode()),
             why -> outcomes.undo(tx, why));
@@ -197,9 +211,9 @@ final class CommitStrategies {
   }
 
   /**
-   * Runs the second phase for a commit decision that was logged at time {@code at}. A failure here
-   * yields {@code Pending} and must never cause a rollback: the decision is durable, so a
-   * recovering coordinator would commit the remaining branches.
+   * Runs the second phase after {@link LastResourceCommit} has logged a commit decision at time {@code at}. {@link TransactionRuntime#goOnHere} resumes the protocol from that record on the current thread.
+   * 
+   * <p>A failure here yields {@code Pending} and must never cause a rollback: the decision is durable, so a recovering coordinator would commit the remaining branches.
    */
   CompletableFuture<Outcome<TxId>> deliverCommit(
       TwoPhaseTransaction tx, Opening decided, Instant at) {

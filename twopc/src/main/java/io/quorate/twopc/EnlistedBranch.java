@@ -75,6 +75,9 @@ final class EnlistedBranch {
     commitResult = result;
   }
 
+  /**
+   * Returns the outcome of the one-phase commit, querying the database if necessary.
+   */
   private Verdict readBack() {
     Verdict known = commitResult;
     return known == null ? branch.readBack() : known;

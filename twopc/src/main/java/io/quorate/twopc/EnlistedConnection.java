@@ -183,13 +183,13 @@ final class EnlistedConnection implements InvocationHandler {
   }
 
   /**
-   * Stops the application's statement. Closing the connection is not enough: a server that waits
-   * for a lock does not notice that, and keeps the transaction's other locks.
+   * Cancels the statement that the application is running, if any. Closing the connection is not enough: a server that is waiting for a lock does not detect the disconnect, and keeps the transaction's other locks.
    */
   void cancel() {
     isRevoked = true;
     try {
-      // A cancel that overtakes its statement has no effect.
+      // Repeat the cancel until the statement returns, because a cancel that reaches the server
+      // before the statement has no effect.
       Statement statement = running;
       for (int i = 0; statement != null && i < CANCELS_MAX; i++, statement = running) {
         statement.cancel();
@@ -218,7 +218,9 @@ final class EnlistedConnection implements InvocationHandler {
     }
   }
 
-  /** Unblocks another thread's statement, unless the connection is back in its pool. */
+  /**
+   * Closes the physical connection to unblock a thread that is waiting for a statement on it. Does nothing if the connection has already been returned to its pool.
+   */
   void abort() {
     if (!isReleased.getAndSet(true)) {
       discard();
@@ -284,14 +286,14 @@ final class EnlistedConnection implements InvocationHandler {
         return null;
       }
       case "setTransactionIsolation" -> {
-        if (interceptIsolation((Integer) requireNonNull(first)) || restartsFor(method, first)) {
+        if (interceptIsolation((Integer) requireNonNull(first)) || applyByRestart(method, first)) {
           return null;
         }
       }
       case "setReadOnly" -> {
         if (mysql != null
             && !Objects.equals(first, connection.isReadOnly())
-            && restartsFor(method, first)) {
+            && applyByRestart(method, first)) {
           return null;
         }
       }
@@ -308,11 +310,11 @@ final class EnlistedConnection implements InvocationHandler {
         if (mysql != null) {
           return mysql.savepoint(view, name, first);
         }
-        begin(false);
+        beforeStatement(false);
       }
       case "setSchema", "setClientInfo" -> {
         if (dialect == SqlDialect.POSTGRESQL) {
-          begin(false);
+          beforeStatement(false);
         }
       }
       default -> {}
@@ -320,7 +322,10 @@ final class EnlistedConnection implements InvocationHandler {
     return delegate(method, first, arguments);
   }
 
-  private boolean restartsFor(Method setter, @Nullable Object value) throws Throwable {
+  /**
+   * Applies a JDBC setter on MySQL or MariaDB by restarting the XA branch, because the server reads the setting when a branch starts. Returns false for other databases.
+   */
+  private boolean applyByRestart(Method setter, @Nullable Object value) throws Throwable {
     if (mysql == null) {
       return false;
     }
@@ -380,12 +385,15 @@ final class EnlistedConnection implements InvocationHandler {
   SqlText read(String sql) throws SQLException {
     SqlText text = SqlText.of(sql, dialect);
     if (onClose == null) {
-      guard.admit(text);
+      guard.rejectIfEndsTransaction(text);
     }
     return text;
   }
 
-  private void begin(boolean recovers) throws SQLException {
+  /**
+   * Checks that the application may run a statement, and applies its isolation level before the first one.
+   */
+  private void beforeStatement(boolean rollsBackToSavepoint) throws SQLException {
     requireOpen();
     if (onClose != null) {
       return;
@@ -393,7 +401,7 @@ final class EnlistedConnection implements InvocationHandler {
     if (isolation != null && !guard.hasBegun()) {
       Statements.execute(connection, "set transaction isolation level " + LEVELS.get(isolation));
     }
-    guard.before(recovers);
+    guard.before(rollsBackToSavepoint);
   }
 
   /**
@@ -402,7 +410,7 @@ final class EnlistedConnection implements InvocationHandler {
   @Nullable Object execute(
       List<SqlText> texts, Object target, Method method, Object @Nullable [] arguments)
       throws Throwable {
-    begin(!texts.isEmpty() && texts.getFirst().traits().contains(Trait.RECOVERS));
+    beforeStatement(!texts.isEmpty() && texts.getFirst().traits().contains(Trait.RECOVERS));
     boolean rollsBackPart = false;
     for (SqlText text : texts) {
       try {
@@ -432,9 +440,9 @@ final class EnlistedConnection implements InvocationHandler {
     if (type.isInstance(proxy)) {
       return proxy;
     }
-    begin(true);
+    beforeStatement(true);
     if (onClose == null) {
-      guard.expose();
+      guard.beforeUnwrap();
     }
     return target.unwrap(type);
   }

@@ -136,6 +136,9 @@ final class InDoubtRecovery {
     }
   }
 
+  /**
+   * Commits or rolls back a prepared branch if the log determines its outcome.
+   */
   private void resolve(Participant participant, ResourceManager.Prepared found) {
     BranchId id = found.id();
     InDoubt.Fate fate = fate(id);

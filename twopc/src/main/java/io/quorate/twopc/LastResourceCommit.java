@@ -66,7 +66,7 @@ final class LastResourceCommit {
         last.inSamePool.add(each.name());
       }
     }
-    return last.sharesPool() || participants.stream().anyMatch(Participant::isLast) ? last : null;
+    return last.sharesPool() || participants.stream().anyMatch(Participant::isLastResource) ? last : null;
   }
 
   boolean sharesPool() {
@@ -74,16 +74,19 @@ final class LastResourceCommit {
   }
 
   /**
-   * Returns whether a branch from the log's pool can be the last resource, which avoids borrowing a
-   * second connection from that pool for the decision.
+   * Returns whether a branch whose connection comes from the log's pool can be the last resource, which avoids borrowing a second connection for the decision. The last resource commits before all others, so no other branch may precede it in the commit order. Its session must also still have the search path and role that the log's statements need.
    */
   boolean canBeLastResource(EnlistedBranch part, EnlistedBranch firstToCommit) {
     return part.branch() instanceof PostgresBranch branch
         && inSamePool.contains(branch.participant())
         && part.commitOrder() == firstToCommit.commitOrder()
-        && !branch.enlistedConnection().session().mayResolveOtherwise();
+        && !branch.enlistedConnection().session().mayHaveChangedPathOrRole();
   }
 
+  /**
+   * Prepares the other writers, commits the last resource together with the decision, and then ends the prepared branches accordingly.
+   * @param timeout how long to poll for the outcome if the response to the COMMIT is lost
+   */
   CompletableFuture<Outcome<TxId>> commit(
       CommitStrategies strategies,
       TwoPhaseTransaction tx,
@@ -117,7 +120,7 @@ final class LastResourceCommit {
     CompletableFuture<Outcome<TxId>> outcome =
         finishPrepared(strategies, tx, prepared, at, verdict);
     if (outcome == null) {
-      tx.leaveInDoubt(
+      tx.setOutcomeLookup(
           () ->
               finishPrepared(strategies, tx, prepared, at, commitResult(tx.id(), branch)) != null);
       return completedFuture(
@@ -173,7 +176,7 @@ final class LastResourceCommit {
       Verdict commitResult) {
     return switch (commitResult) {
       case Verdict.Ok committed -> {
-        tx.keep(prepared.parts());
+        tx.retainBranches(prepared.parts());
         yield strategies.deliverCommit(tx, prepared.opening(), at);
       }
       case Verdict.No(String reason) -> completedFuture(strategies.outcomes().undo(tx, reason));

@@ -47,7 +47,8 @@ final class MySqlBranch {
     this.connection = connection;
     this.resource = resource;
     this.xid = xid;
-    // Otherwise a driver that reconnects would commit each further statement.
+    // Turn autocommit off. If the driver reconnects by itself, the new session is outside the XA
+    // branch, and would otherwise commit each further statement.
     connection.setAutoCommit(false);
     resource.start(xid, XAResource.TMNOFLAGS);
     writesBefore = writes();
@@ -107,7 +108,9 @@ final class MySqlBranch {
     }
   }
 
-  /** Carries out {@code setSavepoint}, {@code releaseSavepoint} or {@code rollback} on the view. */
+  /**
+   * Implements the JDBC method {@code setSavepoint}, {@code releaseSavepoint} or {@code rollback} by running the equivalent SQL on {@code view}, the application's connection proxy.
+   */
   @Nullable Savepoint savepoint(Connection view, String method, @Nullable Object argument)
       throws SQLException {
     if (method.equals("setSavepoint")) {

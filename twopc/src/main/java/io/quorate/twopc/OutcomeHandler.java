@@ -32,6 +32,10 @@ final class OutcomeHandler {
     this.branches = branches;
   }
 
+  /**
+   * Starts the commitment protocol with {@code start}, and concludes the transaction when the protocol reports an outcome.
+   * @param onStartFailure derives the outcome from the error message if the runtime rejects the start
+   */
   CompletableFuture<Outcome<TxId>> trackOutcome(
       TwoPhaseTransaction tx,
       Supplier<CompletableFuture<Outcome<byte[]>>> start,
@@ -42,8 +46,8 @@ final class OutcomeHandler {
     } catch (RuntimeException refused) {
       return completedFuture(onStartFailure.apply(String.valueOf(refused.getMessage())));
     }
-    // For any other outcome onOutcome may call a database, which must not block the thread that
-    // runs the protocol.
+    // Let the protocol's thread run the callback below only for a commit without read-only
+    // branches. In other cases onOutcome may call a database, which must not block that thread.
     OutcomeFutures.completeDirectlyIf(
         future, outcome -> outcome instanceof Outcome.Done && !tx.hasReaders());
     return future.handle(
@@ -58,7 +62,8 @@ final class OutcomeHandler {
     if (outcome instanceof Outcome.Done || outcome instanceof Outcome.Undone) {
       return ended(tx, with(tx.id(), outcome));
     }
-    tx.releaseReaders(false); // Do not hold the readers' locks while waiting for an operator.
+    // Release the locks of read-only branches, since the wait for an operator may be long.
+    tx.releaseReaders(false);
     return with(tx.id(), outcome);
   }
 
@@ -67,14 +72,18 @@ final class OutcomeHandler {
     return OutcomeFutures.mapValue(outcome, ignored -> value);
   }
 
+  /**
+   * Marks the transaction as ended, and returns {@code outcome}.
+   */
   Outcome<TxId> ended(TwoPhaseTransaction tx, Outcome<TxId> outcome) {
     tx.ended();
     boolean isDone = outcome instanceof Outcome.Done;
     if (isDone) {
       tx.decided(true);
     }
-    // After an early response the writers have yet to commit, so this cleanup is left to the
-    // coordinator's listener for TxEvent.Ended.
+    // Release the read-only branches and stop tracking the transaction. If Done was reported early
+    // (a staged commit), the writers have yet to commit, so the coordinator's listener for
+    // TxEvent.Ended does this later.
     if (!tx.isAnsweredEarly() || !isDone) {
       tx.releaseReaders(isDone);
       branches.live().remove(tx.id());
@@ -82,6 +91,9 @@ final class OutcomeHandler {
     return outcome;
   }
 
+  /**
+   * Ends a transaction whose databases may be inconsistent, and logs an error.
+   */
   Outcome<TxId> hazard(TwoPhaseTransaction tx, List<String> facts) {
     LOGGER.error("conflicting results tx={} facts={}; compare the databases", tx.id(), facts);
     return ended(tx, new Outcome.Hazard<>(tx.id(), facts));
@@ -94,7 +106,8 @@ final class OutcomeHandler {
    */
   Outcome<TxId> pending(TwoPhaseTransaction tx) {
     for (EnlistedBranch part : tx.parts()) {
-      part.detach(); // The log may be waiting for a connection from the same pool.
+      // Return the connection to its pool, from which the log may be waiting to borrow one.
+      part.detach();
     }
     Outcome<byte[]> known;
     try {
@@ -112,7 +125,7 @@ final class OutcomeHandler {
     if (!runtime.isRunning()) {
       leave(tx);
     }
-    return tx.leavePending();
+    return tx.stopWaiting();
   }
 
   /**
@@ -122,7 +135,7 @@ final class OutcomeHandler {
   Outcome<TxId> undo(TwoPhaseTransaction tx, String why) {
     List<String> facts = new ArrayList<>(0);
     for (EnlistedBranch part : tx.parts()) {
-      if (wasEnded(part.branch())) {
+      if (wasEndedByApplication(part.branch())) {
         facts.add(
             part.name()
                 + ": the application has committed or rolled back a part by itself; check its rows,"
@@ -132,16 +145,17 @@ final class OutcomeHandler {
       if (verdict instanceof Verdict.Conflict(String fact)) {
         facts.add(part.name() + ": " + fact);
       } else if (verdict instanceof Verdict.Unknown) {
-        part.branch().leave(); // Nothing else would close its connection.
+        // Leave the branch to recovery and give up its connection, which would otherwise leak.
+        part.branch().leave();
       }
     }
     return facts.isEmpty() ? ended(tx, new Outcome.Undone<>(tx.id(), why)) : hazard(tx, facts);
   }
 
-  private static boolean wasEnded(Branch branch) {
+  private static boolean wasEndedByApplication(Branch branch) {
     EnlistedConnection enlisted = branch.enlistedConnection();
     try {
-      return enlisted != null && branch.isWorking() && enlisted.guard().wasEnded(true);
+      return enlisted != null && branch.isActive() && enlisted.guard().wasEndedByApplication(true);
     } catch (Throwable connectionLost) {
       return false;
     }

@@ -16,16 +16,16 @@ import javax.sql.XADataSource;
 public final class Participant {
   private final String name;
   private final ResourceManager store;
-  private final boolean last;
+  private final boolean isLastResource;
 
-  private Participant(String name, ResourceManager store, boolean last) {
+  private Participant(String name, ResourceManager store, boolean isLastResource) {
     if (!BranchId.BRANCH.matcher(requireNonNull(name, "name")).matches()) {
       throw new IllegalArgumentException(
           "name: \"%s\" (expected: 1..48 letters, digits, '.', '-' and '_')".formatted(name));
     }
     this.name = name;
     this.store = store;
-    this.last = last;
+    this.isLastResource = isLastResource;
   }
 
   /**
@@ -84,8 +84,8 @@ public final class Participant {
     return store;
   }
 
-  boolean isLast() {
-    return last;
+  boolean isLastResource() {
+    return isLastResource;
   }
 
   @Override

@@ -12,6 +12,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A PostgreSQL branch, together with the connection on which the application did its work. */
 final class PostgresBranch implements Branch {
+  /**
+   * SQL for the values that reveal a later crash or failover; see {@link XactId}.
+   */
   private static final String ORIGIN = XactId.INCARNATION + ", " + ServerIdentity.START;
   private static final String SELECT_XID = "select pg_current_xact_id_if_assigned(), " + ORIGIN;
 
@@ -37,7 +40,9 @@ final class PostgresBranch implements Branch {
   private volatile Stage stage = Stage.WORKING;
   private final AtomicBoolean released = new AtomicBoolean();
 
-  /** The error of a COMMIT whose result has to be read back. */
+  /**
+   * The error message of a COMMIT with an unknown outcome, which {@link #readBack} reports if the transaction turns out not to have committed.
+   */
   private String commitError = "";
 
   private enum Stage {
@@ -87,7 +92,7 @@ final class PostgresBranch implements Branch {
   }
 
   @Override
-  public boolean isWorking() {
+  public boolean isActive() {
     return stage == Stage.WORKING;
   }
 
@@ -120,7 +125,7 @@ final class PostgresBranch implements Branch {
       xact =
           assigned == null
               ? XactId.NONE
-              : new XactId(assigned, row.getString(2), server(ServerIdentity.start(row, 3)));
+              : new XactId(assigned, row.getString(2), serverIdentity(ServerIdentity.start(row, 3)));
     }
     if (hasXid()) {
       return false;
@@ -140,7 +145,7 @@ final class PostgresBranch implements Branch {
     return stage == Stage.READ;
   }
 
-  private String server(Instant start) throws SQLException {
+  private String serverIdentity(Instant start) throws SQLException {
     return store.servers().of(rawConnection(), start);
   }
 
@@ -237,6 +242,9 @@ final class PostgresBranch implements Branch {
     }
   }
 
+  /**
+   * Sends PREPARE TRANSACTION and returns a yes vote that carries the PostgreSQL transaction ID. If that ID is not known yet, it is queried in the same round trip.
+   */
   private Verdict sendPrepare() throws SQLException {
     String prepare = "prepare transaction '" + id.gid() + "'";
     if (hasXid()) {
@@ -247,21 +255,21 @@ final class PostgresBranch implements Branch {
       xact = xact.onDisk();
       return new Verdict.Ok(evidence());
     }
-    String server = store.servers().remembered(rawConnection());
+    String serverIdentity = store.servers().remembered(rawConnection());
     try (Statement statement = rawConnection().createStatement()) {
       statement.execute(
           "select pg_current_xact_id()"
-              + (server == null ? ", pg_backend_pid(), " + ServerIdentity.START : "")
+              + (serverIdentity == null ? ", pg_backend_pid(), " + ServerIdentity.START : "")
               + "; "
               + prepare);
       rawConnection().setAutoCommit(true);
       try (ResultSet row = statement.getResultSet()) {
         row.next();
-        if (server == null) {
-          server = server(ServerIdentity.start(row, 3));
-          store.servers().remember(rawConnection(), row.getInt(2), server);
+        if (serverIdentity == null) {
+          serverIdentity = serverIdentity(ServerIdentity.start(row, 3));
+          store.servers().remember(rawConnection(), row.getInt(2), serverIdentity);
         }
-        xact = new XactId(row.getString(1), "", server);
+        xact = new XactId(row.getString(1), "", serverIdentity);
       }
     }
     return new Verdict.Ok(evidence());

@@ -39,7 +39,7 @@ record PostgresResource(XAResource driver) {
       };
 
   /** Returns the PostgreSQL resource that {@code resource} is or wraps, or {@code null} if none. */
-  static @Nullable PostgresResource behind(XAResource resource) {
+  static @Nullable PostgresResource unwrap(XAResource resource) {
     return find(resource, WRAPPERS_MAX);
   }
 

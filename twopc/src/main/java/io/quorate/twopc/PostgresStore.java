@@ -107,14 +107,14 @@ final class PostgresStore implements ResourceManager {
   /** Commits or rolls back a prepared branch, on a connection without an open transaction. */
   Verdict finish(Connection connection, BranchId id, boolean commit, XactId xact)
       throws SQLException {
-    String refusal;
+    String errorMessage;
     try (Statement statement = connection.createStatement()) {
       statement.execute((commit ? "commit" : "rollback") + " prepared '" + id.gid() + "'");
       return Branch.NOTHING;
     } catch (SQLException refused) {
-      refusal = String.valueOf(refused.getMessage());
+      errorMessage = String.valueOf(refused.getMessage());
     }
-    return verifyFinished(connection, id, commit, xact, refusal);
+    return verifyFinished(connection, id, commit, xact, errorMessage);
   }
 
   /** Derives a verdict from whether a branch is prepared, and from its transaction's status. */
@@ -140,11 +140,11 @@ final class PostgresStore implements ResourceManager {
         }
         String incarnation = row.getString(3);
         Instant start = ServerIdentity.start(row, 4);
-        boolean isSame =
+        boolean isSameServer =
             xact.server().isEmpty() || xact.server().equals(servers.of(connection, start));
         return interpreter.of(
             row.getBoolean(2),
-            isSame ? status(connection, xact, incarnation, start) : XactId.FOREIGN,
+            isSameServer ? status(connection, xact, incarnation, start) : XactId.FOREIGN,
             incarnation);
       }
     }
@@ -169,8 +169,11 @@ final class PostgresStore implements ResourceManager {
     }
   }
 
+  /**
+   * Derives the verdict from the branch's state after COMMIT or ROLLBACK PREPARED has failed.
+   */
   private Verdict verifyFinished(
-      Connection connection, BranchId id, boolean commit, XactId xact, String refusal)
+      Connection connection, BranchId id, boolean commit, XactId xact, String errorMessage)
       throws SQLException {
     return queryState(
         connection,
@@ -178,7 +181,7 @@ final class PostgresStore implements ResourceManager {
         xact,
         (isPrepared, status, incarnation) ->
             isPrepared
-                ? new Verdict.Unknown("still prepared: " + refusal)
+                ? new Verdict.Unknown("still prepared: " + errorMessage)
                 : xact.ended(commit, status, incarnation));
   }
 
@@ -208,7 +211,7 @@ final class PostgresStore implements ResourceManager {
             (isPrepared, status, incarnation) ->
                 isPrepared
                     ? new Verdict.Ok(xact.onDisk().encode())
-                    : xact.neverPrepared(status, incarnation));
+                    : xact.voteIfNotPrepared(status, incarnation));
     return terminateIfRunning(connection, TERMINATE_BACKEND, xact, verdict);
   }
 
@@ -241,7 +244,8 @@ final class PostgresStore implements ResourceManager {
                     "",
                     xact,
                     (isPrepared, status, incarnation) -> xact.committed(status, incarnation));
-            // If the COMMIT never arrived, the backend would stay idle and keep its locks.
+            // Terminate the transaction's backend if it is idle. That happens if the COMMIT never
+            // arrived, and the backend would otherwise keep its locks.
             return terminateIfRunning(
                 connection,
                 TERMINATE_BACKEND + " and state = 'idle in transaction'",

@@ -22,14 +22,12 @@ final class PreCommitChecks {
   }
 
   /**
-   * Returns whether the commit may block on a database, and so must leave the caller's thread. It
-   * need not if the runtime makes all calls on its own threads, or if the transaction uses no
-   * database that is registered with the coordinator.
+   * Returns whether the commit may block on a database, and so must run on another thread for the caller's wait to be bounded. It can stay on the caller's thread if the runtime makes all database calls on its own threads, or if the transaction uses no database that is registered with the coordinator.
    */
   boolean mayBlock(TwoPhaseTransaction tx) {
     boolean hasDatabase = false;
     boolean runtimeMakesAllCalls =
-        config.parallel() && !needsReadOnlyCheck(tx.parts()) && tx.refusal() == null;
+        config.parallel() && !needsReadOnlyCheck(tx.parts()) && tx.rollbackReason() == null;
     for (EnlistedBranch part : tx.parts()) {
       EnlistedConnection enlisted = part.branch().enlistedConnection();
       hasDatabase |= enlisted != null || branches.hasXa();
@@ -40,9 +38,9 @@ final class PreCommitChecks {
   }
 
   /** Returns the reason why the transaction must roll back, or {@code null} if it may commit. */
-  static @Nullable String refusal(TwoPhaseTransaction tx) throws SQLException {
-    if (tx.refusal() != null) {
-      return tx.refusal();
+  static @Nullable String rollbackReason(TwoPhaseTransaction tx) throws SQLException {
+    if (tx.rollbackReason() != null) {
+      return tx.rollbackReason();
     }
     for (EnlistedBranch part : tx.parts()) {
       EnlistedConnection enlisted = part.branch().enlistedConnection();
@@ -54,7 +52,7 @@ final class PreCommitChecks {
       if (failure != null) {
         return part.name() + ": " + TransactionGuard.aborted(failure);
       }
-      if (enlisted.guard().wasEnded(false)) {
+      if (enlisted.guard().wasEndedByApplication(false)) {
         return part.name() + " was ended by the application";
       }
     }
@@ -66,11 +64,11 @@ final class PreCommitChecks {
    * chosen. Plain two-phase commit can skip that once two branches are known to have written.
    */
   private boolean needsReadOnlyCheck(EnlistedBranch[] all) {
-    int known = 0;
+    int knownWriters = 0;
     for (EnlistedBranch part : all) {
-      known += part.branch().isKnownToHaveWritten() ? 1 : 0;
+      knownWriters += part.branch().isKnownToHaveWritten() ? 1 : 0;
     }
-    return config.answerEarly() || hasLastResource || known < 2;
+    return config.answerEarly() || hasLastResource || knownWriters < 2;
   }
 
   /**
@@ -78,17 +76,17 @@ final class PreCommitChecks {
    * checking after two writers, because the votes identify any other read-only branches.
    */
   EnlistedBranch[] writers(EnlistedBranch[] all) throws SQLException {
-    int enough =
+    int writersToVerify =
         config.answerEarly() || hasLastResource ? all.length : needsReadOnlyCheck(all) ? 2 : 0;
     List<EnlistedBranch> writers = new ArrayList<>(all.length);
     for (EnlistedBranch part : all) {
       Branch branch = part.branch();
       // The last resource commits first. If it has only locked rows, treat it as a reader, so that
       // it keeps those locks until the writers have committed.
-      if (writers.size() >= enough
+      if (writers.size() >= writersToVerify
           || (hasLastResource && !config.answerEarly() && branch.isKnownToHaveWritten())
           || !(branch.hasOnlyRead()
-              || (branches.isLast(branch) && ((PostgresBranch) branch).hasOnlyLocked()))) {
+              || (branches.isLastResource(branch) && ((PostgresBranch) branch).hasOnlyLocked()))) {
         writers.add(part);
       }
     }

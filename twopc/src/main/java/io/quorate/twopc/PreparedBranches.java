@@ -30,7 +30,7 @@ final class PreparedBranches {
       case Verdict.Ok(byte[] vote) -> {
         if (vote.length > 0) {
           parts.add(part);
-          plans.add(Branches.toPrepare(part.branch()));
+          plans.add(Branches.preparePlan(part.branch()));
           votes.add(vote);
         }
         yield null;

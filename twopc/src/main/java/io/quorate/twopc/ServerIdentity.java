@@ -36,9 +36,9 @@ final class ServerIdentity {
           + ", concat_ws(' ', host(inet_server_addr()), current_setting('port'), system_identifier,"
           + " left(pg_walfile_name(pg_current_wal_lsn()), 8)) from pg_control_system()";
 
-  private record Known(Instant start, String identity) {}
+  private record CachedIdentity(Instant start, String identity) {}
 
-  private volatile Known known = new Known(Instant.MIN, "");
+  private volatile CachedIdentity cached = new CachedIdentity(Instant.MIN, "");
 
   /** The identity for each physical connection that reaches its server without a pooler. */
   private final Map<Object, String> direct = Collections.synchronizedMap(new WeakHashMap<>());
@@ -64,10 +64,10 @@ final class ServerIdentity {
 
   /** Returns the identity of the primary that returned {@code start} for {@link #START}. */
   String of(Connection connection, Instant start) throws SQLException {
-    Known last = known;
+    CachedIdentity last = cached;
     if (!last.start.equals(start)) {
-      last = new Known(start, read(connection, start).orElse("the start at " + start));
-      known = last;
+      last = new CachedIdentity(start, read(connection, start).orElse("the start at " + start));
+      cached = last;
     }
     return last.identity;
   }

@@ -18,10 +18,12 @@ import org.jspecify.annotations.Nullable;
  * give the session to another client immediately afterwards.
  */
 final class SessionState {
-  private static final Set<Trait> LASTING =
+  private static final Set<Trait> OUTLIVE_TRANSACTION =
       EnumSet.range(Trait.SESSION_LOCK, Trait.CHANGES_SESSION);
 
-  /** Takes each advisory lock for the transaction too, so that it is held until the commit. */
+  /**
+   * SQL that acquires a transaction-level copy of each advisory lock of the session. The session's locks can then be released, while the transaction stays protected until it commits.
+   */
   private static final String HOLD_UNTIL_COMMIT =
       """
       select case when objsubid = 1 and mode = 'ShareLock' then pg_advisory_xact_lock_shared(whole)
@@ -61,7 +63,7 @@ final class SessionState {
    * Returns whether the search path or role may have changed, so that the log's statements could
    * resolve to other tables or run with other privileges on this connection.
    */
-  boolean mayResolveOtherwise() {
+  boolean mayHaveChangedPathOrRole() {
     return has(Trait.CHANGES_SESSION)
         || Stream.of("search_path", "role", "")
             .anyMatch(name -> settings.containsKey(name) || localSettings.contains(name));
@@ -83,7 +85,8 @@ final class SessionState {
 
   private void save(String name) throws SQLException {
     if (!isPostgresTransaction || localSettings.contains(name) || localSettings.contains("")) {
-      // The session's original value cannot be read, for example because SET LOCAL hides it.
+      // Discard the connection later, because the setting's original value cannot be read, for
+      // example while SET LOCAL hides it.
       markNotReusable();
     } else if (!settings.containsKey(name)) {
       settings.put(name, current(name));
@@ -145,7 +148,7 @@ final class SessionState {
 
   /** Reverts session changes before COMMIT or PREPARE. Sends nothing if there are none. */
   void beforeCommit() throws SQLException {
-    if (!isPostgresTransaction || (settings.isEmpty() && Collections.disjoint(traits, LASTING))) {
+    if (!isPostgresTransaction || (settings.isEmpty() && Collections.disjoint(traits, OUTLIVE_TRANSACTION))) {
       return;
     }
     Statements.execute(
@@ -162,7 +165,7 @@ final class SessionState {
       set(before.getKey(), now, true);
     }
     executeIf(Trait.SESSION_LOCK, HOLD_UNTIL_COMMIT);
-    dropWhatOutlivesRollback();
+    releaseLocksAndStatements();
     executeIf(Trait.CURSOR, "close all");
     executeIf(Trait.TEMPORARY, "discard temp");
     executeIf(Trait.LISTENS, "unlisten *");
@@ -173,13 +176,14 @@ final class SessionState {
   void beforeRollback() throws SQLException {
     if (isPostgresTransaction && (has(Trait.SESSION_LOCK) || has(Trait.PREPARES))) {
       Statements.execute(
-          // Leaves an aborted transaction without releasing the session to a pooler.
+          // Roll back and begin a new transaction in one step. The cleanup cannot run in an
+          // aborted transaction, and a plain ROLLBACK would let a pooler reassign the session.
           connection, "rollback and chain");
-      dropWhatOutlivesRollback();
+      releaseLocksAndStatements();
     }
   }
 
-  private void dropWhatOutlivesRollback() throws SQLException {
+  private void releaseLocksAndStatements() throws SQLException {
     executeIf(Trait.SESSION_LOCK, "select pg_advisory_unlock_all()");
     if (has(Trait.PREPARES)) {
       Statements.execute(
@@ -207,7 +211,7 @@ final class SessionState {
   boolean restore() throws SQLException {
     if (isPostgresTransaction
         ? has(Trait.CHANGES_SESSION)
-        : !Collections.disjoint(traits, LASTING)) {
+        : !Collections.disjoint(traits, OUTLIVE_TRANSACTION)) {
       return false;
     }
     for (Undo undo : setters.values()) {

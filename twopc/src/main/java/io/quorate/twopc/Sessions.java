@@ -9,9 +9,13 @@ import io.quorate.core.tx.runtime.TransactionRuntime;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** The parts of a coordinator that depend on its epoch, which changes when a replica rejoins. */
+/**
+ * Holds the objects of a coordinator that depend on its epoch (its fencing token), and creates them again when a replica rejoins its group with a new epoch.
+ */
 final class Sessions {
-  /** The parts for one epoch. */
+  /**
+   * The runtime, the ID generator and the commit logic of one epoch.
+   */
   record Session(TransactionRuntime runtime, TxNames names, TransactionCompletion completion) {}
 
   private final RuntimeHandle handle;
@@ -60,7 +64,9 @@ final class Sessions {
 
   private Session open(TransactionRuntime runtime) {
     if (runtime.isEpochReused()) {
-      handle.close(); // Ids would repeat, and the former coordinator is not fenced.
+      // Stop the coordinator. Transaction IDs are numbered per epoch and would repeat, and the
+      // previous coordinator of this epoch is not fenced.
+      handle.close();
       throw new IllegalStateException(
           "log: a two-phase coordinator already used this epoch (expected: close the other"
               + " coordinators on it before this one is opened again)");

@@ -44,13 +44,16 @@ final class SqlText {
       words("start lock unlock flush optimize repair check xa");
 
   /**
-   * The H2 commands and, below, the settings that do not commit implicitly. Nearly all others do.
+   * The H2 commands that do not commit implicitly. Nearly all others do.
    */
   private static final Set<String> H2_COMMANDS =
       words(
           "select insert update delete merge replace with values table call explain show help"
               + " savepoint release ( { ?");
 
+  /**
+   * The H2 settings that SET changes without an implicit commit.
+   */
   private static final Set<String> H2_SETTINGS =
       words(
           "@ schema schema_search_path search_path catalog lock_timeout query_timeout"
@@ -59,11 +62,11 @@ final class SqlText {
   private static final Set<String> LOCK_MODES = words("update share no key");
   private static final Pattern SETTING = Pattern.compile("[a-z_][a-z0-9_.]*");
 
-  private record Recent(String sql, SqlText text) {}
+  private record CacheEntry(String sql, SqlText text) {}
 
-  private static final AtomicReferenceArray<@Nullable Recent> RECENT =
+  private static final AtomicReferenceArray<@Nullable CacheEntry> CACHE =
       new AtomicReferenceArray<>(256);
-  private static final int RECENT_LENGTH_MAX = 4096;
+  private static final int CACHED_LENGTH_MAX = 4096;
 
   private final SqlDialect dialect;
   private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
@@ -73,16 +76,16 @@ final class SqlText {
 
   /** Analyzes the SQL, or returns a cached analysis. */
   static SqlText of(String sql, SqlDialect dialect) {
-    if (sql.length() > RECENT_LENGTH_MAX) {
+    if (sql.length() > CACHED_LENGTH_MAX) {
       return new SqlText(sql, dialect);
     }
-    int slot = Math.floorMod(sql.hashCode() + dialect.hashCode(), RECENT.length());
-    Recent recent = RECENT.get(slot);
-    if (recent == null || recent.text.dialect != dialect || !recent.sql.equals(sql)) {
-      recent = new Recent(sql, new SqlText(sql, dialect));
-      RECENT.set(slot, recent);
+    int slot = Math.floorMod(sql.hashCode() + dialect.hashCode(), CACHE.length());
+    CacheEntry cached = CACHE.get(slot);
+    if (cached == null || cached.text.dialect != dialect || !cached.sql.equals(sql)) {
+      cached = new CacheEntry(sql, new SqlText(sql, dialect));
+      CACHE.set(slot, cached);
     }
-    return recent.text;
+    return cached.text;
   }
 
   SqlText(String sql, SqlDialect dialect) {
@@ -92,7 +95,7 @@ final class SqlText {
       if (tokens.getFirst().equals("rollback") && tokens.contains("to")) {
         traits.add(Trait.ROLLS_BACK_PART);
         addIf(isFirst, Trait.RECOVERS);
-      } else if (ends(tokens)) {
+      } else if (endsTransaction(tokens)) {
         ending = tokens.getFirst();
       }
       readCommand(tokens);
@@ -132,11 +135,11 @@ final class SqlText {
     return localSettings;
   }
 
-  private boolean ends(List<String> tokens) {
+  private boolean endsTransaction(List<String> tokens) {
     String verb = tokens.getFirst();
     String next = word(tokens, 1);
     if (verb.equals("commit") || verb.equals("rollback")) {
-      // SQL Server names a savepoint without TO.
+      // Allow SQL Server's rollback to a savepoint, ROLLBACK TRANSACTION name, which has no TO.
       return !(dialect == SqlDialect.OTHER && verb.equals("rollback") && tokens.size() > 2);
     }
     return switch (dialect) {

@@ -47,7 +47,7 @@ final class TransactionCompletion {
   }
 
   void requireKnown(Participant participant) {
-    if (!branches.knows(participant)) {
+    if (!branches.isRegistered(participant)) {
       throw new IllegalArgumentException(
           "participant: %s (expected: one the coordinator was opened with)".formatted(participant));
     }

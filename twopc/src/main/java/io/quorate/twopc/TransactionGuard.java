@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * querying the database. MySQL, MariaDB and Oracle reject them in an XA branch anyway.
  */
 final class TransactionGuard {
-  private static final String BEGAN = "select extract(epoch from now())";
+  private static final String SELECT_START_TIME = "select extract(epoch from now())";
   private static final String H2_HAS_CHANGES =
       "select contains_uncommitted from information_schema.sessions where session_id ="
           + " session_id()";
@@ -23,10 +23,15 @@ final class TransactionGuard {
   private final Connection connection;
   private final SqlDialect dialect;
   private boolean hasBegun;
-  private boolean isExposed;
+  /**
+   * Whether the application has unwrapped a proxy, and can thus call the driver directly.
+   */
+  private boolean isUnwrapped;
   private boolean isEnded;
 
-  /** A driver may reconnect by itself, and the new session is outside the transaction. */
+  /**
+   * Whether the connection was lost. No statement is allowed afterwards, because a driver may reconnect by itself, and the new session would be outside the transaction.
+   */
   private boolean isConnectionLost;
 
   /** The error that prevents a commit, until the application rolls back to a savepoint. */
@@ -35,7 +40,7 @@ final class TransactionGuard {
   /**
    * PostgreSQL: the transaction's start time and ID when the application first unwrapped a proxy.
    */
-  private String began = "";
+  private String startTime = "";
 
   private String xid = "";
 
@@ -59,9 +64,9 @@ final class TransactionGuard {
     return hasBegun;
   }
 
-  /** Returns whether {@link #wasEnded} may have to query the database. */
+  /** Returns whether {@link #wasEndedByApplication} may have to query the database. */
   boolean needsCheck() {
-    return isExposed || dialect == SqlDialect.H2;
+    return isUnwrapped || dialect == SqlDialect.H2;
   }
 
   @Nullable SQLException failure() {
@@ -69,7 +74,7 @@ final class TransactionGuard {
   }
 
   /** Rejects SQL that would end the transaction. The rejection counts as a failed statement. */
-  void admit(SqlText text) throws SQLException {
+  void rejectIfEndsTransaction(SqlText text) throws SQLException {
     if (text.ending() != null) {
       SQLException refused = refusal(text.ending() + ", which ends the transaction");
       failure = refused;
@@ -81,16 +86,16 @@ final class TransactionGuard {
    * Checks that the application may run a statement. After an error that aborts the transaction,
    * only a rollback to a savepoint is allowed, as in PostgreSQL without the driver's autosave.
    *
-   * @param recovers whether the statement begins with a rollback to a savepoint
+   * @param rollsBackToSavepoint whether the statement begins with a rollback to a savepoint
    */
-  void before(boolean recovers) throws SQLException {
-    if (isExposed && dialect == SqlDialect.H2) {
+  void before(boolean rollsBackToSavepoint) throws SQLException {
+    if (isUnwrapped && dialect == SqlDialect.H2) {
       after(false);
     }
     if (isEnded) {
       throw refusal("a statement after COMMIT or ROLLBACK");
     }
-    if (failure != null && (!recovers || isConnectionLost)) {
+    if (failure != null && (!rollsBackToSavepoint || isConnectionLost)) {
       throw new SQLException(aborted(failure), "25P02", failure);
     }
     if (!hasBegun && dialect == SqlDialect.H2) {
@@ -165,16 +170,16 @@ final class TransactionGuard {
    * Records the transaction's identity before the application obtains an unwrapped driver object,
    * whose calls cannot be intercepted.
    */
-  void expose() throws SQLException {
-    if (isExposed || failure != null) {
+  void beforeUnwrap() throws SQLException {
+    if (isUnwrapped || failure != null) {
       return;
     }
     before(false);
     if (dialect == SqlDialect.POSTGRESQL) {
-      began = Statements.value(connection, BEGAN);
+      startTime = Statements.value(connection, SELECT_START_TIME);
       xid = Statements.value(connection, "select pg_current_xact_id_if_assigned()");
     }
-    isExposed = true;
+    isUnwrapped = true;
   }
 
   /**
@@ -182,15 +187,15 @@ final class TransactionGuard {
    *
    * @param rollsBack whether a rollback follows, so that the check may discard the work
    */
-  boolean wasEnded(boolean rollsBack) throws SQLException {
+  boolean wasEndedByApplication(boolean rollsBack) throws SQLException {
     if (dialect == SqlDialect.H2 && hasBegun) {
       after(false);
       isEnded |=
           connection.getAutoCommit()
               || (rollsBack && hasInitialSavepoint && !tryRollbackToInitialSavepoint());
-    } else if (dialect == SqlDialect.POSTGRESQL && isExposed && !isEnded) {
+    } else if (dialect == SqlDialect.POSTGRESQL && isUnwrapped && !isEnded) {
       try {
-        isEnded = !Statements.value(connection, BEGAN).equals(began);
+        isEnded = !Statements.value(connection, SELECT_START_TIME).equals(startTime);
       } catch (SQLException aborted) {
         if (!rollsBack) {
           throw aborted;

@@ -51,7 +51,9 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
   private final InDoubtRecovery sweep;
   private final Ticker ticker;
 
-  /** Expiry has its own loop, because recovery waits for databases, which may hang. */
+  /**
+   * The background loops that expire timed-out transactions and resolve in-doubt branches. They are separate, so that a database that hangs during recovery does not delay timeouts.
+   */
   private final List<BackgroundLoop> loops;
 
   private final ReentrantLock sweeping = new ReentrantLock();
@@ -71,9 +73,12 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
     this.sessions = new Sessions(runtime, log, config, branches);
     if (runtime.active().isPresent()) {
       try {
-        sessions.current(); // Rejects a reused epoch now.
+        // Create the first session now, so that opening fails if the epoch was already used.
+        sessions.current();
       } catch (LogUnavailableException noIdentity) {
-        runtime.close(); // Otherwise the runtime would keep renewing its lease.
+        // The log's identity could not be read. Close the runtime, which would otherwise keep
+        // renewing its lease on the log.
+        runtime.close();
         throw noIdentity;
       }
     }
@@ -118,7 +123,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
       throws EpochHeldException {
     Branches branches = new Branches(List.of(participants), config.callTimeout());
     for (Participant participant : participants) {
-      if (participant.isLast() && !(log instanceof JoinableLog)) {
+      if (participant.isLastResource() && !(log instanceof JoinableLog)) {
         throw new IllegalArgumentException(
             "participant: %s with a %s (expected: a log in its database)"
                 .formatted(participant, log.getClass().getSimpleName()));
@@ -161,7 +166,8 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
   static TwoPhaseCoordinator share(
       JoinableLog log, TwoPhaseConfig config, Ticker ticker, Participant... participants) {
     Branches branches = new Branches(List.of(participants), config.callTimeout());
-    // A transaction has to stay with the replica that has its connections.
+    // Disable eviction from memory. Another replica could resume an evicted transaction, but only
+    // this one has its connections.
     RuntimeConfig withoutEviction =
         config
             .runtime()

@@ -46,7 +46,9 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   private final long deadlineNanos;
   private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.ACTIVE);
 
-  /** The branches that still take part in the commit. Copy-on-write, for the expiry thread. */
+  /**
+   * The branches that still take part in the commit. The array is copied on write, because the thread that expires timed-out transactions also reads it.
+   */
   private volatile EnlistedBranch[] parts = NONE;
 
   /** All branches that were enlisted, including read-only ones. */
@@ -64,7 +66,7 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   /** Whether the caller has stopped waiting and received {@code Pending}. */
   private volatile boolean callerStoppedWaiting;
 
-  private @Nullable String refusal;
+  private @Nullable String rollbackReason;
 
   /** The outcome of the application's call to {@link #commit}, or of a failed {@link #rollback}. */
   private @Nullable Outcome<TxId> reported;
@@ -163,7 +165,7 @@ public final class TwoPhaseTransaction implements AutoCloseable {
 
   private @Nullable XaBranch branch(XAResource resource) {
     for (EnlistedBranch part : parts) {
-      if (part.branch() instanceof XaBranch branch && branch.isOf(resource)) {
+      if (part.branch() instanceof XaBranch branch && branch.usesResource(resource)) {
         return branch;
       }
     }
@@ -201,14 +203,14 @@ public final class TwoPhaseTransaction implements AutoCloseable {
 
   /** Marks the transaction so that it can only roll back. Only the first reason is kept. */
   public void setRollbackOnly(String why) {
-    if (refusal == null) {
-      refusal = requireNonNull(why, "why");
+    if (rollbackReason == null) {
+      rollbackReason = requireNonNull(why, "why");
     }
   }
 
   /** Returns whether the transaction has been marked for rollback or has timed out. */
   public boolean isRollbackOnly() {
-    return refusal != null || stage.get() == Stage.EXPIRED;
+    return rollbackReason != null || stage.get() == Stage.EXPIRED;
   }
 
   /**
@@ -274,8 +276,8 @@ public final class TwoPhaseTransaction implements AutoCloseable {
     return stage.get();
   }
 
-  @Nullable String refusal() {
-    return refusal;
+  @Nullable String rollbackReason() {
+    return rollbackReason;
   }
 
   long deadlineNanos() {
@@ -287,8 +289,8 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   }
 
   /** Restricts the rest of the commit to the given branches. */
-  void keep(EnlistedBranch[] left) {
-    parts = left;
+  void retainBranches(EnlistedBranch[] remaining) {
+    parts = remaining;
   }
 
   EnlistedBranch[] all() {
@@ -316,8 +318,7 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   }
 
   /**
-   * Applies the call timeout as a network timeout to the transaction's connections. This is skipped
-   * when the runtime enforces the timeout, because it costs a virtual thread one timer per read.
+   * Applies the call timeout as a network timeout to the transaction's connections. Callers skip this when the runtime enforces the call timeout itself, because a network timeout makes a virtual thread set a timer for every socket read.
    */
   void applyNetworkTimeout(Duration callTimeout) {
     for (EnlistedBranch part : parts) {
@@ -332,6 +333,9 @@ public final class TwoPhaseTransaction implements AutoCloseable {
     return completion;
   }
 
+  /**
+   * Records the final decision: commit if {@code forward} is true, and otherwise rollback.
+   */
   void decided(boolean forward) {
     direction = forward ? Outcome.Direction.FORWARD : Outcome.Direction.BACKWARD;
   }
@@ -366,16 +370,19 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   }
 
   /** Records that the caller has stopped waiting, and returns the outcome to report to it. */
-  Outcome<TxId> leavePending() {
+  Outcome<TxId> stopWaiting() {
     callerStoppedWaiting = true;
     return pending();
   }
 
   /** Registers the lookup with which recovery resolves an in-doubt last resource commit. */
-  void leaveInDoubt(BooleanSupplier lookup) {
+  void setOutcomeLookup(BooleanSupplier lookup) {
     outcomeLookup = lookup;
   }
 
+  /**
+   * Marks the commit as staged; see {@link TwoPhaseConfig#answerEarly}.
+   */
   void answeredEarly() {
     answeredEarly = true;
   }
@@ -384,6 +391,9 @@ public final class TwoPhaseTransaction implements AutoCloseable {
     return answeredEarly;
   }
 
+  /**
+   * Returns whether the caller received {@code Pending} and recovery must obtain a decision.
+   */
   boolean isUndecided() {
     return outcomeLookup != null
         || (callerStoppedWaiting && cancellable && direction == Outcome.Direction.UNDECIDED);

@@ -21,8 +21,8 @@ final class TxNames {
   private static final int RADIX = 36;
   private static final Pattern COORDINATOR = Pattern.compile("[A-Za-z0-9_-]{1,24}");
 
-  private final String ours;
-  private final String prefix;
+  private final String coordinatorPrefix;
+  private final String epochPrefix;
   private final String suffix;
   private final boolean hasXa;
   private final AtomicLong last = new AtomicLong();
@@ -34,8 +34,8 @@ final class TxNames {
         UUID.nameUUIDFromBytes(logIdentity.getBytes(UTF_8)).getLeastSignificantBits()
             & ((1L << 50) - 1);
     suffix = logIdentity.isEmpty() ? "" : '.' + Long.toString(digest, RADIX);
-    ours = coordinator + '.';
-    prefix = ours + Long.toString(epoch.number(), RADIX) + '.';
+    coordinatorPrefix = coordinator + '.';
+    epochPrefix = coordinatorPrefix + Long.toString(epoch.number(), RADIX) + '.';
   }
 
   static String requireName(String name) {
@@ -47,7 +47,7 @@ final class TxNames {
   }
 
   TxId next() {
-    return new TxId(prefix + Long.toString(last.incrementAndGet(), RADIX) + (hasXa ? suffix : ""));
+    return new TxId(epochPrefix + Long.toString(last.incrementAndGet(), RADIX) + (hasXa ? suffix : ""));
   }
 
   /**
@@ -56,14 +56,14 @@ final class TxNames {
    */
   boolean isOurs(TxId tx) {
     String[] parts = tx.value().split("\\.", 4);
-    return tx.value().startsWith(ours)
+    return tx.value().startsWith(coordinatorPrefix)
         && epoch(tx) >= 0
         && (parts.length < 4 || suffix.equals('.' + parts[3]));
   }
 
   /** Returns the epoch in which the transaction began, or -1 if the ID contains none. */
   long epoch(TxId tx) {
-    int from = ours.length();
+    int from = coordinatorPrefix.length();
     int to = tx.value().indexOf('.', from);
     if (to <= from) {
       return -1;

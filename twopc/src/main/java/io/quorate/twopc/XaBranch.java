@@ -82,7 +82,7 @@ final class XaBranch implements Branch {
     this.resource = resource;
     this.owner = owner;
     this.enlisted = enlisted;
-    postgres = PostgresResource.behind(resource);
+    postgres = PostgresResource.unwrap(resource);
     restrictAutosave();
   }
 
@@ -106,7 +106,7 @@ final class XaBranch implements Branch {
 
   @SuppressWarnings(
       "ReferenceEquality") // A resource stands for one connection, so it is compared by identity.
-  boolean isOf(XAResource other) {
+  boolean usesResource(XAResource other) {
     return resource == other;
   }
 
@@ -149,18 +149,20 @@ final class XaBranch implements Branch {
   }
 
   @Override
-  public boolean isWorking() {
+  public boolean isActive() {
     return !prepared && !isEnded && !isReader;
   }
 
-  /** From now on, a branch that is no longer prepared counts as committed. */
+  /**
+   * Records that another coordinator may have sent the commit. If the branch is then found not to be prepared any longer, it counts as committed instead of as a conflict.
+   */
   void assumeCommitSent() {
     mayHaveCommitted = true;
   }
 
   @Override
   public boolean hasOnlyRead() throws SQLException {
-    if (isWorking() && enlisted != null && enlisted.hasOnlyRead()) {
+    if (isActive() && enlisted != null && enlisted.hasOnlyRead()) {
       try {
         end(XAResource.TMSUCCESS);
       } catch (XAException rolledBack) {
@@ -199,8 +201,9 @@ final class XaBranch implements Branch {
       }
       end(XAResource.TMSUCCESS);
       if (isOnePhase && enlisted == null && postgres != null) {
-        // After an error that the application has ignored, the driver's commit is a rollback that
-        // reports success. The query for prepared branches fails in such a transaction.
+        // Detect an aborted transaction by listing the prepared branches, a query that fails in
+        // one. If the application has ignored an error, the driver's commit would otherwise roll
+        // back and report success.
         XaErrors.holds(postgres.driver(), id);
       }
       return null;
@@ -215,7 +218,7 @@ final class XaBranch implements Branch {
     return new Verdict.No(refusal);
   }
 
-  private Verdict ended(Verdict verdict) {
+  private Verdict endAndFreeConnection(Verdict verdict) {
     isEnded = true;
     if (enlisted != null) {
       enlisted.revoke();
@@ -240,25 +243,28 @@ final class XaBranch implements Branch {
     }
     try {
       if (resource.prepare(xid) == XAResource.XA_RDONLY) {
-        return ended(NOTHING);
+        return endAndFreeConnection(NOTHING);
       }
-      // PostgreSQL's driver votes yes for a transaction that an error has rolled back.
+      // Verify the vote, because PostgreSQL's driver votes yes even for a transaction that an
+      // error has rolled back.
       if (postgres != null && !isPreparedAt(postgres)) {
-        return ended(new Verdict.No("it was rolled back by an earlier error"));
+        return endAndFreeConnection(new Verdict.No("it was rolled back by an earlier error"));
       }
       prepared = true;
       return VOTE_YES;
     } catch (Throwable thrown) {
       XAException failed = XaErrors.asXaError(thrown);
       if (XaErrors.isRolledBack(failed)) {
-        return ended(new Verdict.No(XaErrors.text(failed)));
+        return endAndFreeConnection(new Verdict.No(XaErrors.text(failed)));
       }
       prepared = true; // The prepare may have succeeded, so the rollback must allow for that.
       return new Verdict.Unknown(XaErrors.text(failed));
     }
   }
 
-  /** Checks both the driver and its wrapper, because a wrapper may translate Xids. */
+  /**
+   * Returns whether PostgreSQL lists the branch as prepared. Queries both the driver's resource and the pool's wrapper around it, because a wrapper may translate Xids.
+   */
   private boolean isPreparedAt(PostgresResource found) throws XAException {
     return XaErrors.holds(found.driver(), id) || XaErrors.holds(resource, id);
   }
@@ -292,7 +298,8 @@ final class XaBranch implements Branch {
 
   private Verdict finish(boolean commit, int attempt) {
     if (isEnded) {
-      // The original connection may already belong to another transaction.
+      // Let the owner choose a connection, because the original one may already belong to another
+      // transaction.
       return owner.finish(id, commit, attempt);
     }
     if (!suspectedConflict.isEmpty()) {
@@ -304,23 +311,25 @@ final class XaBranch implements Branch {
       } else {
         resource.rollback(xid);
       }
-      return ended(NOTHING);
+      return endAndFreeConnection(NOTHING);
     } catch (Throwable thrown) {
       XAException failed = XaErrors.asXaError(thrown);
       Verdict heuristic = XaErrors.heuristic(resource, xid, commit, failed);
       if (heuristic != null) {
-        return ended(heuristic);
+        return endAndFreeConnection(heuristic);
       }
       boolean isRolledBack = XaErrors.isRolledBack(failed);
       if (!prepared || (isRolledBack && !commit)) {
-        return dropped(NOTHING);
+        return endAndDropConnection(NOTHING);
       }
       if (commit && (mayHaveCommitted ? isRolledBack : XaErrors.claimsRollback(failed))) {
         suspectedConflict = "it was rolled back: " + XaErrors.text(failed);
         return verifyConflict(attempt);
       }
       if (commit && !mayHaveCommitted && XaErrors.isUnknownBranch(failed)) {
-        // If another coordinator has committed it, this one is fenced and cannot log the conflict.
+        // The branch is gone although this coordinator has not committed it, so suspect a
+        // conflict. If a successor committed it, no false conflict is logged, because the log has
+        // fenced this coordinator.
         suspectedConflict =
             "it was ended outside of this coordinator; check whether its rows are there: "
                 + XaErrors.text(failed);
@@ -337,7 +346,7 @@ final class XaBranch implements Branch {
   private Verdict verifyConflict(int attempt) {
     try {
       if (!isListed()) {
-        return dropped(new Verdict.Conflict(suspectedConflict));
+        return endAndDropConnection(new Verdict.Conflict(suspectedConflict));
       }
     } catch (SQLException unreachable) {
       return new Verdict.Unknown(suspectedConflict + "; " + unreachable.getMessage());
@@ -358,11 +367,11 @@ final class XaBranch implements Branch {
     Verdict verdict = owner.finish(id, commit, attempt);
     mayHaveCommitted = !XaErrors.isStillPrepared(verdict);
     return verdict instanceof Verdict.Ok || verdict instanceof Verdict.Conflict
-        ? dropped(verdict)
+        ? endAndDropConnection(verdict)
         : verdict;
   }
 
-  private Verdict dropped(Verdict verdict) {
+  private Verdict endAndDropConnection(Verdict verdict) {
     isEnded = true;
     owner.drop();
     return verdict;
@@ -376,14 +385,14 @@ final class XaBranch implements Branch {
     }
     try {
       resource.commit(xid, true);
-      return ended(NOTHING);
+      return endAndFreeConnection(NOTHING);
     } catch (Throwable thrown) {
       XAException failed = XaErrors.asXaError(thrown);
       Verdict heuristic = XaErrors.heuristic(resource, xid, true, failed);
       if (heuristic != null) {
-        return ended(heuristic);
+        return endAndFreeConnection(heuristic);
       }
-      return dropped(
+      return endAndDropConnection(
           XaErrors.claimsRollback(failed)
                   || (failed.getCause() instanceof SQLException cause
                       && SqlFailures.commitWasRefused(cause))

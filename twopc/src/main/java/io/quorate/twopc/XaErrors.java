@@ -125,13 +125,14 @@ final class XaErrors {
    */
   static Verdict finish(XAResource resource, BranchId id, boolean commit, int attempt)
       throws XAException {
-    String refusal;
+    String errorText;
     boolean rolledBack;
     // XAER_RMERR indicates a rollback only if the branch was listed before the call. Otherwise an
     // earlier attempt may have committed it.
     Xid listed = find(resource, id);
     boolean wasListed = commit && listed != null;
-    // A driver that pins branches to connections would send our own Xid to the lost connection.
+    // Prefer the Xid object that the resource has listed. A driver that pins branches to
+    // connections would route this library's Xid to the original connection, which may be lost.
     Xid xid = listed == null ? id.xid() : listed;
     try {
       if (commit) {
@@ -146,19 +147,19 @@ final class XaErrors {
         return heuristic;
       }
       rolledBack = wasListed ? claimsRollback(failed) : isRolledBack(failed);
-      refusal = text(failed);
+      errorText = text(failed);
     }
     if (holds(resource, id)) {
-      return new Verdict.Unknown(STILL_PREPARED + refusal);
+      return new Verdict.Unknown(STILL_PREPARED + errorText);
     }
     if (!commit) {
       return Branch.NOTHING;
     }
     if (rolledBack) {
-      return new Verdict.Conflict("it was rolled back: " + refusal);
+      return new Verdict.Conflict("it was rolled back: " + errorText);
     }
     return attempt > 1
         ? Branch.NOTHING
-        : new Verdict.Unknown("not found, which is looked at once more: " + refusal);
+        : new Verdict.Unknown("not found, which is looked at once more: " + errorText);
   }
 }

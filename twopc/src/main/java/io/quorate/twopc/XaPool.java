@@ -16,11 +16,13 @@ import javax.sql.XADataSource;
 final class XaPool {
   static final int VALID_SECONDS_MAX = 5;
 
-  /** Bounds how long a connection stays with a server after its host name has moved to another. */
+  /**
+   * The maximum age at which a connection is reused. It limits how long the pool keeps using a server after a failover has pointed the host name to another one.
+   */
   static final Duration LIFETIME = Duration.ofMinutes(30);
 
   private static final int IDLE_MAX = 32;
-  private static final long UNTESTED_NANOS = Duration.ofMillis(500).toNanos();
+  private static final long VALIDATE_AFTER_NANOS = Duration.ofMillis(500).toNanos();
 
   /** A physical connection. */
   record Entry(XAConnection connection, boolean isMySql, long openedNanos) {
@@ -58,7 +60,7 @@ final class XaPool {
       long now = ticker.nanos();
       Entry entry = next.entry();
       if (now - entry.openedNanos() < LIFETIME.toNanos()
-          && (now - next.sinceNanos() < UNTESTED_NANOS || entry.works())) {
+          && (now - next.sinceNanos() < VALIDATE_AFTER_NANOS || entry.works())) {
         return entry;
       }
       entry.discard();

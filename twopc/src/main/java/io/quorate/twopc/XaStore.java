@@ -13,7 +13,9 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.jspecify.annotations.Nullable;
 
-/** A database with an XA driver. */
+/**
+ * A resource manager for a database with an XA driver, whose connections it pools.
+ */
 final class XaStore implements ResourceManager {
   private final XaPool pool;
 
@@ -121,8 +123,7 @@ final class XaStore implements ResourceManager {
     }
 
     /**
-     * Closes a broken original connection first, because no other connection can end the branch
-     * while the server considers that one alive.
+     * Ends the branch on another connection. If the original connection is broken, it is closed first, because no other connection can end the branch while the server considers that one alive.
      */
     @Override
     public Verdict finish(BranchId id, boolean commit, int attempt) {

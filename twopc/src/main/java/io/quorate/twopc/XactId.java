@@ -40,6 +40,9 @@ record XactId(String number, String incarnation, String server) {
 
   private static final Duration STILL_RUNNING = Duration.ofMillis(100);
 
+  /**
+   * Returns a copy that stays valid after a crash, because PREPARE has made the ID durable.
+   */
   XactId onDisk() {
     return new XactId(number, "", server);
   }
@@ -109,7 +112,7 @@ record XactId(String number, String incarnation, String server) {
    * @return Ok if it was committed externally or may have been lost in a failover, so that the
    *     second phase checks it against the decision
    */
-  Verdict neverPrepared(@Nullable String status, String currentIncarnation) {
+  Verdict voteIfNotPrepared(@Nullable String status, String currentIncarnation) {
     if (FOREIGN.equals(status)) {
       return new Verdict.Ok(onDisk().encode());
     }

@@ -25,7 +25,7 @@ public sealed interface Outcome<R> {
    * followed by the record's components. IDs are strings, the direction is in lower case, and a
    * {@code null} value is omitted.
    */
-  @JsonValue // Without elements, so that javac does not warn users who have no Jackson.
+  @JsonValue // Has no arguments, because javac warns about them in projects without Jackson.
   default Map<String, Object> toMap() {
     return OutcomeJson.of(this);
   }

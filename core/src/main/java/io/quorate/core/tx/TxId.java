@@ -26,7 +26,8 @@ public record TxId(String value) implements Comparable<TxId> {
     return value.compareTo(requireNonNull(other, "other").value);
   }
 
-  // The generated methods use method handles, which are slow until they have been compiled.
+  // equals and hashCode are written out for speed: those that a record generates use method
+  // handles, which are slow until the JIT compiler has compiled them.
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof TxId that && value.equals(that.value);

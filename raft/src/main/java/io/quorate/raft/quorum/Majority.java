@@ -3,15 +3,17 @@ package io.quorate.raft.quorum;
 import java.util.Objects;
 
 /**
- * More than half of a set of voters:
+ * Decides elections and computes the commit index for one set of voters, by majority quorum. A
+ * voter's match index is the highest log index that it is known to have replicated.
  *
  * <pre>
  *   quorum(n) = n / 2 + 1          any two quorums of n voters share a voter, because 2 * quorum(n) &gt; n
  *   committed = the quorum(n)-th largest match index
  * </pre>
  *
- * <p>An empty set stands for the missing outgoing voters of a configuration that is not joint: it
- * wins every vote and has committed every entry. Immutable. Source: Ongaro and Ousterhout, "In
+ * <p>A {@link JointQuorum} requires majorities of both the incoming and the outgoing voters. Outside
+ * joint consensus the outgoing set is empty and must not affect the result, so an empty set
+ * reports every election as won and every entry as committed. Immutable. Source: Ongaro and Ousterhout, "In
  * Search of an Understandable Consensus Algorithm", §5.3, §5.4.2.
  *
  * @param voters the set of voters
@@ -22,25 +24,33 @@ public record Majority(NodeIds voters) {
     Objects.requireNonNull(voters, "voters");
   }
 
-  /** The number of voters in a quorum. */
+  /**
+   * Returns the number of voters in a quorum.
+   */
   public int quorum() {
     return voters.size() / 2 + 1;
   }
 
-  /** See {@link JointQuorum#without}. */
+  /**
+   * Returns the majority that applies while the voters in {@code lost} have lost their data. They are excluded only if they are one of two voters, or two of four; see {@link JointQuorum#without}.
+   */
   Majority without(NodeIds lost) {
-    NodeIds left = voters.filter(voter -> !lost.contains(voter));
-    // The quorum of one or two voters is all of them.
-    return left.size() <= 2 && 2 * left.size() == voters.size() ? new Majority(left) : this;
+    NodeIds remaining = voters.filter(voter -> !lost.contains(voter));
+    // Exactly half of the voters overlap every earlier quorum, so they suffice if all of them are
+    // required. A majority requires all voters only in a set of one or two, hence the size limit.
+    return remaining.size() <= 2 && 2 * remaining.size() == voters.size() ? new Majority(remaining) : this;
   }
 
-  /** The highest index that a quorum has; {@link Long#MAX_VALUE} for the empty set. */
+  /**
+   * Returns the highest log index that a quorum of voters has replicated, or {@link Long#MAX_VALUE} if there are no voters.
+   */
   public long committed(MatchIndex match) {
     int n = voters.size();
     if (n == 0) {
       return Long.MAX_VALUE;
     }
-    // Insertion sort: n is small, and this runs for each acknowledgement.
+    // Sort the voters' match indexes. Insertion sort is used because there are few voters, and
+    // this runs for each acknowledgement.
     long[] ascending = new long[n];
     for (int i = 0; i < n; i++) {
       long index = match.of(voters.at(i));
@@ -54,7 +64,9 @@ public record Majority(NodeIds voters) {
     return ascending[n - quorum()];
   }
 
-  /** The result of an election among these voters so far. */
+  /**
+   * Counts the votes so far. The election is won if a quorum has voted yes, lost if the missing votes can no longer complete a quorum, and otherwise pending.
+   */
   public VoteResult vote(Ballots ballots) {
     if (voters.isEmpty()) {
       return VoteResult.WON;

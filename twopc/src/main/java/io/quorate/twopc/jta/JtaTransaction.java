@@ -214,13 +214,13 @@ final class JtaTransaction implements Transaction {
   private @Nullable Throwable beforeCompletion() {
     try {
       // Iterate by index, because a callback may register more synchronizations of either kind.
-      int plain = 0;
-      int last = 0;
-      while (!tx.isRollbackOnly() && plain + last < synchronizations.size() + interposed.size()) {
+      int nextOrdinary = 0;
+      int nextInterposed = 0;
+      while (!tx.isRollbackOnly() && nextOrdinary + nextInterposed < synchronizations.size() + interposed.size()) {
         Synchronization next =
-            plain < synchronizations.size()
-                ? synchronizations.get(plain++)
-                : interposed.get(last++);
+            nextOrdinary < synchronizations.size()
+                ? synchronizations.get(nextOrdinary++)
+                : interposed.get(nextInterposed++);
         next.beforeCompletion();
       }
       return null;

@@ -275,7 +275,9 @@ public final class Barrier {
       return Optional.of(new Verdict.Ok(work.answer()));
     } catch (SQLException failure) {
       rollBack(connection, failure);
-      // Falling back is safe even if the transaction did commit: it would find the branch's row.
+      // After a lost connection the outcome is unknown; otherwise fall back to separate
+      // statements. That is safe even if the transaction did commit, because they would find the
+      // branch's row.
       return SqlFailures.of(failure) == SqlFailures.CONNECTION && !SqlFailures.isReadOnly(failure)
           ? Optional.of(unknownCommitOutcome(failure))
           : Optional.empty();
@@ -303,8 +305,8 @@ public final class Barrier {
       if (SqlFailures.commitWasRefused(failure)) {
         throw failure;
       }
-      // If the failure came before the COMMIT, the transaction is still open, and restoring
-      // autocommit would commit it.
+      // Roll back explicitly. If the failure came before the COMMIT, the transaction is still
+      // open, and restoring autocommit would commit it.
       rollBack(connection, failure);
       return unknownCommitOutcome(failure);
     }
@@ -427,6 +429,9 @@ public final class Barrier {
     };
   }
 
+  /**
+   * Marks a tried branch as confirmed. Returns empty if this call did so and must run the work.
+   */
   private Optional<BarrierResult<byte[]>> confirm(Connection connection, BranchRef ref)
       throws SQLException {
     if (!dialect.locksGaps() || rows.lockKey(connection, ref)) {
@@ -444,6 +449,9 @@ public final class Barrier {
             : new BarrierResult.Conflict<>("confirm of what was never tried here"));
   }
 
+  /**
+   * Marks a branch as cancelled. Returns empty if this call must run the work to undo a try.
+   */
   private Optional<BarrierResult<byte[]>> cancel(Connection connection, BranchRef ref)
       throws SQLException {
     if (!dialect.locksGaps() && rows.moveFromTried(connection, ref, BranchRow.CANCELLED)) {
@@ -544,7 +552,8 @@ public final class Barrier {
     } catch (SQLException lost) {
       cause.addSuppressed(lost);
     } catch (Throwable broken) {
-      // The transaction may still be open, and restoring autocommit would commit it.
+      // Discard the connection. The transaction may still be open, and restoring autocommit would
+      // commit it.
       try (connection) {
         SqlFailures.evict(connection);
       } catch (SQLException lost) {

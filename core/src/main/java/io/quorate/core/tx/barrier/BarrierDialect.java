@@ -46,7 +46,7 @@ enum BarrierDialect {
       "delete from %s where started < ? and tx = ? and branch = ?");
 
   /** The SQLSTATE (division by zero) with which {@link #thenCommit} fails if no row was updated. */
-  static final String NOT_ONE = "22012";
+  static final String NO_ROW_UPDATED = "22012";
 
   private final String schema;
   private final String insert;
@@ -77,7 +77,7 @@ enum BarrierDialect {
    * the driver accepts only one statement at a time. The query's second column is true if the
    * isolation level guarantees that the watermark is the latest.
    */
-  @Nullable String insertAndMark(String table) {
+  @Nullable String insertAndReadWatermark(String table) {
     return this == POSTGRESQL
         ? insert(table)
             + "; select mark, current_setting('transaction_isolation') = 'read committed' from "

@@ -169,7 +169,8 @@ public final class BarrierGc {
         throw new SQLException(
             "the row of " + table + "_mark is missing: run the schema script again");
       }
-      // The update may have timed out, and rows above the stored watermark must not be deleted.
+      // Return no more than the stored watermark. The update may have timed out, and rows above
+      // the stored value must not be deleted.
       return Math.min(mark, row.getLong(1));
     }
   }
@@ -201,7 +202,8 @@ public final class BarrierGc {
         PreparedStatement delete = connection.prepareStatement(dialect.delete(table))) {
       select.setLong(1, mark);
       select.setInt(2, limit);
-      // At SERIALIZABLE, InnoDB reads without locks only in autocommit mode.
+      // Select the keys in autocommit mode, because at SERIALIZABLE InnoDB would otherwise lock
+      // the rows that it reads.
       connection.setAutoCommit(true);
       try (ResultSet row = select.executeQuery()) {
         while (row.next()) {

@@ -19,7 +19,7 @@ final class BranchRows {
   private final String table;
   private final BarrierDialect dialect;
   private final String insert;
-  private final @Nullable String insertAndMark;
+  private final @Nullable String insertAndReadWatermark;
   private final String delete;
   private final String select;
   private final String move;
@@ -49,7 +49,7 @@ final class BranchRows {
     this.dialect = dialect;
     String branch = " where tx = ? and branch = ?";
     insert = dialect.insert(table);
-    insertAndMark = dialect.insertAndMark(table);
+    insertAndReadWatermark = dialect.insertAndReadWatermark(table);
     delete = "delete from " + table + branch;
     select =
         "select state, epoch, try_result, end_result, started from "
@@ -103,12 +103,12 @@ final class BranchRows {
    */
   Created create(Connection connection, BranchRef ref, int state) throws SQLException {
     Boolean belowWatermark = null;
-    if (insertAndMark == null) {
+    if (insertAndReadWatermark == null) {
       if (!insert(connection, ref, state)) {
         return Created.THERE_IS_ONE;
       }
     } else {
-      try (PreparedStatement statement = connection.prepareStatement(insertAndMark)) {
+      try (PreparedStatement statement = connection.prepareStatement(insertAndReadWatermark)) {
         bind(statement, ref, state);
         statement.execute();
         if (statement.getUpdateCount() != 1) {
@@ -163,7 +163,9 @@ final class BranchRows {
     }
   }
 
-  /** Locks the branch's key without the gap around it, and returns whether its row exists. */
+  /**
+   * Locks the branch's key on InnoDB, and returns whether its row exists. It inserts a row and deletes it again if there was none, because a locking read of a missing row would lock the gap around the key and block inserts for other branches.
+   */
   boolean lockKey(Connection connection, BranchRef ref) throws SQLException {
     boolean wasMissing = insert(connection, ref, BranchRow.TRIED);
     if (wasMissing) {
@@ -236,7 +238,7 @@ final class BranchRows {
       bind(statement, ref, result);
       statement.execute();
     } catch (SQLException failure) {
-      throw BarrierDialect.NOT_ONE.equals(failure.getSQLState())
+      throw BarrierDialect.NO_ROW_UPDATED.equals(failure.getSQLState())
           ? rolledBackDuringWork(ref)
           : failure;
     }

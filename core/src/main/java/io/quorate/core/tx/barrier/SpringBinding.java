@@ -41,8 +41,7 @@ record SpringBinding(Constructor<?> holder, Method isRollbackOnly, Method bind, 
   }
 
   /**
-   * Spring finds a connection by the hash code of its data source, so it cannot share one for a
-   * dynamic proxy that implements {@code getConnection} alone. Such a proxy works with plain JDBC.
+   * Returns whether the data source supports {@code hashCode}, which Spring needs to look up its current connection. A dynamic proxy that implements only {@code getConnection} does not, so its work runs without the binding and must use plain JDBC.
    */
   private static boolean isHashable(DataSource dataSource) {
     try {

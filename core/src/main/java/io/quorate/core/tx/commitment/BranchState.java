@@ -128,13 +128,16 @@ record BranchState(
     return new BranchState(plan, next, 0, call, result, why, tryInDoubt, false);
   }
 
-  BranchState called(@Nullable Call now) {
+  /**
+   * Returns a copy with the given call in flight, or with none, and without a backoff.
+   */
+  BranchState called(@Nullable Call inFlight) {
     return new BranchState(
         plan,
         status,
         attempts,
         null,
-        now,
+        inFlight,
         result,
         detail,
         tryInDoubt,
@@ -235,6 +238,9 @@ record BranchState(
     return new BranchState(plan, done, 0, call, result, "", tryInDoubt, !written);
   }
 
+  /**
+   * Returns a copy that notes that the participant's acknowledgement has been logged.
+   */
   BranchState written() {
     return new BranchState(
         plan,

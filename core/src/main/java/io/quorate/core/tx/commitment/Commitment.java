@@ -41,9 +41,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The coordinator's side of atomic commitment, as a deterministic state machine. Transitions return
- * log records and effects for the runtime to execute. See the package documentation for the states.
- *
+ * The coordinator's side of atomic commitment, as a deterministic state machine. Transitions return log records and effects for the runtime to execute. See the package documentation for the states.
+ * 
+ * <p>A transaction begins with an {@link Opening}, which lists its first branches. Its caller may then send requests ({@link Ask}), and the events that it logs are {@link Fact}s.
  * @hidden
  */
 public final class Commitment implements TransactionProtocol<CommitmentState>, PooledCalls {
@@ -97,8 +97,8 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
   }
 
   /** Rejects duplicate branch names and unknown participants before anything is logged. */
-  private void requireUsable(List<BranchPlan> branches, Set<String> taken) {
-    Set<String> names = new HashSet<>(taken);
+  private void requireUsable(List<BranchPlan> branches, Set<String> usedNames) {
+    Set<String> names = new HashSet<>(usedNames);
     for (BranchPlan branch : branches) {
       if (!names.add(branch.name())) {
         throw new IllegalArgumentException("branch: " + branch.name() + " twice (expected: once)");
@@ -288,9 +288,9 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
     }
     switch (ask) {
       case Ask.Add(List<BranchPlan> branches) -> {
-        Set<String> taken = new HashSet<>();
-        draft.branches.forEach(branch -> taken.add(branch.plan().name()));
-        requireUsable(branches, taken);
+        Set<String> usedNames = new HashSet<>();
+        draft.branches.forEach(branch -> usedNames.add(branch.plan().name()));
+        requireUsable(branches, usedNames);
         for (BranchPlan branch : branches) {
           for (String scope : draft.cancelledScopes) {
             if (branch.isWithin(scope)) {
@@ -368,11 +368,11 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
       return false;
     }
     for (int i = 0; i < one.branches().size(); i++) {
-      BranchPlan was = one.branches().get(i);
+      BranchPlan original = one.branches().get(i);
       BranchPlan is = other.branches().get(i);
-      if (!was.name().equals(is.name())
-          || !was.participant().equals(is.participant())
-          || !participants.isSameInput(is.participant(), was.input(), is.input())) {
+      if (!original.name().equals(is.name())
+          || !original.participant().equals(is.participant())
+          || !participants.isSameInput(is.participant(), original.input(), is.input())) {
         return false;
       }
     }

@@ -68,7 +68,9 @@ final class ResponseHandler {
     }
   }
 
-  /** Schedules the same attempt again. Returns false if the retry window has expired. */
+  /**
+   * Schedules the call again without counting an attempt, because it was not sent or found an earlier call in progress. Returns false if the participant's retry window has expired.
+   */
   private boolean defer(int index, Call call, Verdict.Unknown verdict) {
     BranchState branch = branch(index);
     Deferral series = branch.deferral().plus(verdict, transition.now);
@@ -129,7 +131,7 @@ final class ResponseHandler {
           set(
               index,
               branch.tried(
-                  branch.attempts(), transition.now.plus(poll(pollAfter)), "still in progress"));
+                  branch.attempts(), transition.now.plus(pollDelay(pollAfter)), "still in progress"));
     }
   }
 
@@ -162,6 +164,9 @@ final class ResponseHandler {
     }
   }
 
+  /**
+   * Handles the response to a confirm or cancel.
+   */
   private void onDecisionResponse(int index, Call call, Verdict verdict, boolean isInProgress) {
     BranchState branch = branch(index);
     String name = branch.plan().name();
@@ -187,7 +192,7 @@ final class ResponseHandler {
               new Fact.Tried(
                   name,
                   branch.attempts(),
-                  transition.now.plus(poll(pollAfter)),
+                  transition.now.plus(pollDelay(pollAfter)),
                   "still in progress"));
     }
   }
@@ -199,7 +204,7 @@ final class ResponseHandler {
     return pause;
   }
 
-  private static Duration poll(Duration requested) {
+  private static Duration pollDelay(Duration requested) {
     Duration pause = requested.compareTo(POLL_MIN) < 0 ? POLL_MIN : requested;
     return pause.compareTo(POLL_MAX) > 0 ? POLL_MAX : pause;
   }

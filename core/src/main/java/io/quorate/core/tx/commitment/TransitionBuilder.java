@@ -259,8 +259,7 @@ final class TransitionBuilder {
   }
 
   /**
-   * Returns whether the branch's {@link CrashCount} allows a confirm or cancel now. Tries are not
-   * counted, because recovery cancels an undecided transaction unless it is staged.
+   * Returns whether a confirm or cancel may be sent now. If the call is suspected of crashing coordinators, its {@link CrashCount} may require logging it first, backing off, or parking the branch. Tries need no such protection, because recovery cancels an undecided transaction instead of repeating them, unless it is staged.
    */
   private boolean mayCall(BranchState branch) {
     String name = branch.plan().name();
@@ -297,9 +296,9 @@ final class TransitionBuilder {
     if (stuck && !wasParked) {
       effects.add(new Effect.Answer(Standings.outcome(tx, draft)));
       if (facts.isEmpty() && draft.course != Course.OPEN) {
-        // An acknowledgement normally gets no record of its own, but here one is needed to mark
-        // the transaction as parked in the log.
-        writeDeliveries();
+        // Log the pending acknowledgements. They normally get no record of their own, but a record
+        // is needed here to mark the transaction as parked in the log.
+        logAcknowledgements();
       }
     }
     int seq = lastSeq;
@@ -307,7 +306,7 @@ final class TransitionBuilder {
     if (!facts.isEmpty()) {
       seq++;
       if (!ended && draft.course != Course.OPEN) {
-        writeDeliveries();
+        logAcknowledgements();
       }
       records = List.of(record(seq, wakeAt, stuck));
     }
@@ -341,7 +340,7 @@ final class TransitionBuilder {
    * confirm and cancel are idempotent. Logging them keeps recovery from calling all participants
    * again while one of them has a long outage.
    */
-  private void writeDeliveries() {
+  private void logAcknowledgements() {
     for (int i = 0; i < draft.branches.size(); i++) {
       BranchState branch = draft.branches.get(i);
       if (branch.deliveryUnlogged()) {
@@ -361,6 +360,9 @@ final class TransitionBuilder {
         || (draft.course == Course.OPEN && draft.staging == Staging.PLANNED);
   }
 
+  /**
+   * Returns the next deadline or end of a backoff, or {@code null} if there is none.
+   */
   private @Nullable Instant wakeAt() {
     Instant earliest = draft.course == Course.OPEN ? draft.deadline : null;
     for (BranchState branch : draft.branches) {
@@ -388,8 +390,9 @@ final class TransitionBuilder {
 
   private LogRecord record(int seq, @Nullable Instant wakeAt, boolean stuck) {
     LogRecord.Kind kind = kind(seq, stuck);
-    // An undecided transaction gets no due time, so that recovery handles it without delay.
-    boolean waits = draft.course != Course.OPEN && isWaitingForTimeOnly();
+    // Store a due time only if the transaction is decided and no call is in flight. An undecided
+    // transaction gets none, so that recovery handles it without delay.
+    boolean waits = draft.course != Course.OPEN && hasNoCallInFlight();
     boolean isForced = false;
     for (Fact fact : facts) {
       isForced |= isForced(fact);
@@ -404,7 +407,7 @@ final class TransitionBuilder {
         FactCodec.encode(prefix, facts));
   }
 
-  private boolean isWaitingForTimeOnly() {
+  private boolean hasNoCallInFlight() {
     for (BranchState branch : draft.branches) {
       if (branch.call() != null) {
         return false;

@@ -77,7 +77,8 @@ public record ProtocolId(String family, String name, int version) {
     return decode(ByteBuffer.wrap(begin.body()));
   }
 
-  // The generated methods use method handles, which are slow until they have been compiled.
+  // equals and hashCode are written out for speed: those that a record generates use method
+  // handles, which are slow until the JIT compiler has compiled them.
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof ProtocolId that

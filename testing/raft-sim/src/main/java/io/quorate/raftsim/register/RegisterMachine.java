@@ -12,10 +12,15 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /**
- * A state machine of numbered registers. Each has a version, which every write increments.
+ * The key-value state machine that the simulation replicates. Each key identifies a register, which
+ * holds a number and a version that every write increments. A command with an expected version is
+ * a compare-and-set: it writes only if the register has that version.
+ *
+ * <p>Commands and results are encoded as follows, where u and i denote unsigned and signed integers
+ * of the given number of bits:
  *
  * <pre>
- *   command   operation u64 | key u32 | expected version i64, -1 for any | value i64 | padding
+ *   command   operation ID u64 | key u32 | expected version i64, -1 for any | value i64 | padding
  *   result    version i64 | value i64 | written u8
  * </pre>
  */
@@ -26,19 +31,21 @@ public final class RegisterMachine implements StateMachine {
   private TreeMap<Integer, Register> registers = new TreeMap<>();
 
   /**
-   * Creates empty registers.
-   *
-   * @param applied called for each operation when it is applied, on each node
+   * Creates a state machine in which every register has version 0 and value 0.
+   * @param applied receives the operation ID of each command that this state machine applies
    */
   public RegisterMachine(LongConsumer applied) {
     this.applied = applied;
   }
 
-  static byte[] command(long operation, int key, long expected, long value, int padding) {
+  /**
+   * Encodes a write, followed by {@code padding} unused bytes that enlarge its log entry.
+   */
+  static byte[] command(long operationId, int key, long expectedVersion, long value, int padding) {
     return ByteBuffer.allocate(3 * Long.BYTES + Integer.BYTES + padding)
-        .putLong(operation)
+        .putLong(operationId)
         .putInt(key)
-        .putLong(expected)
+        .putLong(expectedVersion)
         .putLong(value)
         .array();
   }
@@ -47,9 +54,9 @@ public final class RegisterMachine implements StateMachine {
   public byte[] apply(long index, ByteBuffer command) {
     applied.accept(command.getLong());
     int key = command.getInt();
-    long expected = command.getLong();
+    long expectedVersion = command.getLong();
     Register old = registers.getOrDefault(key, new Register(0, 0));
-    if (expected >= 0 && expected != old.version) {
+    if (expectedVersion >= 0 && expectedVersion != old.version) {
       return result(old, false);
     }
     Register next = new Register(old.version + 1, command.getLong());
@@ -57,7 +64,9 @@ public final class RegisterMachine implements StateMachine {
     return result(next, true);
   }
 
-  /** The contents of a register. */
+  /**
+   * Returns the version and value of a register, encoded like the result of a command.
+   */
   byte[] read(int key) {
     return result(registers.getOrDefault(key, new Register(0, 0)), false);
   }
@@ -85,7 +94,8 @@ public final class RegisterMachine implements StateMachine {
       out.writeLong(each.getValue().version);
       out.writeLong(each.getValue().value);
     }
-    // Larger than a piece of a transfer, so that transfers can be interrupted.
+    // Pad the snapshot so that the simulated network sends it in several chunks, and a fault can
+    // interrupt the transfer partway.
     out.write(new byte[512]);
   }
 
