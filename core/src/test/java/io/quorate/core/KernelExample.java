@@ -34,8 +34,7 @@ import java.util.Set;
 import javax.sql.DataSource;
 
 /**
- * The fragments on core's reference pages, compiled; all but the one that needs a database are run
- * by its test.
+ * The code examples of core's reference pages. {@link KernelExampleTest} runs all of them except {@link Stock}, which needs a database.
  */
 final class KernelExample {
   private KernelExample() {}
@@ -44,7 +43,9 @@ final class KernelExample {
     return new LogRecord(tx, seq, kind, Force.FORCED, null, Set.of(), text.getBytes(UTF_8));
   }
 
-  /** A timer and a commit race for the same record. */
+  /**
+   * Shows that a transaction is decided only once. A timeout and a commit both append a decision with sequence number 1, and the log accepts only the first. Returns the decision that won.
+   */
   static String decideOnce(Path directory) throws Exception {
     // #region decide-once
     try (TransactionLog log = FileTransactionLog.open(directory)) {
@@ -62,7 +63,9 @@ final class KernelExample {
     // #endregion
   }
 
-  /** A participant with its work in one database. */
+  /**
+   * A participant that reserves stock in a database. The barrier deduplicates repeated calls.
+   */
   record Stock(DataSource database, Barrier barrier) {
     // #region hold-stock-once
     Verdict hold(BranchRef ref, String sku) {
@@ -83,7 +86,9 @@ final class KernelExample {
     // #endregion
   }
 
-  /** A participant behind HTTP, called once. */
+  /**
+   * Serves a participant over HTTP, calls it once and returns its verdict.
+   */
   static Verdict overHttp(BranchHandler stock, BranchRef ref, byte[] body, Duration timeout)
       throws IOException {
     // #region over-http
@@ -99,7 +104,9 @@ final class KernelExample {
     // #endregion
   }
 
-  /** A record as it stands in a log. */
+  /**
+   * Returns the JSON that the built-in codec stores in the log for a Java record.
+   */
   static String anOrderAsJson() {
     // #region an-order-as-json
     record Line(String sku, int pieces) {}

@@ -22,7 +22,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the pages show is what happens. */
+/**
+ * Runs the examples in {@link KernelExample}, and checks the results that the documentation states.
+ */
 final class KernelExampleTest {
   private static final BranchRef REF =
       new BranchRef(
@@ -34,11 +36,13 @@ final class KernelExampleTest {
           Instant.parse("2026-03-01T12:00:00Z"));
 
   @Test
-  void of_a_timer_and_a_commit_the_first_decides(@TempDir Path directory) throws Exception {
+  void a_timeout_that_is_logged_first_wins_over_a_commit(@TempDir Path directory) throws Exception {
     assertThat(KernelExample.decideOnce(directory)).isEqualTo("undo: out of time");
   }
 
-  /** Opens a log, reads what it holds and appends one more record. */
+  /**
+   * Opens a write-ahead log, appends one record, and returns the records that it held before.
+   */
   private static List<WalRecord> appendOrder(Path directory, long orderId, byte[] payload) {
     List<WalRecord> found = new ArrayList<>();
     try (WriteAheadLog log = WriteAheadLog.open(directory, WalConfig.defaults())) {
@@ -51,10 +55,11 @@ final class KernelExampleTest {
   }
 
   @Test
-  void what_was_appended_is_there_at_the_next_opening(@TempDir Path directory) {
+  void an_appended_record_is_replayed_after_reopening(@TempDir Path directory) {
     byte[] payload = "2 lamps".getBytes(UTF_8);
     assertThat(appendOrder(directory, 7, payload)).isEmpty();
     List<WalRecord> found = appendOrder(directory, 8, payload);
+    // word0 is a caller-defined header field, in which appendOrder stores the order ID.
     assertThat(found).extracting(WalRecord::word0).containsExactly(7L);
     assertThat(found.getFirst().payload()).isEqualTo(payload);
   }
@@ -62,9 +67,9 @@ final class KernelExampleTest {
   @Test
   @Tag("repeat")
   void a_participant_is_called_over_http() throws Exception {
-    BranchHandler keys = (ref, body) -> new Verdict.Ok(ref.key().getBytes(UTF_8));
+    BranchHandler echoKey = (ref, body) -> new Verdict.Ok(ref.key().getBytes(UTF_8));
     Verdict verdict =
-        KernelExample.overHttp(keys, REF, "lamp".getBytes(UTF_8), Duration.ofMinutes(1));
+        KernelExample.overHttp(echoKey, REF, "lamp".getBytes(UTF_8), Duration.ofMinutes(1));
     assertThat(verdict).isInstanceOf(Verdict.Ok.class);
     assertThat(((Verdict.Ok) verdict).result()).asString(UTF_8).isEqualTo(REF.key());
   }
@@ -76,7 +81,7 @@ final class KernelExampleTest {
   }
 
   @Test
-  void telemetry_is_one_observer_more() {
+  void telemetry_is_registered_as_an_observer() {
     assertThat(KernelExample.traced(OpenTelemetry.noop()).observers()).hasSize(1);
   }
 }

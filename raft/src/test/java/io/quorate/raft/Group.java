@@ -265,7 +265,7 @@ final class Group implements AutoCloseable {
 
   /** Waits until every running node has {@code count} words, and returns the words of each. */
   Map<Long, List<String>> settled(int count) {
-    await(count + " words everywhere")
+    await(count + " words applied on all nodes")
         .until(() -> nodes.keySet().stream().allMatch(id -> words(id).words().size() == count));
     Map<Long, List<String>> all = new LinkedHashMap<>();
     nodes.keySet().forEach(id -> all.put(id, words(id).words()));

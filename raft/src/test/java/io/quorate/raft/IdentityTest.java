@@ -224,7 +224,7 @@ final class IdentityTest {
       assertThat(seen.getFirst().role()).isEqualTo(Role.FOLLOWER);
       assertThat(machine.latest).hasValue(term);
     }
-    assertThat(seen.getLast()).as("closed").returns(Role.FOLLOWER, RoleChange::role);
+    assertThat(seen.getLast()).as("after close").returns(Role.FOLLOWER, RoleChange::role);
   }
 
   @Tag("repeat")

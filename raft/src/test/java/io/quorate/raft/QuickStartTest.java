@@ -141,12 +141,12 @@ final class QuickStartTest {
   }
 
   @Test
-  void three_nodes_in_one_process_agree() throws Exception {
+  void three_nodes_in_one_process_replicate_commands() throws Exception {
     assertThat(addInAGroupOfThree(directory)).isEqualTo(42);
   }
 
   @Test
-  void three_nodes_over_grpc_agree() throws Exception {
+  void three_nodes_replicate_commands_over_grpc() throws Exception {
     Map<Long, PeerAddress> nodes = new HashMap<>();
     List<PeerAddress> addresses = new ArrayList<>();
     for (long id = 1; id <= 3; id++) {
@@ -228,7 +228,7 @@ final class QuickStartTest {
   }
 
   @Test
-  void a_group_begins_from_a_snapshot_that_was_copied() throws Exception {
+  void a_group_bootstraps_from_a_copied_snapshot() throws Exception {
     LocalNetwork network = new LocalNetwork();
     Path snapshots = directory.resolve("node-1").resolve("snapshots-0");
     try (RaftServer server = open(1, network)) {

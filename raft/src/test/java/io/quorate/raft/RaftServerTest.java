@@ -256,7 +256,7 @@ class RaftServerTest {
       assertThat(behind.commitIndex()).isEqualTo(2);
       assertThat(behind.appliedIndex()).isLessThan(2);
       Group.get(result);
-      await("that it is applied").until(() -> Group.get(node.status()).appliedIndex() == 2);
+      await("the command to be applied").until(() -> Group.get(node.status()).appliedIndex() == 2);
     }
   }
 
@@ -276,7 +276,7 @@ class RaftServerTest {
       queued.countDown();
       await("commands to apply").until(() -> Group.get(node.status()).handedIndex() == 9);
       results.add(node.propose(Group.bytes("later")));
-      await("the later one in the log").until(() -> Group.get(node.status()).lastIndex() == 10);
+      await("the later command to be appended").until(() -> Group.get(node.status()).lastIndex() == 10);
       gate.countDown();
       results.forEach(Group::get);
     }

@@ -144,7 +144,7 @@ class RaftTelemetryTest {
       assertThat(there.getTraceId()).isEqualTo(caller.getSpanContext().getTraceId());
       assertThat(there.getAttributes().asMap()).isEqualTo(done(leader).asMap());
       assertThat(exported.value("quorate.raft.proposals", done(follower)))
-          .as("counted where it was made")
+          .as("counted on the proposing node")
           .isEqualTo(1L);
     }
   }
@@ -195,7 +195,7 @@ class RaftTelemetryTest {
       Group.get(leader.read(() -> 1));
       Status status = Group.get(leader.status());
       assertThat(status.handedIndex()).isEqualTo(status.commitIndex());
-      await("a reading of the leader, with two followers that have all")
+      await("leader gauges that show two caught-up followers")
           .until(
               () -> {
                 var lags = exported.values("quorate.raft.follower.lag");
@@ -228,7 +228,7 @@ class RaftTelemetryTest {
       assertThat(exported.histogram("quorate.raft.disk.force.duration")).hasSize(3);
       assertThat(exported.histogram("quorate.raft.proposal.duration")).containsKey(done(leader));
     }
-    assertThat(exported.values("quorate.raft.term")).as("closed").isEmpty();
+    assertThat(exported.values("quorate.raft.term")).as("after close").isEmpty();
   }
 
   private long at(String name, RaftNode node) {
@@ -251,7 +251,7 @@ class RaftTelemetryTest {
       for (int i = 0; i < 500; i++) {
         group.put("word " + i);
       }
-      await("a log that a new node cannot catch up from")
+      await("log compaction")
           .until(() -> Group.get(group.leader().status()).baseIndex() > 0);
       group.start(4, Membership.NONE);
       group.change(new MembershipChange.Join(4));

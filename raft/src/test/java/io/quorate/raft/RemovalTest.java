@@ -46,7 +46,7 @@ final class RemovalTest {
       assertThatThrownBy(() -> Group.get(node.propose(new byte[1])))
           .hasMessageContaining("removed");
       group.change(new MembershipChange.AddLearner(id));
-      await("it reads again")
+      await("the re-added node serves reads")
           .until(() -> node.read(() -> true).exceptionally(refused -> false).join());
     }
   }

@@ -186,8 +186,8 @@ final class SharedLogTest {
       other.execute(resume::join);
     }
     long written = bytesIn("snapshots-1");
-    assertThat(resume.complete(true)).as("still hangs").isTrue();
-    await("the end of the writer").until(() -> !writer.join().isAlive());
+    assertThat(resume.complete(true)).as("the writer was still blocked").isTrue();
+    await("the writer to exit").until(() -> !writer.join().isAlive());
     assertThat(bytesIn("snapshots-1")).isEqualTo(written);
     try (RaftServer server = open()) {
       assertThat(add(join(server, 1, new Counter()), 0)).isEqualTo(7);

@@ -46,7 +46,7 @@ final class ServiceLayoutTest {
   }
 
   @Test
-  void every_member_but_the_host_may_be_null() {
+  void every_json_field_except_the_host_may_be_null() {
     String value =
         """
         {"host":"h","ports":null,"zone":null,"weight":null,"metadata":null,"status":null,\
@@ -103,7 +103,7 @@ final class ServiceLayoutTest {
   }
 
   @Test
-  void keys_and_values_are_those_of_the_go_libraries() {
+  void keys_and_values_match_the_go_libraries() {
     assertThat(ENDPOINTS.key(PLAIN).toStringUtf8()).isEqualTo("foo/bar/orders/10.0.0.1:8080");
     assertThat(ServiceLayout.endpoints("/services/").key(PLAIN).toStringUtf8())
         .isEqualTo("/services/orders/10.0.0.1:8080");

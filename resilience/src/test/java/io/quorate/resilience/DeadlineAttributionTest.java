@@ -46,7 +46,7 @@ class DeadlineAttributionTest {
 
   @ParameterizedTest(name = "{0} earlier calls")
   @ValueSource(ints = {0, 1, 200})
-  void deadlines_that_the_service_never_meets_do_not_count(int earlier) {
+  void deadlines_that_the_service_never_meets_do_not_count_as_failures(int earlier) {
     call(earlier, after(200), null);
     call(100, after(200), Duration.ofMillis(50));
 

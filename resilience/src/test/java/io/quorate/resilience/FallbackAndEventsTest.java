@@ -51,7 +51,7 @@ class FallbackAndEventsTest {
   }
 
   @Test
-  void successes_errors_of_the_caller_and_interrupts_are_passed_on() throws Exception {
+  void successes_caller_errors_and_interrupts_bypass_the_fallback() throws Exception {
     assertThat(call(() -> "done")).isEqualTo("done");
     for (Exception failure : List.of(new NoSuchElementException(), new InterruptedException())) {
       assertThatThrownBy(() -> call(throwing(failure))).isSameAs(failure);

@@ -65,7 +65,7 @@ class WaitForPermitTest {
   }
 
   @Test
-  void the_wait_ends_at_its_bound_or_at_the_timeout() {
+  void waiting_ends_at_the_maximum_wait_or_the_call_timeout() {
     single.change(PolicyConfig.parse("limitMin=1, limitMax=1, timeout=1h"));
     var unused = call(single, "holder");
     single.change(PolicyConfig.parse("limitMin=1, limitMax=1, timeout=10s"));
@@ -123,7 +123,7 @@ class WaitForPermitTest {
   }
 
   @Test
-  void a_blocked_thread_gives_up_at_its_bound_or_when_it_is_interrupted() {
+  void a_blocked_thread_stops_at_the_maximum_wait_or_on_interrupt() {
     var unused = call(single, "holder");
 
     assertThatThrownBy(() -> single.waitForPermit(Duration.ofMillis(1)).call(() -> "never"))

@@ -81,7 +81,7 @@ class CallbackFailureTest {
   }
 
   @Test
-  void a_condition_parks_its_step() {
+  void a_failing_condition_parks_its_step() {
     assertParks(order.then(charge).then(ship.when((call, input) -> fail())));
   }
 
@@ -94,36 +94,36 @@ class CallbackFailureTest {
   }
 
   @Test
-  void the_encoder_of_a_result_parks_its_step() {
+  void a_failing_result_encoder_parks_its_step() {
     Codec<Integer> codec = Codec.of("count", value -> fail(), bytes -> 1);
     assertParks(
         order.then(steps.pivot("charge", codec, (call, input) -> charges.incrementAndGet())));
   }
 
   @Test
-  void the_decoder_of_a_result_parks_its_step() {
+  void a_failing_result_decoder_parks_its_step() {
     Codec<Integer> codec = Codec.of("count", value -> new byte[1], bytes -> fail());
     assertParks(
         order.then(steps.pivot("charge", codec, (call, input) -> charges.incrementAndGet())));
   }
 
   @Test
-  void a_tag_rejects_the_start() {
+  void a_failing_tag_function_rejects_the_start() {
     assertRejectsTheStart(order.tag("customer", input -> fail()).then(charge));
   }
 
   @Test
-  void a_lock_name_rejects_the_start() {
+  void a_failing_lock_name_function_rejects_the_start() {
     assertRejectsTheStart(order.then(charge.lock(input -> fail())));
   }
 
   @Test
-  void a_list_rejects_the_start() {
+  void a_failing_list_function_rejects_the_start() {
     assertRejectsTheStart(order.then(charge).forEach("parcels", input -> fail(), ship));
   }
 
   @Test
-  void a_migration_leaves_the_saga_to_another_release() {
+  void a_failing_migration_leaves_the_history_unchanged() {
     var saga = SagaDriver.begin(order.then(charge).build(), "lamp");
     var migration =
         Migration.<String>from(1)
@@ -132,13 +132,13 @@ class CallbackFailureTest {
     var next =
         SagaDefinition.named("order", 2, String.class).then(charge).migrate(migration).build();
 
-    assertThatThrownBy(() -> saga.crash(true, next))
+    assertThatThrownBy(() -> saga.crash(/* keepLazy= */ true, next))
         .hasCauseInstanceOf(UnreadableHistoryException.class);
     assertThat(saga.history()).containsExactly("BEGIN");
   }
 
   @Test
-  void an_observer_does_not_affect_the_saga() throws Exception {
+  void a_failing_observer_does_not_affect_the_saga() throws Exception {
     SagaDefinition<String> saga = order.then(charge).then(ship).build();
     RuntimeConfig config = RuntimeConfig.defaults().withObserver(event -> fail());
     try (var sagas = SagaCoordinator.open(new MemoryLog(() -> Instant.EPOCH), config, saga)) {

@@ -14,19 +14,24 @@ import io.quorate.core.tx.machine.ResolutionRefusedException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests which steps a rollback compensates and in what order, and how an operator resolves a parked saga, which has stopped retrying.
+ * 
+ * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code hold}.
+ */
 class CompensationTest {
   private final Shop shop = new Shop();
 
   @Test
   void a_refusal_compensates_only_the_completed_steps_in_reverse_order() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER);
     saga.perform("hold").perform("authorize").reply("capture", NO);
     assertThat(saga.written()).containsExactly("DECIDE");
-    assertThat(saga.calls()).as("the pivot refused: nothing of it").containsExactly("~authorize");
+    assertThat(saga.calls()).as("the refused pivot is not compensated").containsExactly("~authorize");
     saga.perform("~authorize");
     assertThat(saga.calls()).containsExactly("~hold");
     saga.perform("~hold");
-    assertThat(shop.did)
+    assertThat(shop.effects)
         .containsExactly("hold apple", "authorize 500", "void 500", "release shelf of apple");
     assertThat(saga.reported())
         .isEqualTo(new Outcome.Undone<byte[]>(SagaDriver.TX, "capture refused: no"));
@@ -35,12 +40,12 @@ class CompensationTest {
   @Test
   void business_exceptions_and_refusals_are_not_retried() {
     SagaDriver<Shop.Order> declined =
-        SagaDriver.begin(shop.inLine(), new Shop.Order("o", "apple", 5_000)).perform("hold");
+        SagaDriver.begin(shop.sequential(), new Shop.Order("o", "apple", 5_000)).perform("hold");
     declined.perform("authorize");
     assertThat(declined.calls()).containsExactly("~hold");
 
     SagaDriver<Shop.Order> soldOut =
-        SagaDriver.begin(shop.inLine(), new Shop.Order("o", "none", 5));
+        SagaDriver.begin(shop.sequential(), new Shop.Order("o", "none", 5));
     soldOut.perform("hold");
     assertThat(soldOut.reported())
         .isEqualTo(new Outcome.Undone<byte[]>(SagaDriver.TX, "hold refused: out of stock"));
@@ -50,11 +55,11 @@ class CompensationTest {
   @Test
   @Tag("trap-25")
   void a_step_without_a_known_outcome_is_undone_with_an_empty_result() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER);
     saga.reply("hold", LOST).wait("retry").reply("hold", LOST).wait("retry").reply("hold", LOST);
     assertThat(saga.calls()).containsExactly("~hold");
     saga.perform("~hold");
-    assertThat(shop.did).containsExactly("release nothing");
+    assertThat(shop.effects).containsExactly("release nothing");
     assertThat(saga.reported(Outcome.Undone.class).why())
         .isEqualTo("hold has no known outcome after 3 attempts: lost");
   }
@@ -63,11 +68,11 @@ class CompensationTest {
   @Tag("trap-26")
   void a_step_in_flight_when_another_fails_is_awaited_and_undone_with_what_it_returned() {
     SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.placeOrder(), ORDER).reply("authorize", NO);
-    assertThat(saga.calls()).as("no undoing beside the action").containsExactly("hold");
+    assertThat(saga.calls()).as("compensation waits for the action").containsExactly("hold");
     saga.perform("hold");
     assertThat(saga.calls()).containsExactly("~hold");
     saga.perform("~hold");
-    assertThat(shop.did).containsExactly("hold apple", "release shelf of apple");
+    assertThat(shop.effects).containsExactly("hold apple", "release shelf of apple");
     assertThat(saga.reported()).isInstanceOf(Outcome.Undone.class);
   }
 
@@ -85,17 +90,17 @@ class CompensationTest {
         SagaDriver.begin(shop.placeOrder(), ORDER).reply("authorize", NO).reply("hold", LOST);
     assertThat(saga.calls()).containsExactly("~hold");
     saga.perform("~hold");
-    assertThat(shop.did).containsExactly("release nothing");
+    assertThat(shop.effects).containsExactly("release nothing");
   }
 
   @Test
   void a_step_that_is_refused_after_an_unknown_outcome_is_still_compensated() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER).reply("hold", LOST);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER).reply("hold", LOST);
     saga.wait("retry").reply("hold", NO);
     assertThat(saga.written()).containsExactly("DECIDE");
     assertThat(saga.calls()).containsExactly("~hold");
     saga.perform("~hold");
-    assertThat(shop.did).containsExactly("release nothing");
+    assertThat(shop.effects).containsExactly("release nothing");
     assertThat(saga.reported(Outcome.Undone.class).why()).isEqualTo("hold refused: no");
   }
 
@@ -108,9 +113,9 @@ class CompensationTest {
 
   @Test
   void a_pivot_refusal_is_final_even_after_an_unknown_outcome() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER).ok("hold").ok("authorize");
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER).ok("hold").ok("authorize");
     saga.reply("capture", LOST).wait("retry").reply("capture", NO);
-    assertThat(saga.calls()).as("its participant remembers").containsExactly("~authorize");
+    assertThat(saga.calls()).as("the refusal starts the rollback").containsExactly("~authorize");
   }
 
   @Test
@@ -127,7 +132,7 @@ class CompensationTest {
     saga.reply("capture", NO);
     assertThat(saga.calls()).containsExactly("~authorize", "~hold");
     saga.ok("~hold");
-    assertThat(saga.calls()).as("first waits for both").containsExactly("~authorize");
+    assertThat(saga.calls()).as("~first waits for both compensations").containsExactly("~authorize");
     saga.ok("~authorize");
     assertThat(saga.calls()).containsExactly("~first");
   }
@@ -142,12 +147,12 @@ class CompensationTest {
     for (int attempt = 2; attempt <= 4; attempt++) {
       saga.wait("retry").reply("~authorize", LOST);
     }
-    assertThat(saga.reported()).as("the sibling is still at it").isNull();
+    assertThat(saga.reported()).as("~hold is still in flight").isNull();
     saga.perform("~hold");
     assertThat(saga.written()).containsExactly("PARK");
     assertThat(saga.reported())
         .isEqualTo(new Outcome.Parked<byte[]>(SagaDriver.TX, "authorize", "lost", 4));
-    saga.pass(ofHours(10_000));
+    saga.advanceTime(ofHours(10_000));
     assertThat(saga.calls()).isEmpty();
   }
 
@@ -173,9 +178,9 @@ class CompensationTest {
     SagaDriver<Shop.Order> saga = parked();
     saga.resolve("authorize", Resolution.Action.RETRY);
     assertThat(saga.call("~authorize").ref().attempt()).isEqualTo(1);
-    shop.did.clear();
+    shop.effects.clear();
     saga.perform("~authorize");
-    assertThat(shop.did).containsExactly("void 500");
+    assertThat(shop.effects).containsExactly("void 500");
   }
 
   @Test
@@ -210,7 +215,7 @@ class CompensationTest {
 
   @Test
   void an_ended_saga_refuses_every_decision() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER).reply("hold", NO);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER).reply("hold", NO);
     assertThatThrownBy(() -> saga.resolve("hold", Resolution.Action.RETRY))
         .isInstanceOf(ResolutionRefusedException.class)
         .hasMessageContaining("has ended");
@@ -218,7 +223,7 @@ class CompensationTest {
 
   @Test
   void a_conflict_of_a_compensation_is_a_hazard_with_the_facts() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER);
     saga.perform("hold").perform("authorize").reply("capture", NO);
     saga.reply("~authorize", new Verdict.Conflict("confirmed"));
     assertThat(saga.reported(Outcome.Hazard.class).facts())
@@ -228,13 +233,13 @@ class CompensationTest {
   }
 
   private SagaDriver<Shop.Order> parked() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER);
     saga.perform("hold").perform("authorize").reply("capture", NO);
     return saga.reply("~authorize", NO);
   }
 
   private SagaDriver<Shop.Order> parkedPivot() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER);
     saga.perform("hold").perform("authorize");
     return saga.reply("capture", LOST).wait("retry").reply("capture", LOST).clearReported();
   }

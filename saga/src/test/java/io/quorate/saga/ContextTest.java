@@ -55,7 +55,7 @@ class ContextTest extends Running {
   @ParameterizedTest
   @ValueSource(ints = {1, 300})
   @Tag("repeat")
-  void later_calls_see_neither_the_opener_nor_the_caller_that_cancels(int pollSeconds)
+  void later_calls_inherit_no_tenant_from_the_opening_or_cancelling_thread(int pollSeconds)
       throws Exception {
     var saga = polled(Duration.ofSeconds(pollSeconds));
     tenant.set("opener");
@@ -82,7 +82,8 @@ class ContextTest extends Running {
     var saga = saga(1, steps.pivot("pay", (c, order) -> note("pay")));
     JdbcTransactionLog log = log();
     byte[] input = saga.input().encode("lamp");
-    // Not due, so that only the repeated start loads it.
+    // Submit the saga with a future due time, so that recovery ignores it and only the repeated
+    // start loads it.
     log.submit(saga.protocol().enlist(ID, input, log.now().plusSeconds(3600)));
     SagaCoordinator sagas = opened(SagaCoordinator.open(log, QUICK, saga));
 

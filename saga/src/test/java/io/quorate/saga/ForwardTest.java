@@ -26,19 +26,24 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests the forward execution of a saga: ordering, retries, polling, deadlines and locks.
+ * 
+ * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code hold}, and {@code STEP?} is a lazy STEP record, which is written without an fsync.
+ */
 class ForwardTest {
   private final Shop shop = new Shop();
 
   @Test
-  void a_saga_of_n_steps_costs_n_plus_one_forced_records() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER);
+  void a_saga_of_n_steps_needs_n_plus_one_fsyncs() {
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER);
     for (String step : new String[] {"hold", "authorize", "capture", "ship"}) {
       assertThat(saga.calls()).containsExactly(step);
       saga.perform(step);
     }
     assertThat(saga.history()).containsExactly("BEGIN", "STEP", "STEP", "STEP", "END");
     assertThat(saga.forced()).isEqualTo(5);
-    assertThat(shop.did)
+    assertThat(shop.effects)
         .containsExactly("hold apple", "authorize 500", "capture 500", "ship from shelf of apple");
   }
 
@@ -64,15 +69,15 @@ class ForwardTest {
 
   @Test
   void an_unknown_outcome_is_retried_with_the_same_key_and_exponential_backoff() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER);
     String key = saga.call("hold").ref().key();
     saga.reply("hold", LOST);
-    assertThat(saga.written()).as("a failed attempt costs no force").containsExactly("STEP?");
+    assertThat(saga.written()).as("a failed attempt needs no fsync").containsExactly("STEP?");
     assertThat(saga.calls()).isEmpty();
     assertThat(saga.last().due()).isEqualTo(saga.now().plusMillis(10));
-    saga.pass(ofMillis(9));
+    saga.advanceTime(ofMillis(9));
     assertThat(saga.calls()).isEmpty();
-    saga.pass(ofMillis(1));
+    saga.advanceTime(ofMillis(1));
     assertThat(saga.call("hold").ref().attempt()).isEqualTo(2);
     assertThat(saga.call("hold").ref().key()).isEqualTo(key);
     saga.reply("hold", LOST);
@@ -81,11 +86,11 @@ class ForwardTest {
 
   @Test
   void an_ongoing_call_is_polled_without_using_an_attempt() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER);
     for (int poll = 0; poll < 50; poll++) {
       saga.reply("hold", new Verdict.Ongoing(ofSeconds(2)));
       assertThat(saga.calls()).isEmpty();
-      saga.pass(ofSeconds(2));
+      saga.advanceTime(ofSeconds(2));
       assertThat(saga.call("hold").ref().attempt()).isEqualTo(1);
     }
     saga.ok("hold");
@@ -94,19 +99,19 @@ class ForwardTest {
 
   @Test
   void a_pivot_whose_outcome_stays_unknown_is_parked() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER).ok("hold").ok("authorize");
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER).ok("hold").ok("authorize");
     saga.reply("capture", LOST).wait("retry").reply("capture", LOST);
     assertThat(saga.calls()).isEmpty();
     assertThat(saga.written()).containsExactly("PARK");
     assertThat(saga.reported())
         .isEqualTo(new Outcome.Parked<byte[]>(SagaDriver.TX, "capture", "lost", 2));
-    saga.pass(ofHours(1_000));
+    saga.advanceTime(ofHours(1_000));
     assertThat(saga.calls()).isEmpty();
   }
 
   @Test
   void a_retriable_step_is_retried_after_a_refusal_and_eventually_parked() {
-    SagaDriver<Shop.Order> saga = toShip();
+    SagaDriver<Shop.Order> saga = runUntilShip();
     saga.reply("ship", NO).wait("retry").reply("ship", LOST).wait("retry").reply("ship", NO);
     assertThat(saga.reported())
         .isEqualTo(new Outcome.Parked<byte[]>(SagaDriver.TX, "ship", "refused: no", 3));
@@ -122,11 +127,11 @@ class ForwardTest {
             .then(shop.ship)
             .deadline(ofMinutes(1))
             .build();
-    SagaDriver<Shop.Order> before = SagaDriver.begin(quick, ORDER).pass(ofMinutes(1));
+    SagaDriver<Shop.Order> before = SagaDriver.begin(quick, ORDER).advanceTime(ofMinutes(1));
     assertThat(before.written()).containsExactly("DECIDE");
     assertThat(before.standing().direction()).isEqualTo(Outcome.Direction.BACKWARD);
 
-    SagaDriver<Shop.Order> after = SagaDriver.begin(quick, ORDER).ok("hold").pass(ofMinutes(2));
+    SagaDriver<Shop.Order> after = SagaDriver.begin(quick, ORDER).ok("hold").advanceTime(ofMinutes(2));
     assertThat(after.standing().direction())
         .as("the pivot may still refuse")
         .isEqualTo(Outcome.Direction.UNDECIDED);
@@ -140,21 +145,21 @@ class ForwardTest {
   void the_deadline_takes_effect_at_its_exact_time() {
     SagaDefinition<Shop.Order> quick =
         shop.named("quick").then(shop.hold).then(shop.authorize).deadline(ofMinutes(1)).build();
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(quick, ORDER).pass(ofMinutes(1).minusNanos(1));
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(quick, ORDER).advanceTime(ofMinutes(1).minusNanos(1));
     saga.ok("hold");
     assertThat(saga.calls()).containsExactly("authorize");
-    saga.pass(Duration.ofNanos(1)).ok("authorize");
-    assertThat(saga.calls()).as("late, so undone").containsExactly("~authorize");
+    saga.advanceTime(Duration.ofNanos(1)).ok("authorize");
+    assertThat(saga.calls()).as("finished after the deadline").containsExactly("~authorize");
   }
 
   @Test
   @Tag("trap-27")
   void cancel_undoes_until_the_pivot_is_called_and_changes_nothing_from_then_on() {
-    SagaDriver<Shop.Order> before = SagaDriver.begin(shop.inLine(), ORDER).ok("hold").cancel();
+    SagaDriver<Shop.Order> before = SagaDriver.begin(shop.sequential(), ORDER).ok("hold").cancel();
     assertThat(before.standing().direction()).isEqualTo(Outcome.Direction.BACKWARD);
 
     SagaDriver<Shop.Order> during =
-        SagaDriver.begin(shop.inLine(), ORDER).ok("hold").ok("authorize");
+        SagaDriver.begin(shop.sequential(), ORDER).ok("hold").ok("authorize");
     int records = during.history().size();
     during.cancel();
     assertThat(during.history()).hasSize(records);
@@ -164,22 +169,22 @@ class ForwardTest {
 
   @Test
   void a_stale_reply_is_ignored() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER);
     Call first = saga.call("hold");
     saga.reply("hold", LOST).wait("retry");
     int records = saga.history().size();
-    saga.take(new Input.Reply(first, SagaDriver.NO, saga.now()));
+    saga.process(new Input.Reply(first, SagaDriver.NO, saga.now()));
     assertThat(saga.history()).hasSize(records);
     assertThat(saga.calls()).containsExactly("hold");
     saga.ok("hold").ok("authorize").ok("capture").ok("ship");
     Standing ended = saga.standing();
-    saga.take(new Input.Reply(first, SagaDriver.NO, saga.now())).cancel();
+    saga.process(new Input.Reply(first, SagaDriver.NO, saga.now())).cancel();
     assertThat(saga.standing()).usingRecursiveComparison().isEqualTo(ended);
   }
 
   @Test
   void a_conflict_after_the_point_of_no_return_is_a_hazard() {
-    SagaDriver<Shop.Order> saga = toShip().reply("ship", new Verdict.Conflict("cancelled by hand"));
+    SagaDriver<Shop.Order> saga = runUntilShip().reply("ship", new Verdict.Conflict("cancelled by hand"));
     assertThat(saga.reported(Outcome.Hazard.class).facts())
         .anyMatch(fact -> fact.toString().matches("ship: CONFLICT.*cancelled by hand"));
   }
@@ -193,7 +198,7 @@ class ForwardTest {
                 Codec.of(Shop.Hold.class),
                 (c, o) -> new Verdict.Ok("<html>".getBytes(UTF_8)),
                 (c, o, held) -> {
-                  shop.did.add("undo of " + held);
+                  shop.effects.add("undo of " + held);
                   return SagaDriver.OK;
                 })
             .retry(Retry.forever().attempts(1));
@@ -201,7 +206,7 @@ class ForwardTest {
     saga.perform("page");
     assertThat(saga.calls()).containsExactly("~page");
     saga.perform("~page");
-    assertThat(shop.did).containsExactly("undo of Optional.empty");
+    assertThat(shop.effects).containsExactly("undo of Optional.empty");
     assertThat(saga.reported(Outcome.Undone.class).why().toString())
         .contains("no known outcome", "step page: result that cannot be read");
   }
@@ -219,16 +224,16 @@ class ForwardTest {
 
   @Test
   void only_polls_with_a_long_delay_write_a_record() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER);
     for (int poll = 0; poll < 100; poll++) {
       saga.reply("hold", new Verdict.Ongoing(Duration.ofSeconds(5)));
       assertThat(saga.calls()).isEmpty();
       saga.wait("poll");
-      assertThat(saga.call("hold").ref().attempt()).as("the same call").isEqualTo(1);
+      assertThat(saga.call("hold").ref().attempt()).as("a poll uses no attempt").isEqualTo(1);
     }
     assertThat(saga.history()).containsExactly("BEGIN");
     saga.reply("hold", new Verdict.Ongoing(Duration.ofMinutes(5)));
-    assertThat(saga.history()).as("so that it may leave memory").containsExactly("BEGIN", "STEP?");
+    assertThat(saga.history()).as("a long delay is logged so that the saga can be evicted").containsExactly("BEGIN", "STEP?");
     assertThat(saga.last().due()).isEqualTo(saga.wakeAt());
     saga.wait("poll").ok("hold");
     assertThat(saga.calls()).containsExactly("authorize");
@@ -237,14 +242,14 @@ class ForwardTest {
   @Test
   void a_poll_delay_replaces_the_expired_backoff_of_an_earlier_attempt() {
     SagaDriver<Shop.Order> saga =
-        SagaDriver.begin(shop.inLine(), ORDER).reply("hold", LOST).wait("retry");
+        SagaDriver.begin(shop.sequential(), ORDER).reply("hold", LOST).wait("retry");
     saga.reply("hold", new Verdict.Ongoing(Duration.ofSeconds(5)));
     assertThat(saga.wakeAt()).isEqualTo(saga.now().plusSeconds(5));
   }
 
   @Test
   void a_rollback_compensates_an_ongoing_step() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER);
     saga.reply("hold", new Verdict.Ongoing(Duration.ofSeconds(5))).cancel();
     assertThat(saga.calls()).containsExactly("~hold");
     saga.reply("~hold", new Verdict.Ongoing(Duration.ofSeconds(5))).wait("poll");
@@ -278,7 +283,7 @@ class ForwardTest {
     assertThat(saga.last().locks()).containsExactly("sku:apple");
     assertThat(saga.calls()).containsExactly("hold");
     saga.ok("hold");
-    assertThat(saga.forced()).as("a free lock costs no force of its own").isEqualTo(2);
+    assertThat(saga.forced()).as("taking a free lock needs no extra fsync").isEqualTo(2);
   }
 
   @Test
@@ -295,7 +300,7 @@ class ForwardTest {
         .isEqualTo(
             new Outcome.Undone<byte[]>(
                 SagaDriver.TX, "hold refused: lock sku:apple is held by other"));
-    assertThat(waits).as("asked further and further apart").isLessThan(30);
+    assertThat(waits).as("lock retries back off").isLessThan(30);
   }
 
   @Test
@@ -314,8 +319,8 @@ class ForwardTest {
         .build();
   }
 
-  private SagaDriver<Shop.Order> toShip() {
-    return SagaDriver.begin(shop.inLine(), ORDER)
+  private SagaDriver<Shop.Order> runUntilShip() {
+    return SagaDriver.begin(shop.sequential(), ORDER)
         .perform("hold")
         .perform("authorize")
         .perform("capture");

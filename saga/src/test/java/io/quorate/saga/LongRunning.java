@@ -43,7 +43,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 abstract class LongRunning extends Running {
 
-  /** A log and a way to open it. Where there are two instances, the second one sends. */
+  /**
+   * The kind of log and deployment. With two instances, signals and replies are sent through the second one.
+   */
   enum Setup {
     FILE,
     H2,
@@ -192,7 +194,9 @@ abstract class LongRunning extends Running {
     return logs.getFirst();
   }
 
-  /** Moves every instance's clock. A minute is added, because a log slews towards its database. */
+  /**
+   * Advances every instance's clock. One extra minute compensates for a JDBC log's gradual correction of its clock towards the database time.
+   */
   void advance(Duration duration) {
     for (AtomicLong offset : offsetNanos) {
       offset.addAndGet(duration.plusMinutes(1).toNanos());

@@ -10,6 +10,11 @@ import io.quorate.core.tx.codec.Codec;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests migrating a running saga to a new version of its definition. Each deployment is simulated as a crash followed by recovery with the new definition.
+ * 
+ * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code hold}.
+ */
 class MigrationTest {
   record NewOrder(String id, String sku, long cents, String currency) {}
 
@@ -30,8 +35,8 @@ class MigrationTest {
           "reserve-money",
           Shop.Receipt.class,
           (c, o) -> new Shop.Receipt(o.cents()),
-          (c, o, r) -> shop.did.add("give back " + r.map(Shop.Receipt::cents).orElse(-1L)));
-  private final Step<Shop.Order, Void> take = shop.steps.pivot("capture", (c, o) -> {});
+          (c, o, r) -> shop.effects.add("give back " + r.map(Shop.Receipt::cents).orElse(-1L)));
+  private final Step<Shop.Order, Void> capture = shop.steps.pivot("capture", (c, o) -> {});
 
   @Test
   @Tag("trap-45")
@@ -39,19 +44,19 @@ class MigrationTest {
     SagaDefinition<Shop.Order> v2 =
         v2().then(shop.hold)
             .then(reserve)
-            .then(take)
+            .then(capture)
             .migrate(
                 Migration.<Shop.Order>from(1)
                     .keep("hold", "capture")
                     .rename("authorize", "reserve-money"))
             .build();
     SagaDriver<Shop.Order> saga = SagaDriver.begin(v1, ORDER).perform("hold").perform("authorize");
-    saga.crash(true, v2);
+    saga.crash(/* keepLazy= */ true, v2);
     assertThat(saga.calls()).containsExactly("capture");
     assertThat(saga.written()).as("the change of version is durable").containsExactly("STEP");
     saga.reply("capture", NO).perform("~reserve-money");
-    assertThat(shop.did).endsWith("give back 500");
-    saga.crash(true, v2).perform("~hold");
+    assertThat(shop.effects).endsWith("give back 500");
+    saga.crash(/* keepLazy= */ true, v2).perform("~hold");
     assertThat(saga.reported()).isInstanceOf(Outcome.Undone.class);
   }
 
@@ -59,17 +64,17 @@ class MigrationTest {
   void a_retired_step_is_never_started_and_is_undone_last() {
     SagaDefinition<Shop.Order> v2 =
         v2().then(shop.authorize)
-            .then(take)
+            .then(capture)
             .migrate(Migration.<Shop.Order>from(1).keep("authorize", "capture").retire(shop.hold))
             .build();
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(v1, ORDER).perform("hold").crash(true, v2);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(v1, ORDER).perform("hold").crash(/* keepLazy= */ true, v2);
     assertThat(saga.calls()).containsExactly("authorize");
     saga.perform("authorize").reply("capture", NO);
     assertThat(saga.calls()).containsExactly("~authorize");
-    saga.perform("~authorize").crash(true, v2);
-    shop.did.clear();
+    saga.perform("~authorize").crash(/* keepLazy= */ true, v2);
+    shop.effects.clear();
     saga.perform("~hold");
-    assertThat(shop.did).containsExactly("release shelf of apple");
+    assertThat(shop.effects).containsExactly("release shelf of apple");
     assertThat(saga.reported()).isInstanceOf(Outcome.Undone.class);
   }
 
@@ -78,7 +83,7 @@ class MigrationTest {
     Steps<NewOrder> steps = Step.on(NewOrder.class);
     var hold =
         steps.compensatable("hold", Shop.Hold.class, (c, o) -> new Shop.Hold(""), (c, o, r) -> {});
-    var pay = steps.pivot("pay", (c, o) -> shop.did.add("pay " + o.cents() + " " + o.currency()));
+    var pay = steps.pivot("pay", (c, o) -> shop.effects.add("pay " + o.cents() + " " + o.currency()));
     SagaDefinition<NewOrder> v2 =
         SagaDefinition.named("order", 2, NewOrder.class)
             .then(hold)
@@ -100,12 +105,12 @@ class MigrationTest {
     SagaDriver<?> saga = SagaDriver.begin(old, ORDER).perform("hold");
     crash(saga, v2);
     saga.perform("pay");
-    assertThat(shop.did).endsWith("pay 500 EUR");
+    assertThat(shop.effects).endsWith("pay 500 EUR");
   }
 
   @SuppressWarnings("unchecked") // The migration changes the input type.
   private static void crash(SagaDriver<?> saga, SagaDefinition<?> with) {
-    ((SagaDriver<Object>) saga).crash(true, (SagaDefinition<Object>) with);
+    ((SagaDriver<Object>) saga).crash(/* keepLazy= */ true, (SagaDefinition<Object>) with);
   }
 
   @Test
@@ -113,7 +118,7 @@ class MigrationTest {
     SagaDefinition<Shop.Order> v2 =
         v2().then(shop.authorize)
             .then(shop.hold)
-            .then(take)
+            .then(capture)
             .migrate(Migration.<Shop.Order>from(1).keep("authorize", "hold", "capture"))
             .build();
     SagaDefinition<Shop.Order> parallel =
@@ -121,7 +126,7 @@ class MigrationTest {
             .allOf(shop.hold, shop.authorize)
             .then(shop.capture)
             .build();
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(parallel, ORDER).crash(true, v2);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(parallel, ORDER).crash(/* keepLazy= */ true, v2);
     assertThat(saga.calls()).containsExactly("authorize");
     saga.reply("authorize", NO);
     assertThat(saga.calls()).as("hold was in flight under version 1").containsExactly("~hold");
@@ -131,19 +136,19 @@ class MigrationTest {
   void a_pivot_in_flight_under_the_old_version_keeps_the_new_one_going_forward() {
     SagaDefinition<Shop.Order> v2 =
         v2().then(shop.hold)
-            .then(take)
+            .then(capture)
             .then(shop.ship)
             .migrate(Migration.<Shop.Order>from(1).keep("hold", "capture").add("ship"))
             .build();
     SagaDriver<Shop.Order> saga =
-        SagaDriver.begin(withoutMoney(), ORDER).perform("hold").crash(true, v2);
+        SagaDriver.begin(withoutAuthorize(), ORDER).perform("hold").crash(/* keepLazy= */ true, v2);
     saga.cancel();
     assertThat(saga.standing().direction())
-        .as("not turned back")
+        .as("the cancellation is ignored")
         .isEqualTo(Outcome.Direction.UNDECIDED);
   }
 
-  private SagaDefinition<Shop.Order> withoutMoney() {
+  private SagaDefinition<Shop.Order> withoutAuthorize() {
     return SagaDefinition.named("order", 1, Shop.Order.class)
         .then(shop.hold)
         .then(shop.capture)
@@ -155,15 +160,15 @@ class MigrationTest {
     SagaDefinition<Shop.Order> v2 =
         v2().then(shop.hold)
             .then(shop.authorize)
-            .then(take)
+            .then(capture)
             .migrate(Migration.<Shop.Order>from(1).keep("hold", "capture").add("authorize"))
             .build();
-    SagaDriver<Shop.Order> before = SagaDriver.begin(withoutMoney(), ORDER).crash(true, v2);
+    SagaDriver<Shop.Order> before = SagaDriver.begin(withoutAuthorize(), ORDER).crash(/* keepLazy= */ true, v2);
     before.ok("hold");
-    assertThat(before.calls()).as("in time").containsExactly("authorize");
+    assertThat(before.calls()).as("the added step runs").containsExactly("authorize");
 
-    SagaDriver<Shop.Order> during = SagaDriver.begin(withoutMoney(), ORDER).perform("hold");
-    assertThatThrownBy(() -> during.crash(true, v2))
+    SagaDriver<Shop.Order> during = SagaDriver.begin(withoutAuthorize(), ORDER).perform("hold");
+    assertThatThrownBy(() -> during.crash(/* keepLazy= */ true, v2))
         .hasMessageContaining("has passed its point of no return, or may have")
         .hasMessageContaining("authorize (compensatable)")
         .hasMessageContaining("version 1 kept registered");
@@ -180,11 +185,11 @@ class MigrationTest {
             .build();
     SagaDriver<Shop.Order> decided =
         SagaDriver.begin(v1WithShipping(), ORDER).ok("hold").ok("capture");
-    assertThatThrownBy(() -> decided.crash(true, otherPivot))
+    assertThatThrownBy(() -> decided.crash(/* keepLazy= */ true, otherPivot))
         .hasMessageContaining("charge (pivot)");
-    SagaDriver<Shop.Order> turning = SagaDriver.begin(withoutMoney(), ORDER).ok("hold");
-    turning.reply("capture", NO).crash(true, v2);
-    assertThat(turning.calls()).as("going back it starts nothing").containsExactly("~hold");
+    SagaDriver<Shop.Order> rollingBack = SagaDriver.begin(withoutAuthorize(), ORDER).ok("hold");
+    rollingBack.reply("capture", NO).crash(/* keepLazy= */ true, v2);
+    assertThat(rollingBack.calls()).as("a rollback skips the added step").containsExactly("~hold");
   }
 
   private SagaDefinition<Shop.Order> v1WithShipping() {
@@ -200,7 +205,7 @@ class MigrationTest {
     SagaDefinition<Shop.Order> v2 =
         v2().then(shop.authorize).migrate(Migration.<Shop.Order>from(1).keep("authorize")).build();
     SagaDriver<Shop.Order> saga = SagaDriver.begin(v1, ORDER).perform("hold");
-    assertThatThrownBy(() -> saga.crash(true, v2))
+    assertThatThrownBy(() -> saga.crash(/* keepLazy= */ true, v2))
         .hasMessageContaining("from version 1 to 2 says nothing of [hold]");
   }
 
@@ -209,12 +214,12 @@ class MigrationTest {
     SagaDefinition<Shop.Order> changed =
         SagaDefinition.named("order", 1, Shop.Order.class).then(shop.authorize).build();
     SagaDriver<Shop.Order> saga = SagaDriver.begin(v1, ORDER).perform("hold");
-    assertThatThrownBy(() -> saga.crash(true, changed))
+    assertThatThrownBy(() -> saga.crash(/* keepLazy= */ true, changed))
         .hasMessageContaining("has run steps [hold]")
         .hasMessageContaining("raise the version");
-    SagaDefinition<Shop.Order> v2 = v2().then(shop.hold).then(take).build();
+    SagaDefinition<Shop.Order> v2 = v2().then(shop.hold).then(capture).build();
     SagaDriver<Shop.Order> newer = SagaDriver.begin(v2, ORDER).perform("hold");
-    assertThatThrownBy(() -> newer.crash(true, v1))
+    assertThatThrownBy(() -> newer.crash(/* keepLazy= */ true, v1))
         .hasMessageContaining("follows version 2")
         .hasMessageContaining("version 1 is registered");
   }

@@ -68,7 +68,9 @@ class MixedReleasesTest extends LongRunning {
     return builder.migrate(migration).build();
   }
 
-  /** Opens an instance of another release that sends, but never gets the log. */
+  /**
+   * Opens an instance of another release that can send signals, but never runs sagas.
+   */
   private SagaCoordinator standby(SagaDefinition<?> saga) {
     Platform neverReady =
         new Platform() {
@@ -80,7 +82,9 @@ class MixedReleasesTest extends LongRunning {
             (JoinableLog) ownersLog(), neverReady.configure(Replicas.CONFIG), saga));
   }
 
-  /** Waits until the saga has been loaded for two more deliveries, so that one is complete. */
+  /**
+   * Waits until the saga has been loaded twice more, which shows that at least one attempt to deliver the stored message has finished.
+   */
   private void awaitRedeliveries() {
     events.clear();
     await()

@@ -31,7 +31,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An operator with nothing but HTTP, on a real server. */
+/**
+ * Tests the operator's HTTP API on a real server.
+ */
 @Timeout(300)
 class OperatorHttpTest {
   private static final RuntimeConfig QUICK =
@@ -42,7 +44,7 @@ class OperatorHttpTest {
 
   @TempDir Path directory;
   private final Shop shop = new Shop();
-  private final AtomicBoolean truck = new AtomicBoolean();
+  private final AtomicBoolean canShip = new AtomicBoolean();
   private final CountDownLatch inside = new CountDownLatch(1);
   private final CountDownLatch go = new CountDownLatch(1);
   private final SagaDefinition<Shop.Order> deliver =
@@ -53,7 +55,7 @@ class OperatorHttpTest {
                   .retriable(
                       "ship",
                       (c, o) -> {
-                        if (!truck.get()) {
+                        if (!canShip.get()) {
                           throw new IllegalStateException("no\ntruck");
                         }
                       })
@@ -68,7 +70,7 @@ class OperatorHttpTest {
                     inside.countDown();
                     go.await();
                   },
-                  (c, o) -> shop.did.add("undone")))
+                  (c, o) -> shop.effects.add("undone")))
           .then(shop.hold)
           .build();
   private final SagaDefinition<Shop.Order> approved =
@@ -116,7 +118,7 @@ class OperatorHttpTest {
             .POST(HttpRequest.BodyPublishers.ofString(json)));
   }
 
-  private static void assertAnswer(HttpResponse<String> answer, int status, String... parts) {
+  private static void assertReply(HttpResponse<String> answer, int status, String... parts) {
     assertThat(answer.body()).contains(parts);
     assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
     assertThat(answer.headers().firstValue("Content-Type")).contains("application/json");
@@ -130,11 +132,11 @@ class OperatorHttpTest {
   }
 
   @Test
-  void a_parked_saga_is_found_explained_resolved_and_the_decision_is_on_record() throws Exception {
+  void a_parked_saga_can_be_inspected_and_resolved_with_an_audit_record() throws Exception {
     park("order/1");
-    assertAnswer(get("/ops/transactions?status=parked"), 200, "\"id\":\"order/1\"", "\"parked\"");
+    assertReply(get("/ops/transactions?status=parked"), 200, "\"id\":\"order/1\"", "\"parked\"");
     HttpResponse<String> shown = get("/ops/transactions/order/1");
-    assertAnswer(
+    assertReply(
         shown,
         200,
         "\"protocol\":\"saga:deliver v1\"",
@@ -146,10 +148,10 @@ class OperatorHttpTest {
     assertThat(shown.body()).as("what a customer ordered").doesNotContain("apple");
 
     String retry = "{\"branch\":\"ship\",\"action\":\"RETRY\",\"by\":\"ann\",\"why\":\"T-88\"}";
-    truck.set(true);
-    assertAnswer(post("/ops/resolve/order%2F1", retry), 200, "\"branches\"");
+    canShip.set(true);
+    assertReply(post("/ops/resolve/order%2F1", retry), 200, "\"branches\"");
     assertThat(sagas.run(deliver, new TxId("order/1"), ORDER)).isInstanceOf(Outcome.Done.class);
-    assertAnswer(
+    assertReply(
         get("/ops/transactions/order/1"),
         200,
         "\"status\":\"ended\"",
@@ -158,15 +160,15 @@ class OperatorHttpTest {
     assertThat(log.read(new TxId("order/1")))
         .extracting(LogRecord::kind)
         .contains(LogRecord.Kind.RESOLVE);
-    assertAnswer(post("/ops/resolve/order/1", retry), 409, "has ended");
+    assertReply(post("/ops/resolve/order/1", retry), 409, "has ended");
   }
 
   @Test
-  void what_is_under_way_can_be_cancelled_with_who_and_why() throws Exception {
+  void cancelling_a_running_saga_records_the_user_and_the_reason() throws Exception {
     var outcome = sagas.runAsync(slow, new TxId("order/2"), ORDER);
     inside.await();
     String cancel = "{\"by\":\"ann\",\"why\":\"customer left\"}";
-    assertAnswer(post("/ops/cancel/order/2", cancel), 200, "\"direction\":\"backward\"");
+    assertReply(post("/ops/cancel/order/2", cancel), 200, "\"direction\":\"backward\"");
     go.countDown();
     assertThat(outcome.get())
         .isEqualTo(
@@ -175,13 +177,13 @@ class OperatorHttpTest {
   }
 
   @Test
-  void a_list_comes_in_pages_to_its_end() throws Exception {
+  void the_transaction_list_is_paginated() throws Exception {
     park("o/1", "o/2", "o/3", "o/4", "o/5");
     List<String> found = new ArrayList<>();
     String path = "/ops/transactions?limit=2";
     for (String next = ""; next != null; ) {
       HttpResponse<String> page = get(next.isEmpty() ? path : path + "&after=" + next);
-      assertAnswer(page, 200, "transactions");
+      assertReply(page, 200, "transactions");
       List<String> ids = all("\"id\":\"([^\"]+)\"", page.body());
       assertThat(ids).hasSizeBetween(1, 2);
       found.addAll(ids);
@@ -189,7 +191,7 @@ class OperatorHttpTest {
       next = more.isEmpty() ? null : more.getFirst();
     }
     assertThat(found).containsExactly("o/1", "o/2", "o/3", "o/4", "o/5");
-    assertAnswer(get("/ops/transactions?status=ended"), 200, "\"transactions\":[]");
+    assertReply(get("/ops/transactions?status=ended"), 200, "\"transactions\":[]");
   }
 
   private static List<String> all(String pattern, String text) {
@@ -198,86 +200,86 @@ class OperatorHttpTest {
   }
 
   @Test
-  void one_that_is_set_aside_is_listed_with_the_reason_and_takes_no_decision() throws Exception {
+  void a_quarantined_saga_is_listed_with_the_reason_and_cannot_be_resolved() throws Exception {
     park("order/3");
     sagas.close();
-    SagaDefinition<Shop.Order> other = shop.inLine();
+    SagaDefinition<Shop.Order> other = shop.sequential();
     var second = SagaCoordinator.open(log, QUICK, other);
     server.createContext("/second/", TxHttp.operator(second.operator()));
     String retry = "{\"branch\":\"ship\",\"action\":\"RETRY\",\"by\":\"ann\",\"why\":\"T-88\"}";
-    assertAnswer(post("/second/resolve/order/3", retry), 409, "deliver v1 is not registered");
-    assertAnswer(
+    assertReply(post("/second/resolve/order/3", retry), 409, "deliver v1 is not registered");
+    assertReply(
         get("/second/set-aside"), 200, "\"id\":\"order/3\"", "deliver v1 is not registered");
-    assertAnswer(get("/second/transactions/order/3"), 200, "\"setAside\":\"saga:deliver v1 is not");
-    assertAnswer(get("/second/set-aside?after=order/3"), 200, "{\"setAside\":[]}");
+    assertReply(get("/second/transactions/order/3"), 200, "\"setAside\":\"saga:deliver v1 is not");
+    assertReply(get("/second/set-aside?after=order/3"), 200, "{\"setAside\":[]}");
     second.close();
-    assertAnswer(post("/second/resolve/order/3", retry), 503, "the coordinator was closed");
+    assertReply(post("/second/resolve/order/3", retry), 503, "the coordinator was closed");
   }
 
   @Test
-  void what_is_malformed_is_told_by_name_and_changes_nothing() throws Exception {
+  void a_malformed_request_returns_400_and_changes_nothing() throws Exception {
     park("order/4");
     int records = log.read(new TxId("order/4")).size();
-    assertAnswer(get("/ops/transactions?limit=0"), 400, "limit: 0 (expected: 1..1000)");
-    assertAnswer(get("/ops/transactions?limit=1001"), 400, "limit: 1001 (expected: 1..1000)");
-    assertAnswer(get("/ops/transactions?limit=99999999999"), 400, "limit: ");
-    assertAnswer(get("/ops/transactions?limit=1&limit=2"), 400, "limit: twice");
-    assertAnswer(get("/ops/transactions?state=open"), 400, "parameter: ", "after, limit, status");
-    assertAnswer(get("/ops/transactions?status=lost"), 400, "status: lost");
-    assertAnswer(get("/ops/transactions?after=a%20b"), 400, "tx: ");
-    assertAnswer(get("/ops/transactions/a%20b"), 400, "tx: ");
+    assertReply(get("/ops/transactions?limit=0"), 400, "limit: 0 (expected: 1..1000)");
+    assertReply(get("/ops/transactions?limit=1001"), 400, "limit: 1001 (expected: 1..1000)");
+    assertReply(get("/ops/transactions?limit=99999999999"), 400, "limit: ");
+    assertReply(get("/ops/transactions?limit=1&limit=2"), 400, "limit: twice");
+    assertReply(get("/ops/transactions?state=open"), 400, "parameter: ", "after, limit, status");
+    assertReply(get("/ops/transactions?status=lost"), 400, "status: lost");
+    assertReply(get("/ops/transactions?after=a%20b"), 400, "tx: ");
+    assertReply(get("/ops/transactions/a%20b"), 400, "tx: ");
     String resolve = "/ops/resolve/order/4";
-    assertAnswer(post(resolve, "{"), 400, "error");
-    assertAnswer(
+    assertReply(post(resolve, "{"), 400, "error");
+    assertReply(
         post(resolve, "{\"branch\":\"ship\",\"action\":\"RETRY\",\"by\":\"a\"}"), 400, "why");
-    assertAnswer(
+    assertReply(
         post(resolve, "{\"branch\":\"ship\",\"action\":\"BURN\",\"by\":\"a\",\"why\":\"b\"}"),
         400,
         "BURN",
         "TAKE_AS_DONE");
-    assertAnswer(
+    assertReply(
         post(resolve, "{\"branch\":\"ship\",\"action\":\"RETRY\",\"by\":\" \",\"why\":\"b\"}"),
         400,
         "by: blank");
-    assertAnswer(post("/ops/cancel/order/4", "{\"by\":\"ann\",\"why\":\"\"}"), 400, "blank");
-    assertAnswer(post("/ops/resolve/", "{\"by\":\"a\"}"), 400, "tx: ");
+    assertReply(post("/ops/cancel/order/4", "{\"by\":\"ann\",\"why\":\"\"}"), 400, "blank");
+    assertReply(post("/ops/resolve/", "{\"by\":\"a\"}"), 400, "tx: ");
     assertThat(log.read(new TxId("order/4"))).hasSize(records);
   }
 
   @Test
-  void what_is_not_there_or_does_not_fit_is_told_apart() throws Exception {
+  void unknown_ids_conflicts_and_wrong_methods_have_distinct_status_codes() throws Exception {
     park("order/5");
     String retry = "{\"branch\":\"hold\",\"action\":\"RETRY\",\"by\":\"ann\",\"why\":\"T-88\"}";
-    assertAnswer(get("/ops/transactions/nobody"), 404, "nobody is not known to this log");
-    assertAnswer(post("/ops/resolve/nobody", retry), 404, "nobody is not known");
-    assertAnswer(
+    assertReply(get("/ops/transactions/nobody"), 404, "nobody is not known to this log");
+    assertReply(post("/ops/resolve/nobody", retry), 404, "nobody is not known");
+    assertReply(
         post("/ops/cancel/nobody", "{\"by\":\"ann\",\"why\":\"x\"}"), 404, "nobody is not known");
-    assertAnswer(post("/ops/resolve/order/5", retry), 409, "hold is DONE and needs no decision");
-    assertAnswer(get("/ops/"), 404, "no such path");
-    assertAnswer(get("/bare/transactions/order/5"), 200, "order/5");
-    assertAnswer(get("/barex/transactions"), 404, "no such path");
+    assertReply(post("/ops/resolve/order/5", retry), 409, "hold is DONE and needs no decision");
+    assertReply(get("/ops/"), 404, "no such path");
+    assertReply(get("/bare/transactions/order/5"), 200, "order/5");
+    assertReply(get("/barex/transactions"), 404, "no such path");
     HttpResponse<String> wrongWay = get("/ops/resolve/order/5");
-    assertAnswer(wrongWay, 405, "GET (expected: POST)");
+    assertReply(wrongWay, 405, "GET (expected: POST)");
     assertThat(wrongWay.headers().firstValue("Allow")).contains("POST");
-    assertAnswer(post("/ops/transactions", "{}"), 405, "POST (expected: GET)");
+    assertReply(post("/ops/transactions", "{}"), 405, "POST (expected: GET)");
   }
 
   @Test
-  void a_body_too_long_or_of_another_type_is_not_read() throws Exception {
+  void an_oversized_or_non_json_body_is_rejected() throws Exception {
     park("order/6");
     String retry = "{\"branch\":\"ship\",\"action\":\"RETRY\",\"by\":\"ann\",\"why\":\"%s\"}";
-    assertAnswer(post("/ops/resolve/order/6", retry.formatted("x".repeat(16 << 10))), 413, "16384");
+    assertReply(post("/ops/resolve/order/6", retry.formatted("x".repeat(16 << 10))), 413, "16384");
     HttpResponse<String> form =
         send(
             request("/ops/resolve/order/6")
                 .header("Content-Type", "text/plain")
                 .POST(HttpRequest.BodyPublishers.ofString(retry.formatted("T-88"))));
-    assertAnswer(form, 415, "application/json");
+    assertReply(form, 415, "application/json");
     HttpResponse<String> untyped =
         send(
             request("/ops/resolve/order/6")
                 .POST(HttpRequest.BodyPublishers.ofString(retry.formatted("T-88"))));
-    assertAnswer(untyped, 415, "application/json");
+    assertReply(untyped, 415, "application/json");
     assertThat(log.read(new TxId("order/6")))
         .extracting(LogRecord::kind)
         .doesNotContain(LogRecord.Kind.RESOLVE);
@@ -285,10 +287,10 @@ class OperatorHttpTest {
 
   @Test
   void a_late_cancellation_returns_200_with_the_direction() throws Exception {
-    truck.set(true);
+    canShip.set(true);
     assertThat(sagas.run(deliver, new TxId("order/7"), ORDER)).isInstanceOf(Outcome.Done.class);
 
-    assertAnswer(
+    assertReply(
         post("/ops/cancel/order/7", "{\"by\":\"ann\",\"why\":\"x\"}"),
         200,
         "\"direction\":\"forward\"");
@@ -301,10 +303,10 @@ class OperatorHttpTest {
     await().until(() -> !log.read(id).isEmpty());
     String signal = "{\"branch\":\"amount\",\"value\":\"%s\",\"by\":\"%s\",\"why\":\"T-1\"}";
 
-    assertAnswer(post("/ops/signal/order/8", signal.formatted("42", " ")), 400, "by: blank");
-    assertAnswer(post("/ops/signal/nobody", signal.formatted("42", "ann")), 404, "not known");
-    assertAnswer(post("/ops/signal/order/8", signal.formatted("ten", "ann")), 409, "decoded");
-    assertAnswer(post("/ops/signal/order/8", signal.formatted("42", "ann")), 200, "amount");
+    assertReply(post("/ops/signal/order/8", signal.formatted("42", " ")), 400, "by: blank");
+    assertReply(post("/ops/signal/nobody", signal.formatted("42", "ann")), 404, "not known");
+    assertReply(post("/ops/signal/order/8", signal.formatted("ten", "ann")), 409, "decoded");
+    assertReply(post("/ops/signal/order/8", signal.formatted("42", "ann")), 200, "amount");
 
     assertThat(outcome.get()).isInstanceOf(Outcome.Done.class);
   }
@@ -316,10 +318,10 @@ class OperatorHttpTest {
     await().until(() -> get("/ops/transactions/a").body().contains("waiting until"));
     String move = "{\"branch\":\"amount\",\"until\":\"%s\",\"by\":\"ann\",\"why\":\"T-1\"}";
 
-    assertAnswer(post("/ops/move-timer/a", move.formatted("May")), 400, "until: May");
-    assertAnswer(post("/ops/move-timer/a", move.formatted(Instant.MAX)), 400, "3650 days");
-    assertAnswer(post("/ops/move-timer/b", move.formatted(Instant.EPOCH)), 404, "not known");
-    assertAnswer(post("/ops/move-timer/a", move.formatted(Instant.EPOCH)), 200, "amount");
+    assertReply(post("/ops/move-timer/a", move.formatted("May")), 400, "until: May");
+    assertReply(post("/ops/move-timer/a", move.formatted(Instant.MAX)), 400, "3650 days");
+    assertReply(post("/ops/move-timer/b", move.formatted(Instant.EPOCH)), 404, "not known");
+    assertReply(post("/ops/move-timer/a", move.formatted(Instant.EPOCH)), 200, "amount");
 
     assertThat(outcome.get()).isInstanceOf(Outcome.Undone.class);
   }
@@ -329,26 +331,26 @@ class OperatorHttpTest {
     park("a", "b");
     String audit = "{\"by\":\"ann\",\"why\":\"T-1\"}";
 
-    assertAnswer(post("/ops/retry-search/a", audit), 404, "without an id");
-    assertAnswer(post("/ops/retry-search?from=May", audit), 400, "from: May");
-    assertAnswer(post("/ops/retry-search?definition=slow", audit), 200, "\"retried\":0");
-    assertAnswer(post("/ops/retry-search?definition=deliver", audit), 200, "\"retried\":2");
-    assertAnswer(get("/ops/transactions/b"), 200, "\"by\":\"ann\",\"why\":\"T-1\"");
+    assertReply(post("/ops/retry-search/a", audit), 404, "without an id");
+    assertReply(post("/ops/retry-search?from=May", audit), 400, "from: May");
+    assertReply(post("/ops/retry-search?definition=slow", audit), 200, "\"retried\":0");
+    assertReply(post("/ops/retry-search?definition=deliver", audit), 200, "\"retried\":2");
+    assertReply(get("/ops/transactions/b"), 200, "\"by\":\"ann\",\"why\":\"T-1\"");
   }
 
   @Test
   void a_saga_is_abandoned_only_if_its_definition_is_gone() throws Exception {
     park("a");
     String audit = "{\"by\":\"ann\",\"why\":\"T-1\"}";
-    assertAnswer(get("/ops/inventory"), 200, "\"parked\":1", "\"runnable\":true");
-    assertAnswer(post("/ops/abandon/a", audit), 409, "can run");
+    assertReply(get("/ops/inventory"), 200, "\"parked\":1", "\"runnable\":true");
+    assertReply(post("/ops/abandon/a", audit), 409, "can run");
 
     sagas.close();
     sagas = SagaCoordinator.open(log, QUICK, slow);
     server.createContext("/next/", TxHttp.operator(sagas.operator()));
 
-    assertAnswer(get("/next/inventory"), 200, "deliver", "\"runnable\":false");
-    assertAnswer(post("/next/abandon/b", audit), 404, "not known");
-    assertAnswer(post("/next/abandon/a", audit), 200, "abandoned by ann: T-1");
+    assertReply(get("/next/inventory"), 200, "deliver", "\"runnable\":false");
+    assertReply(post("/next/abandon/b", audit), 404, "not known");
+    assertReply(post("/next/abandon/a", audit), 200, "abandoned by ann: T-1");
   }
 }

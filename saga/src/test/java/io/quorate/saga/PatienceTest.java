@@ -16,7 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the retry window, in which unsent and in-progress calls use no attempts. */
+/**
+ * Tests the retry window, in which unsent and in-progress calls use no attempts.
+ * 
+ * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code hold}.
+ */
 class PatienceTest {
   private static final Verdict NOT_SENT = Verdict.Unknown.notSent("the circuit breaker is open");
   private static final Verdict IN_PROGRESS = Verdict.Unknown.inProgress("HTTP 409");
@@ -41,7 +45,7 @@ class PatienceTest {
   }
 
   private SagaDriver<Shop.Order> atAuthorize() {
-    return SagaDriver.begin(shop.inLine(), ORDER).perform("hold");
+    return SagaDriver.begin(shop.sequential(), ORDER).perform("hold");
   }
 
   @ParameterizedTest
@@ -95,7 +99,7 @@ class PatienceTest {
   void a_pivot_that_may_have_been_sent_is_parked_instead_of_rolled_back() {
     List<Function<SagaDriver<Shop.Order>, SagaDriver<Shop.Order>>> histories =
         List.of(
-            saga -> saga.crash(true),
+            saga -> saga.crash(/* keepLazy= */ true),
             saga -> saga.reply("capture", IN_PROGRESS).wait("the backoff"),
             saga -> saga.reply("capture", new Verdict.Ongoing(Duration.ZERO)).wait("the poll"));
     for (var history : histories) {

@@ -6,13 +6,17 @@ import io.quorate.core.tx.log.file.FileTransactionLog;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** The chapter's example, compiled and run. */
+/**
+ * The order saga that the documentation quotes.
+ */
 final class PlaceOrderExample {
   record Order(String id, String sku, long cents) {}
 
   record Hold(String shelf) {}
 
-  /** Three participants; each remembers what it did under which key. */
+  /**
+   * The inventory service. Like the other two participants, it deduplicates calls by idempotency key.
+   */
   interface Stock {
     Hold hold(String key, String sku);
 

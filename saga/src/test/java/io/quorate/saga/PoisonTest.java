@@ -28,7 +28,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Calls that kill the process, and results that can never be stored. */
+/**
+ * Tests poison sagas: those whose call keeps crashing the process, or whose result can never be stored. Both are parked for an operator.
+ * 
+ * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code hold}.
+ */
 class PoisonTest extends Running {
   private final Shop shop = new Shop();
   private final AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
@@ -95,21 +99,21 @@ class PoisonTest extends Running {
   @ParameterizedTest
   @ValueSource(strings = {"authorize", "~hold"})
   void crashes_cause_growing_backoffs_and_use_up_no_attempt(String call) {
-    var saga = SagaDriver.begin(shop.inLine(), ORDER).perform("hold");
+    var saga = SagaDriver.begin(shop.sequential(), ORDER).perform("hold");
     if (call.equals("~hold")) {
       saga.reply("authorize", SagaDriver.NO);
     }
-    assertThat(saga.crash(false).written()).as("one crash costs no write").isEmpty();
+    assertThat(saga.crash(/* keepLazy= */ false).written()).as("one crash costs no write").isEmpty();
     assertThat(saga.crashRepeatedly().written()).containsExactly("STEP");
 
     for (long seconds = 1; seconds <= 16; seconds *= 2) {
-      assertThat(saga.crash(false).calls()).isEmpty();
+      assertThat(saga.crash(/* keepLazy= */ false).calls()).isEmpty();
       assertThat(Duration.between(saga.now(), saga.wakeAt()))
           .isBetween(Duration.ofMillis(500 * seconds), Duration.ofSeconds(seconds));
       assertThat(saga.reload().wait("the backoff").call(call).ref().attempt()).isEqualTo(1);
     }
 
-    assertThat(saga.crash(false).reported(Outcome.Parked.class).branch())
+    assertThat(saga.crash(/* keepLazy= */ false).reported(Outcome.Parked.class).branch())
         .isEqualTo(call.replace("~", ""));
     saga.resolve(call.replace("~", ""), Resolution.Action.RETRY);
     assertThat(saga.calls()).containsExactly(call);
@@ -117,15 +121,15 @@ class PoisonTest extends Running {
 
   @Test
   void any_response_resets_the_count_and_a_crash_during_the_backoff_does_not_raise_it() {
-    var saga = SagaDriver.begin(shop.inLine(), ORDER).crashRepeatedly().crash(true);
+    var saga = SagaDriver.begin(shop.sequential(), ORDER).crashRepeatedly().crash(/* keepLazy= */ true);
     Instant due = saga.wakeAt();
     for (int i = 0; i < 10; i++) {
-      assertThat(saga.crash(true).wakeAt()).isEqualTo(due);
+      assertThat(saga.crash(/* keepLazy= */ true).wakeAt()).isEqualTo(due);
     }
 
     saga.wait("the backoff").reply("hold", new Verdict.Ongoing(Duration.ofSeconds(1)));
 
-    assertThat(saga.crash(false).calls()).containsExactly("hold");
+    assertThat(saga.crash(/* keepLazy= */ false).calls()).containsExactly("hold");
     assertThat(saga.written()).isEmpty();
   }
 

@@ -17,7 +17,9 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The choice and the recipes in the guide to long-running sagas. */
+/**
+ * Runs three examples from the guide to long-running sagas: waiting for the first of several signals, a scheduled saga, and a child saga.
+ */
 class RecipesExampleTest {
   private final Steps<String> steps = Step.on(String.class);
   private final List<Object> results = new ArrayList<>();
@@ -80,7 +82,7 @@ class RecipesExampleTest {
   }
 
   @Test
-  void the_first_answer_wins_and_the_other_is_refused() {
+  void the_first_signal_wins_and_a_later_one_is_rejected() {
     test.run(offer, id, "sofa");
     sagas().signal(id, answer, Winner.of(accept, "Ann"));
 
@@ -90,7 +92,7 @@ class RecipesExampleTest {
   }
 
   @Test
-  void the_timer_wins_without_an_answer() {
+  void the_timer_wins_if_no_signal_arrives() {
     test.run(offer, id, "sofa");
     test.advance(ofDays(7));
 

@@ -14,6 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Tests how a saga resumes from its log records after a coordinator crash.
+ * 
+ * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code hold}, and {@code STEP?} is a lazy STEP record, which is written without an fsync. A crash loses the trailing lazy records unless {@code keepLazy} is true.
+ * 
+ * <p>With {@link Durability#START_DURABLE}, step results are lazy, so a crash can lose the records of a saga that was already reported as done. After a crash, neither a deadline nor a cancellation may therefore roll such a saga back.
+ */
 class RecoveryTest {
   private final Shop shop = new Shop();
 
@@ -21,38 +28,38 @@ class RecoveryTest {
   @Tag("trap-2")
   @Tag("trap-3")
   void a_step_that_may_have_run_is_called_again_with_the_same_key() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER).perform("hold");
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER).perform("hold");
     String key = saga.call("authorize").ref().key();
-    saga.crash(true);
+    saga.crash(/* keepLazy= */ true);
     assertThat(saga.calls()).containsExactly("authorize");
     assertThat(saga.call("authorize").ref().key()).isEqualTo(key);
-    assertThat(saga.written()).as("taking up costs nothing").isEmpty();
+    assertThat(saga.written()).as("recovery writes no record").isEmpty();
   }
 
   @Test
   void results_survive_and_reach_later_steps() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER);
-    saga.perform("hold").perform("authorize").crash(true).perform("capture").crash(true);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER);
+    saga.perform("hold").perform("authorize").crash(/* keepLazy= */ true).perform("capture").crash(/* keepLazy= */ true);
     saga.perform("ship");
-    assertThat(shop.did).endsWith("capture 500", "ship from shelf of apple");
+    assertThat(shop.effects).endsWith("capture 500", "ship from shelf of apple");
     assertThat(saga.reported()).isInstanceOf(Outcome.Done.class);
   }
 
   @Test
   void attempts_and_backoffs_survive_a_crash_if_their_records_do() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER).reply("hold", LOST);
-    saga.crash(true);
-    assertThat(saga.calls()).as("its pause is not over").isEmpty();
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER).reply("hold", LOST);
+    saga.crash(/* keepLazy= */ true);
+    assertThat(saga.calls()).as("the backoff has not ended").isEmpty();
     saga.wait("retry");
     assertThat(saga.call("hold").ref().attempt()).isEqualTo(2);
 
-    SagaDriver<Shop.Order> lost = SagaDriver.begin(shop.inLine(), ORDER).reply("hold", LOST);
-    lost.crash(false);
+    SagaDriver<Shop.Order> lost = SagaDriver.begin(shop.sequential(), ORDER).reply("hold", LOST);
+    lost.crash(/* keepLazy= */ false);
     assertThat(lost.call("hold").ref().attempt()).isEqualTo(1);
   }
 
   @Test
-  void a_deadline_that_passed_while_down_undoes_what_may_have_run() {
+  void a_deadline_after_a_crash_compensates_every_step_that_may_have_run() {
     SagaDefinition<Shop.Order> quick =
         shop.named("quick")
             .allOf(shop.hold, shop.authorize)
@@ -60,7 +67,7 @@ class RecoveryTest {
             .deadline(ofMinutes(1))
             .build();
     SagaDriver<Shop.Order> saga = SagaDriver.begin(quick, ORDER).perform("hold");
-    saga.pass(ofMinutes(0)).crash(true).pass(ofMinutes(2));
+    saga.advanceTime(ofMinutes(0)).crash(/* keepLazy= */ true).advanceTime(ofMinutes(2));
     assertThat(saga.calls()).as("authorize is awaited, then undone").contains("authorize");
     saga.ok("authorize");
     assertThat(saga.calls()).contains("~authorize", "~hold");
@@ -69,11 +76,11 @@ class RecoveryTest {
   @Test
   void the_next_coordinator_finishes_a_rollback() {
     SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.placeOrder(), ORDER).perform("hold");
-    saga.reply("authorize", NO).crash(true);
+    saga.reply("authorize", NO).crash(/* keepLazy= */ true);
     assertThat(saga.calls()).containsExactly("~hold");
-    shop.did.clear();
+    shop.effects.clear();
     saga.perform("~hold");
-    assertThat(shop.did).containsExactly("release shelf of apple");
+    assertThat(shop.effects).containsExactly("release shelf of apple");
     assertThat(saga.reported(Outcome.Undone.class).why()).isEqualTo("authorize refused: no");
   }
 
@@ -81,10 +88,10 @@ class RecoveryTest {
   void steps_in_flight_at_the_rollback_decision_are_compensated_after_a_crash() {
     SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.placeOrder(), ORDER).reply("authorize", NO);
     assertThat(saga.calls()).containsExactly("hold");
-    saga.crash(true);
+    saga.crash(/* keepLazy= */ true);
     assertThat(saga.calls()).containsExactly("~hold");
     saga.perform("~hold");
-    assertThat(shop.did).containsExactly("release nothing");
+    assertThat(shop.effects).containsExactly("release nothing");
   }
 
   @Test
@@ -100,45 +107,45 @@ class RecoveryTest {
 
   @Test
   void a_parked_saga_stays_parked_and_can_be_resolved_after_a_restart() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER).perform("hold");
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER).perform("hold");
     saga.perform("authorize").reply("capture", LOST).wait("retry").reply("capture", LOST);
-    saga.crash(true);
+    saga.crash(/* keepLazy= */ true);
     assertThat(saga.calls()).isEmpty();
     assertThat(saga.written()).as("no second park record").isEmpty();
     assertThat(saga.standing().outcome())
         .isEqualTo(new Outcome.Parked<byte[]>(SagaDriver.TX, "capture", "lost", 2));
-    saga.resolve("capture", Resolution.Action.RETRY).crash(true);
+    saga.resolve("capture", Resolution.Action.RETRY).crash(/* keepLazy= */ true);
     assertThat(saga.calls()).containsExactly("capture");
   }
 
   @Test
   void an_ended_saga_stays_ended_with_its_outcome() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.inLine(), ORDER);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER);
     saga.perform("hold").perform("authorize").perform("capture").perform("ship");
     Standing before = saga.standing();
-    saga.crash(true);
+    saga.crash(/* keepLazy= */ true);
     assertThat(saga.standing()).usingRecursiveComparison().isEqualTo(before);
     assertThat(saga.calls()).isEmpty();
     assertThat(saga.written()).isEmpty();
   }
 
   @Test
-  void start_durable_forces_one_record_and_every_step_is_repeatable() {
+  void start_durable_fsyncs_only_the_start_and_repeats_all_steps_after_a_crash() {
     SagaDriver<Shop.Order> saga = SagaDriver.begin(startDurable(), ORDER);
     saga.perform("hold").perform("authorize").perform("capture").perform("ship");
     assertThat(saga.forced()).isEqualTo(1);
     assertThat(saga.reported()).isInstanceOf(Outcome.Done.class);
-    saga.crash(false);
-    assertThat(saga.history()).as("and that it was lost").containsExactly("BEGIN", "STEP?");
+    saga.crash(/* keepLazy= */ false);
+    assertThat(saga.history()).as("the lazy records are lost, and recovery logs the crash").containsExactly("BEGIN", "STEP?");
     saga.ok("hold").ok("authorize").ok("capture").ok("ship");
-    assertThat(saga.reported()).as("as the caller was told").isInstanceOf(Outcome.Done.class);
+    assertThat(saga.reported()).as("the same outcome as before the crash").isInstanceOf(Outcome.Done.class);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void start_durable_ignores_deadline_and_cancel_after_a_crash(boolean lazySurvive) {
+  void start_durable_ignores_deadline_and_cancel_after_a_crash(boolean keepLazy) {
     SagaDriver<Shop.Order> saga = SagaDriver.begin(startDurable(), ORDER).perform("hold");
-    saga.crash(lazySurvive).pass(ofMinutes(100)).cancel();
+    saga.crash(keepLazy).advanceTime(ofMinutes(100)).cancel();
     assertThat(saga.standing().direction()).isNotEqualTo(Outcome.Direction.BACKWARD);
   }
 
@@ -147,17 +154,17 @@ class RecoveryTest {
     SagaDriver<Shop.Order> saga = SagaDriver.begin(startDurable(), ORDER);
     saga.perform("hold").perform("authorize").perform("capture").perform("ship");
     assertThat(saga.reported()).isInstanceOf(Outcome.Done.class);
-    saga.crash(false).reply("hold", LOST).reload();
-    saga.pass(ofMinutes(100)).cancel();
+    saga.crash(/* keepLazy= */ false).reply("hold", LOST).reload();
+    saga.advanceTime(ofMinutes(100)).cancel();
     assertThat(saga.standing().direction()).isNotEqualTo(Outcome.Direction.BACKWARD);
     saga.ok("hold").ok("authorize").ok("capture").ok("ship");
-    assertThat(saga.reported()).as("as the caller was told").isInstanceOf(Outcome.Done.class);
+    assertThat(saga.reported()).as("the same outcome as before the crash").isInstanceOf(Outcome.Done.class);
   }
 
   @Test
   void start_durable_keeps_its_deadline_when_it_is_read_again_without_a_crash() {
     SagaDriver<Shop.Order> saga = SagaDriver.begin(startDurable(), ORDER).reply("hold", LOST);
-    saga.reload().pass(ofMinutes(100));
+    saga.reload().advanceTime(ofMinutes(100));
     assertThat(saga.standing().direction()).isEqualTo(Outcome.Direction.BACKWARD);
   }
 
@@ -171,34 +178,34 @@ class RecoveryTest {
             .build();
     SagaDriver<Shop.Order> saga =
         SagaDriver.begin(quick, ORDER, java.util.Map.of("sku", new io.quorate.core.tx.TxId("b")));
-    saga.pass(ofMinutes(0));
+    saga.advanceTime(ofMinutes(0));
     Standing before = saga.read();
     assertThat(before.outcome()).isInstanceOf(Outcome.Pending.class);
-    saga.passWithoutTick(ofMinutes(2));
-    assertThat(saga.read()).as("nobody has decided").usingRecursiveComparison().isEqualTo(before);
+    saga.advanceTimeWithoutTick(ofMinutes(2));
+    assertThat(saga.read()).as("reading does not start a rollback").usingRecursiveComparison().isEqualTo(before);
   }
 
   @Test
   void a_step_refused_after_a_crash_is_compensated_because_its_earlier_call_may_be_delayed() {
     SagaDriver<Shop.Order> saga =
-        SagaDriver.begin(shop.inLine(), ORDER).crash(true).reply("hold", NO);
+        SagaDriver.begin(shop.sequential(), ORDER).crash(/* keepLazy= */ true).reply("hold", NO);
     assertThat(saga.calls()).containsExactly("~hold");
     saga.perform("~hold");
-    assertThat(shop.did).containsExactly("release nothing");
+    assertThat(shop.effects).containsExactly("release nothing");
     assertThat(saga.reported(Outcome.Undone.class).why()).isEqualTo("hold refused: no");
   }
 
   @Test
   void start_durable_keeps_its_deadline_while_nothing_crashed() {
     SagaDriver<Shop.Order> saga = SagaDriver.begin(startDurable(), ORDER).perform("hold");
-    saga.pass(ofMinutes(100));
+    saga.advanceTime(ofMinutes(100));
     assertThat(saga.standing().direction()).isEqualTo(Outcome.Direction.BACKWARD);
     assertThat(saga.written()).as("the decision to undo is fsynced").containsExactly("DECIDE");
   }
 
   @Test
   void start_durable_parks_instead_of_rolling_back_after_a_crash() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(startDurable(), ORDER).crash(false);
+    SagaDriver<Shop.Order> saga = SagaDriver.begin(startDurable(), ORDER).crash(/* keepLazy= */ false);
     saga.reply("hold", LOST).wait("r").reply("hold", LOST).wait("r").reply("hold", LOST);
     assertThat(saga.reported())
         .isEqualTo(new Outcome.Parked<byte[]>(SagaDriver.TX, "hold", "lost", 3));

@@ -19,11 +19,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Definitions and instances change while sagas run. */
+/**
+ * Tests deployments that change a definition or replace an instance while sagas are running.
+ */
 class ReleaseTest extends Running {
 
   private final CountDownLatch shipping = new CountDownLatch(1);
-  private final CountDownLatch truck = new CountDownLatch(1);
+  private final CountDownLatch resumeShipping = new CountDownLatch(1);
   private final Step<String, Void> hold = undoable("hold");
   private final Step<String, Void> pay = steps.pivot("pay", (c, order) -> {});
   private final Step<String, Void> ship =
@@ -31,25 +33,25 @@ class ReleaseTest extends Running {
           "ship",
           (c, order) -> {
             shipping.countDown();
-            truck.await();
+            resumeShipping.await();
           });
 
   private Step<String, Void> undoable(String name) {
     return steps.compensatable(name, (c, order) -> {}, (c, order) -> {});
   }
 
-  private void leaveShipping(SagaDefinition<String> saga) throws Exception {
+  private void stopWhileShipping(SagaDefinition<String> saga) throws Exception {
     try (SagaCoordinator sagas = open(saga)) {
       sagas.run(saga, ID, "lamp", Duration.ZERO);
       shipping.await();
     }
-    truck.countDown();
+    resumeShipping.countDown();
   }
 
   @Test
   void a_running_saga_is_skipped_if_its_steps_change_without_a_new_version() throws Exception {
     var before = saga(1, hold, pay, ship);
-    leaveShipping(before);
+    stopWhileShipping(before);
     var changes =
         Map.of(
             "check is new",
@@ -73,7 +75,7 @@ class ReleaseTest extends Running {
 
   @Test
   void a_saga_of_a_release_that_was_rolled_back_is_pending() throws Exception {
-    leaveShipping(saga(2, hold, ship));
+    stopWhileShipping(saga(2, hold, ship));
     var old = saga(1, hold);
     SagaCoordinator sagas = open(old);
     assertThat(sagas.outcome(ID).orElseThrow())
@@ -181,9 +183,9 @@ class ReleaseTest extends Running {
   }
 
   @Test
-  void a_saga_with_an_unreadable_result_is_skipped_until_the_rollback() throws Exception {
+  void a_saga_with_an_unreadable_result_is_skipped_until_the_release_is_reverted() throws Exception {
     var before = holding(Hold.class, new Hold("A7"));
-    leaveShipping(before);
+    stopWhileShipping(before);
 
     try (SagaCoordinator sagas = open(holding(HoldWithSite.class, new HoldWithSite("A7", "N")))) {
       await().until(() -> !sagas.operator().setAside(null, 1).isEmpty());
@@ -199,7 +201,7 @@ class ReleaseTest extends Running {
     var before =
         saga(1, steps.compensatable("hold", String.class, (c, o) -> "A7", (c, o, was) -> {}), pay);
 
-    var saga = SagaDriver.begin(before, "lamp").perform("hold").crash(true, saga(1, hold, pay));
+    var saga = SagaDriver.begin(before, "lamp").perform("hold").crash(/* keepLazy= */ true, saga(1, hold, pay));
 
     saga.reply("pay", SagaDriver.NO).perform("~hold").reported(Outcome.Undone.class);
   }

@@ -12,7 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The idempotency keys of a step that was renamed before its result was recorded. */
+/**
+ * Tests the idempotency keys of a step that a migration renames from "hold" to "keep". A step that may have run must keep its old key, so that its participant can deduplicate the call. A legacy migration record does not list such steps, so the key that was used can be ambiguous.
+ * 
+ * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code hold}.
+ */
 class RenamedStepTest {
   private final Steps<String> steps = Step.on(String.class);
   private final List<String> keys = new ArrayList<>();
@@ -31,10 +35,9 @@ class RenamedStepTest {
   }
 
   /**
-   * Removes the kept keys from the stored migration, as early releases wrote it, and recovers the
-   * saga.
+   * Rewrites the migration record in the legacy format, and recovers the saga.
    */
-  private static void removeMark(SagaDriver<String> saga) throws UnreadableHistoryException {
+  private static void recoverFromLegacyRecord(SagaDriver<String> saga) throws UnreadableHistoryException {
     for (LogRecord old : List.copyOf(saga.records().subList(1, saga.records().size()))) {
       List<SagaFact> facts =
           FactCodec.decode(old.body(), 0).stream()
@@ -56,14 +59,14 @@ class RenamedStepTest {
                   old.locks(),
                   FactCodec.encode(new byte[0], facts)));
     }
-    saga.crash(true);
+    saga.crash(/* keepLazy= */ true);
   }
 
   @Test
   void action_and_compensation_keep_the_old_name() {
-    var saga = SagaDriver.begin(v1, "lamp").ok("check").crash(true, v2).perform("keep");
+    var saga = SagaDriver.begin(v1, "lamp").ok("check").crash(/* keepLazy= */ true, v2).perform("keep");
 
-    saga.crash(true).reply("pay", SagaDriver.NO).perform("~keep");
+    saga.crash(/* keepLazy= */ true).reply("pay", SagaDriver.NO).perform("~keep");
 
     assertThat(keys).containsExactly("tx/1#hold/TRY", "tx/1#hold/CANCEL");
     assertThat(CurrentVersion.of(saga.records())).isEqualTo(v2.id());
@@ -76,7 +79,7 @@ class RenamedStepTest {
     SagaDriver.begin(lazy, "lamp")
         .ok("check")
         .perform("hold")
-        .crash(false, v2)
+        .crash(/* keepLazy= */ false, v2)
         .ok("check")
         .perform("keep");
 
@@ -84,24 +87,24 @@ class RenamedStepTest {
   }
 
   @Test
-  void after_an_unmarked_migration_the_compensation_parks_and_a_retry_uses_both_names()
+  void after_a_legacy_migration_the_compensation_parks_and_a_retry_uses_both_names()
       throws Exception {
-    var saga = SagaDriver.begin(v1, "lamp").ok("check").crash(true, v2).ok("keep");
-    removeMark(saga);
+    var saga = SagaDriver.begin(v1, "lamp").ok("check").crash(/* keepLazy= */ true, v2).ok("keep");
+    recoverFromLegacyRecord(saga);
 
     saga.reply("pay", SagaDriver.NO);
     assertThat(saga.reported(Outcome.Parked.class).why()).contains("as hold or as keep");
-    saga.resolve("keep", Resolution.Action.RETRY).crash(true).perform("~keep").ok("~check");
+    saga.resolve("keep", Resolution.Action.RETRY).crash(/* keepLazy= */ true).perform("~keep").ok("~check");
 
     assertThat(keys).containsExactly("tx/1#keep/CANCEL", "tx/1#hold/CANCEL");
     assertThat(saga.reported()).isInstanceOf(Outcome.Undone.class);
   }
 
   @Test
-  void after_an_unmarked_migration_the_action_is_not_repeated_without_an_operator()
+  void after_a_legacy_migration_the_action_is_not_repeated_without_an_operator()
       throws Exception {
-    var saga = SagaDriver.begin(v1, "lamp").ok("check").crash(true, v2);
-    removeMark(saga);
+    var saga = SagaDriver.begin(v1, "lamp").ok("check").crash(/* keepLazy= */ true, v2);
+    recoverFromLegacyRecord(saga);
 
     assertThat(saga.calls()).isEmpty();
     saga.resolve("keep", Resolution.Action.RETRY)
@@ -114,9 +117,9 @@ class RenamedStepTest {
   }
 
   @Test
-  void a_step_that_was_done_before_an_unmarked_migration_keeps_the_old_name() throws Exception {
-    var saga = SagaDriver.begin(v1, "lamp").ok("check").ok("hold").crash(true, v2);
-    removeMark(saga);
+  void a_step_that_was_done_before_a_legacy_migration_keeps_the_old_name() throws Exception {
+    var saga = SagaDriver.begin(v1, "lamp").ok("check").ok("hold").crash(/* keepLazy= */ true, v2);
+    recoverFromLegacyRecord(saga);
 
     saga.reply("pay", SagaDriver.NO).perform("~keep");
 
@@ -142,7 +145,7 @@ class RenamedStepTest {
             .migrate(Migration.<String>from(2).keep("check", "pay"))
             .build();
     var saga =
-        SagaDriver.begin(v1, "lamp").ok("check").ok("hold").crash(true, second).crash(true, third);
+        SagaDriver.begin(v1, "lamp").ok("check").ok("hold").crash(/* keepLazy= */ true, second).crash(/* keepLazy= */ true, third);
 
     saga.reply("pay", SagaDriver.NO).ok("~check").perform("~hold");
 
@@ -158,12 +161,12 @@ class RenamedStepTest {
             .then(v1.steps().get(2))
             .migrate(Migration.<String>from(1).keep("check", "pay").retire(v1.steps().get(1)))
             .build();
-    var saga = SagaDriver.begin(lazy, "lamp").ok("check").perform("hold").crash(false, retiring);
+    var saga = SagaDriver.begin(lazy, "lamp").ok("check").perform("hold").crash(/* keepLazy= */ false, retiring);
 
     saga.ok("check")
-        .crash(true)
+        .crash(/* keepLazy= */ true)
         .reply("pay", SagaDriver.NO)
-        .crash(true)
+        .crash(/* keepLazy= */ true)
         .ok("~check")
         .perform("~hold");
 
@@ -179,7 +182,7 @@ class RenamedStepTest {
             .migrate(Migration.<String>from(1).keep("check", "pay").retire(v1.steps().get(1)))
             .build();
     var saga = SagaDriver.begin(v1, "lamp").ok("check").ok("hold").reply("pay", SagaDriver.NO);
-    saga.reply("~hold", new Verdict.Unknown("timeout")).crash(true, retiring);
+    saga.reply("~hold", new Verdict.Unknown("timeout")).crash(/* keepLazy= */ true, retiring);
 
     saga.reply("~check", SagaDriver.NO);
 

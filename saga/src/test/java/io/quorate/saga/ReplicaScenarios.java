@@ -47,7 +47,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The behaviour of equal replicas, for each way of reaching PostgreSQL. */
+/**
+ * Tests active-active replicas that share a log. Subclasses provide the PostgreSQL connection.
+ */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ReplicaScenarios {
@@ -474,7 +476,9 @@ abstract class ReplicaScenarios {
     assertThat(point).isGreaterThan(10);
   }
 
-  /** Returns false if the saga ended before that point. */
+  /**
+   * Injects the fault at the given point, and checks that another replica finishes the saga. Returns false if the saga ended before that point.
+   */
   private boolean survives(Fault fault, String input, int point) throws Exception {
     CompletableFuture<Boolean> struck = new CompletableFuture<>();
     CompletableFuture<Void> healed = new CompletableFuture<>();

@@ -35,7 +35,9 @@ final class Replicas implements AutoCloseable {
 
   /** One instance, with a log object of its own. */
   record Instance(SagaCoordinator sagas, JdbcTransactionLog log, DatabaseLink link) {
-    /** Returns once a whole turn of its claim loop has run. */
+    /**
+     * Waits until this replica has completed at least one full poll for sagas to claim.
+     */
     void awaitPolls() throws InterruptedException {
       CountDownLatch polls = new CountDownLatch(3);
       link.hook =

@@ -32,7 +32,9 @@ import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Equal replicas that connect directly to PostgreSQL, and the logs that cannot have them. */
+/**
+ * Runs the replica scenarios on a direct PostgreSQL connection, and tests logs that do not support active-active replicas.
+ */
 @Tag("repeat")
 class ReplicasTest extends ReplicaScenarios {
   @Override
@@ -43,7 +45,8 @@ class ReplicasTest extends ReplicaScenarios {
   @Test
   void an_idle_replica_sends_one_statement_for_each_poll() throws Exception {
     DatabaseLink link = new DatabaseLink(database);
-    // The clock stands still: after a late response, a running one would store its own time.
+    // Freeze the log's clock. A running clock would persist its time after a slow response, which
+    // would add a statement.
     JdbcLogConfig config = replicas.logOn(link.source).ticker(() -> 0).build();
     try (var log = JdbcTransactionLog.open(config);
         var sagas = SagaCoordinator.share(log, Replicas.CONFIG, order)) {

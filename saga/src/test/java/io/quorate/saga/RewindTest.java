@@ -43,7 +43,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** Coordinators on a PostgreSQL that loses commits, or whose clock is ahead of theirs. */
+/**
+ * Tests the detection of a rewind, in which a restore or failover makes the PostgreSQL log lose commits. Also tests coordinators whose clock has fallen behind.
+ */
 @Isolated
 @Tag("integration")
 @Timeout(120)

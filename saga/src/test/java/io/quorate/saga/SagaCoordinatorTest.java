@@ -68,9 +68,9 @@ class SagaCoordinatorTest {
     try (var log = FileTransactionLog.open(directory);
         var sagas = SagaCoordinator.open(log, QUICK, saga)) {
       sagas.run(saga, ID, ORDER);
-      shop.did.clear();
+      shop.effects.clear();
       assertThat(sagas.run(saga, ID, ORDER)).isInstanceOf(Outcome.Done.class);
-      assertThat(shop.did).isEmpty();
+      assertThat(shop.effects).isEmpty();
       assertThatThrownBy(() -> sagas.run(saga, ID, new Shop.Order("o2", "pear", 1)))
           .isInstanceOf(ReusedIdException.class)
           .hasMessageContaining("order/1")
@@ -102,7 +102,7 @@ class SagaCoordinatorTest {
           .isInstanceOf(ExecutionException.class)
           .hasCauseInstanceOf(ReusedIdException.class);
       assertThat(sagas.run(saga, ID, ORDER, Duration.ofMillis(1)))
-          .as("still at it")
+          .as("the step is still running")
           .isInstanceOf(Outcome.Pending.class);
       go.countDown();
       assertThat(first.get()).isInstanceOf(Outcome.Done.class);
@@ -133,7 +133,7 @@ class SagaCoordinatorTest {
       inside.await();
     }
     assertThat(waiting.get(60, TimeUnit.SECONDS))
-        .as("told nothing but the truth")
+        .as("closing releases the caller with Pending")
         .isInstanceOf(Outcome.Pending.class);
     try (var log = FileTransactionLog.open(directory);
         var sagas = SagaCoordinator.open(log, QUICK, saga)) {
@@ -171,7 +171,7 @@ class SagaCoordinatorTest {
           .containsExactly("hold DONE", "ship PARKED");
       broken.set(0);
       var done = sagas.runAsync(saga, ID, ORDER);
-      assertThat(done.get()).as("parked until somebody decides").isInstanceOf(Outcome.Parked.class);
+      assertThat(done.get()).as("parked until it is resolved").isInstanceOf(Outcome.Parked.class);
       sagas
           .operator()
           .resolve(
@@ -202,7 +202,7 @@ class SagaCoordinatorTest {
               inside.countDown();
               go.await();
             },
-            (c, o) -> shop.did.add("undone"));
+            (c, o) -> shop.effects.add("undone"));
     SagaDefinition<Shop.Order> saga = shop.named("s").then(slow).then(shop.hold).build();
     try (var log = FileTransactionLog.open(directory);
         var sagas = SagaCoordinator.open(log, QUICK, saga)) {
@@ -213,7 +213,7 @@ class SagaCoordinatorTest {
       go.countDown();
       assertThat(outcome.get())
           .isEqualTo(new Outcome.Undone<SagaResults>(ID, "cancelled: not wanted"));
-      assertThat(shop.did).containsExactly("undone");
+      assertThat(shop.effects).containsExactly("undone");
     }
   }
 
@@ -222,7 +222,7 @@ class SagaCoordinatorTest {
     CompletableFuture<Void> never = new CompletableFuture<>();
     var hang =
         shop.steps
-            .compensatable("hang", (c, o) -> never.get(), (c, o) -> shop.did.add("undone"))
+            .compensatable("hang", (c, o) -> never.get(), (c, o) -> shop.effects.add("undone"))
             .timeout(Duration.ofMillis(20))
             .retry(Retry.never());
     SagaDefinition<Shop.Order> saga = shop.named("s").then(hang).build();
@@ -235,7 +235,7 @@ class SagaCoordinatorTest {
       assertThat(((Outcome.Undone<SagaResults>) outcome).why())
           .contains("hang has no known outcome after 1 attempts")
           .contains("no answer within PT0.02S");
-      assertThat(shop.did).containsExactly("undone");
+      assertThat(shop.effects).containsExactly("undone");
     }
   }
 
@@ -270,7 +270,7 @@ class SagaCoordinatorTest {
     SagaDefinition<Shop.Order> saga = shop.placeOrder();
     try (var log = FileTransactionLog.open(directory)) {
       var sagas = SagaCoordinator.open(log, QUICK, saga);
-      assertThatThrownBy(() -> sagas.run(shop.inLine(), ID, ORDER))
+      assertThatThrownBy(() -> sagas.run(shop.sequential(), ID, ORDER))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("saga:in-line v1 is not registered");
       assertThatThrownBy(() -> sagas.enlist(saga, ID, ORDER, noConnection()))
@@ -301,7 +301,7 @@ class SagaCoordinatorTest {
           zombie = new Outcome.Pending<>(ID, Outcome.Direction.UNDECIDED, List.of());
         }
         assertThat(zombie).isInstanceOf(Outcome.Pending.class);
-        assertThat(shop.did).as("the first one has no effect").isEmpty();
+        assertThat(shop.effects).as("the fenced coordinator ran no step").isEmpty();
         assertThat(second.run(saga, ID, ORDER)).isInstanceOf(Outcome.Done.class);
       }
       first.close();

@@ -116,7 +116,7 @@ class SagaCrashTest {
 
   private static void report(CrashReport report) {
     System.out.println(report);
-    assertThat(report.crashPoints()).as("went where crashes hurt").isGreaterThan(10);
+    assertThat(report.crashPoints()).as("crash points explored").isGreaterThan(10);
     assertThat(report.ends()).containsKeys("done", "undone");
   }
 }

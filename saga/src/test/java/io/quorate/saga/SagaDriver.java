@@ -33,6 +33,9 @@ final class SagaDriver<I> {
   static final TxId TX = new TxId("tx/1");
   static final Verdict OK = new Verdict.Ok(new byte[0]);
   static final Verdict NO = new Verdict.No("no");
+  /**
+   * The verdict of a call whose response was lost, so that its outcome is unknown.
+   */
   static final Verdict LOST = new Verdict.Unknown("lost");
 
   private SagaProtocol<I> protocol;
@@ -57,7 +60,7 @@ final class SagaDriver<I> {
     Transition<SagaState<I>> begun =
         protocol.begin(TX, definition.input().encode(input), epoch(), now, busy);
     state = begun.next();
-    settle(begun);
+    apply(begun);
   }
 
   static <I> SagaDriver<I> begin(SagaDefinition<I> definition, I input) {
@@ -87,7 +90,7 @@ final class SagaDriver<I> {
   SagaDriver<I> reply(String name, Verdict verdict) {
     Call call = call(name);
     inFlight.remove(name);
-    return take(new Input.Reply(call, verdict, now));
+    return process(new Input.Reply(call, verdict, now));
   }
 
   SagaDriver<I> ok(String name) {
@@ -99,31 +102,31 @@ final class SagaDriver<I> {
     return reply(name, protocol.perform(state, call(name)));
   }
 
-  SagaDriver<I> take(Input input) {
-    settle(protocol.step(state, input, busy));
+  SagaDriver<I> process(Input input) {
+    apply(protocol.step(state, input, busy));
     return this;
   }
 
   SagaDriver<I> cancel() {
-    return take(new Input.Cancel("changed my mind", now));
+    return process(new Input.Cancel("changed my mind", now));
   }
 
   SagaDriver<I> resolve(String step, Resolution.Action action) {
-    return take(new Input.Resolve(new Resolution(step, action, "ann", "ticket 88"), now));
+    return process(new Input.Resolve(new Resolution(step, action, "ann", "ticket 88"), now));
   }
 
   /** Advances the clock, and fires the saga's timer if it is due. */
-  SagaDriver<I> pass(Duration duration) {
+  SagaDriver<I> advanceTime(Duration duration) {
     now = now.plus(duration);
     if (wakeAt != null && !wakeAt.isAfter(now)) {
       wakeAt = null;
-      take(new Input.Tick(now));
+      process(new Input.Tick(now));
     }
     return this;
   }
 
   /** Advances the clock without firing the saga's timer. */
-  SagaDriver<I> passWithoutTick(Duration duration) {
+  SagaDriver<I> advanceTimeWithoutTick(Duration duration) {
     now = now.plus(duration);
     return this;
   }
@@ -131,7 +134,7 @@ final class SagaDriver<I> {
   /** Advances the clock to the saga's timer, and fires it. */
   SagaDriver<I> wait(String why) {
     assertThat(wakeAt).as(why).isNotNull();
-    return pass(Duration.between(now, wakeAt));
+    return advanceTime(Duration.between(now, wakeAt));
   }
 
   SagaDriver<I> busyLocks(Map<String, TxId> locks) {
@@ -140,19 +143,18 @@ final class SagaDriver<I> {
   }
 
   /**
-   * Simulates a crash and recovery. Trailing {@code LAZY} records are lost unless {@code
-   * lazySurvive}.
+   * Simulates a crash and recovery by a new coordinator. The lazy records written since the last fsync survive only if {@code keepLazy} is true.
    */
-  SagaDriver<I> crash(boolean lazySurvive) {
-    return crash(lazySurvive, protocol);
+  SagaDriver<I> crash(boolean keepLazy) {
+    return crash(keepLazy, protocol);
   }
 
-  SagaDriver<I> crash(boolean lazySurvive, SagaDefinition<I> with) {
-    return crash(lazySurvive, new SagaProtocol<>(with));
+  SagaDriver<I> crash(boolean keepLazy, SagaDefinition<I> with) {
+    return crash(keepLazy, new SagaProtocol<>(with));
   }
 
-  private SagaDriver<I> crash(boolean lazySurvive, SagaProtocol<I> with) {
-    if (!lazySurvive) {
+  private SagaDriver<I> crash(boolean keepLazy, SagaProtocol<I> with) {
+    if (!keepLazy) {
       while (history.getLast().force() == LogRecord.Force.LAZY) {
         history.removeLast();
       }
@@ -165,24 +167,26 @@ final class SagaDriver<I> {
     return recover();
   }
 
-  /** As {@link #crash}, for a saga that has outlived several coordinators without progress. */
+  /**
+   * Like {@link #crash}, but as if several coordinators had crashed without making progress.
+   */
   SagaDriver<I> crashRepeatedly() {
     isSuspect = true;
-    crash(false);
+    crash(/* keepLazy= */ false);
     isSuspect = false;
     return this;
   }
 
   /** Evicts the saga and reloads it under the same epoch. */
   SagaDriver<I> reload() {
-    assertThat(inFlight).as("nothing is out").isEmpty();
+    assertThat(inFlight).as("calls in flight").isEmpty();
     wakeAt = null;
     return recover();
   }
 
   private SagaDriver<I> recover() {
     try {
-      settle(
+      apply(
           isSuspect
               ? protocol.recoverSuspect(recovery(), busy)
               : protocol.recover(recovery(), busy));
@@ -196,7 +200,9 @@ final class SagaDriver<I> {
     return new Recovery(history, epoch(), now, lastEpoch != epoch);
   }
 
-  /** Returns the standing that is derived from the records alone. */
+  /**
+   * Returns the saga's status as a reader of the log sees it, without resuming the saga.
+   */
   Standing read() {
     try {
       return protocol.standing(recovery());
@@ -205,7 +211,7 @@ final class SagaDriver<I> {
     }
   }
 
-  private void settle(Transition<SagaState<I>> transition) {
+  private void apply(Transition<SagaState<I>> transition) {
     state = transition.next();
     written = transition.records();
     for (LogRecord record : written) {
@@ -217,11 +223,11 @@ final class SagaDriver<I> {
       switch (effect) {
         case Effect.Start(Call call) -> {
           String name = (call.ref().phase() == Phase.CANCEL ? "~" : "") + call.ref().branch();
-          assertThat(inFlight.put(name, call)).as("call %s is out already", name).isNull();
+          assertThat(inFlight.put(name, call)).as("call %s is already in flight", name).isNull();
           assertThat(call.ref().epoch().number()).isEqualTo(epoch);
         }
         case Effect.WakeAt(Instant at) -> wakeAt = at;
-        case Effect.GoOn unknown -> throw new AssertionError("a saga has no use for this");
+        case Effect.GoOn unknown -> throw new AssertionError("sagas never emit GoOn");
         case Effect.Answer(Outcome<byte[]> outcome) -> reported.add(outcome);
         case Effect.Emit e -> {}
       }
@@ -252,13 +258,16 @@ final class SagaDriver<I> {
     return history.getLast();
   }
 
+  /**
+   * Returns the number of records that were written with an fsync.
+   */
   long forced() {
     return history.stream().filter(r -> r.force() == LogRecord.Force.FORCED).count();
   }
 
   /** Returns the only outcome reported since the last crash, or {@code null} if there is none. */
   @Nullable Outcome<byte[]> reported() {
-    assertThat(reported.size()).as("told %s", reported).isLessThanOrEqualTo(1);
+    assertThat(reported.size()).as("reported outcomes: %s", reported).isLessThanOrEqualTo(1);
     return reported.isEmpty() ? null : reported.getFirst();
   }
 

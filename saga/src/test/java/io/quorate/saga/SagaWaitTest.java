@@ -68,7 +68,7 @@ class SagaWaitTest {
   void an_interrupted_thread_starts_the_saga_and_returns_immediately() throws Exception {
     Thread.currentThread().interrupt();
     Outcome<SagaResults> reported = sagas.run(saga, ID, ORDER);
-    assertThat(Thread.interrupted()).as("kept").isTrue();
+    assertThat(Thread.interrupted()).as("interrupt status").isTrue();
     assertThat(reported).isInstanceOf(Outcome.Pending.class);
     go.countDown();
     assertThat(sagas.run(saga, ID, ORDER)).isInstanceOf(Outcome.Done.class);

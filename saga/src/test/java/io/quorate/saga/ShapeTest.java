@@ -9,6 +9,11 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests the validation of a saga's step graph when its definition is built.
+ * 
+ * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code hold}.
+ */
 class ShapeTest {
   private final Shop shop = new Shop();
 
@@ -138,7 +143,7 @@ class ShapeTest {
     assertThat(saga.after("capture")).isEqualTo(Set.of("fulfil/pack"));
 
     SagaDriver<Shop.Order> driven = SagaDriver.begin(saga, Shop.ORDER).perform("hold");
-    driven.perform("fulfil/pick").crash(true).perform("fulfil/pack");
+    driven.perform("fulfil/pick").crash(/* keepLazy= */ true).perform("fulfil/pack");
     assertThat(driven.state().step("fulfil/pack").result())
         .isEqualTo(Codec.string().encode("box for shelf of apple"));
     driven.reply("capture", SagaDriver.NO);

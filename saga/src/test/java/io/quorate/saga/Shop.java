@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A test fixture with the steps of an order saga. Each step records its calls in {@link #did}. */
+/** A test fixture with the steps of an order saga. Each step records its calls in {@link #effects}. */
 final class Shop {
   record Order(String id, String sku, long cents) {}
 
@@ -19,7 +19,7 @@ final class Shop {
 
   static final Order ORDER = new Order("o1", "apple", 500);
 
-  final List<String> did = new CopyOnWriteArrayList<>();
+  final List<String> effects = new CopyOnWriteArrayList<>();
 
   final Steps<Order> steps = Step.on(Order.class);
 
@@ -48,18 +48,22 @@ final class Shop {
     return SagaDefinition.named(name, 1, Order.class);
   }
 
-  /** hold and authorize in parallel, then capture, then ship. */
+  /**
+   * Returns a saga that runs hold and authorize in parallel, then capture, then ship.
+   */
   SagaDefinition<Order> placeOrder() {
     return named("place-order").allOf(hold, authorize).then(capture).then(ship).build();
   }
 
-  /** hold, then authorize, then capture, then ship. */
-  SagaDefinition<Order> inLine() {
+  /**
+   * Returns a saga that runs hold, authorize, capture and ship in sequence.
+   */
+  SagaDefinition<Order> sequential() {
     return named("in-line").then(hold).then(authorize).then(capture).then(ship).build();
   }
 
   private Hold hold(StepContext c, Order o) {
-    did.add("hold " + o.sku());
+    effects.add("hold " + o.sku());
     if (o.sku().equals("none")) {
       throw new Refusal("out of stock");
     }
@@ -67,11 +71,11 @@ final class Shop {
   }
 
   private void release(StepContext c, Order o, Optional<Hold> held) {
-    did.add("release " + held.map(Hold::shelf).orElse("nothing"));
+    effects.add("release " + held.map(Hold::shelf).orElse("nothing"));
   }
 
   private Receipt authorize(StepContext c, Order o) {
-    did.add("authorize " + o.cents());
+    effects.add("authorize " + o.cents());
     if (o.cents() > 1_000) {
       throw new IllegalStateException("card declined");
     }
@@ -79,14 +83,14 @@ final class Shop {
   }
 
   private void voidIt(StepContext c, Order o, Optional<Receipt> receipt) {
-    did.add("void " + receipt.map(Receipt::cents).orElse(0L));
+    effects.add("void " + receipt.map(Receipt::cents).orElse(0L));
   }
 
   private void capture(StepContext c, Order o) {
-    did.add("capture " + c.result(authorize).cents());
+    effects.add("capture " + c.result(authorize).cents());
   }
 
   private void ship(StepContext c, Order o) {
-    did.add("ship from " + c.result(hold).shelf());
+    effects.add("ship from " + c.result(hold).shelf());
   }
 }

@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Signals, sent through another instance wherever the log allows one. */
+/**
+ * Tests signals. In setups with two instances, one starts the saga and the other sends the signal.
+ */
 @Tag("integration")
 class SignalTest extends LongRunning {
   private final SagaDefinition<String> order = saga(1, hold, approval, pay);

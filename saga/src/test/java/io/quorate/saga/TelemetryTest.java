@@ -122,7 +122,7 @@ class TelemetryTest {
 
   private void work(StepContext c, String name) {
     tracer.spanBuilder(name).startSpan().end();
-    shop.did.add(name);
+    shop.effects.add(name);
     if (name.equals("sql 1") && c.attempt() == 1) {
       throw new IllegalStateException("connection reset");
     }

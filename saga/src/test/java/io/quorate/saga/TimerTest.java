@@ -121,7 +121,8 @@ class TimerTest extends LongRunning {
     assertThat(owner().cancel(ID, "too late").join().direction())
         .isEqualTo(Outcome.Direction.FORWARD);
 
-    // A timer in memory follows the real clock, and would not fire.
+    // This advances only the log's clock. If the saga had stayed in memory, its timer would follow
+    // the real clock and not fire.
     advance(FORTNIGHT);
 
     assertThat(awaitOutcome(ID)).isInstanceOf(Outcome.Done.class);

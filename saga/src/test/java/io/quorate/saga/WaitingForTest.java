@@ -12,7 +12,11 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-/** {@code Pending.waitingFor} names every call in flight. */
+/**
+ * Tests that {@code Pending.waitingFor} lists every call in flight.
+ * 
+ * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code hold}.
+ */
 class WaitingForTest extends Running {
   private final Shop shop = new Shop();
 
@@ -21,20 +25,20 @@ class WaitingForTest extends Running {
   }
 
   @Test
-  void the_records_alone_name_the_compensations_in_flight() {
+  void compensations_in_flight_are_derived_from_the_log_records() {
     var parallel = SagaDriver.begin(shop.placeOrder(), ORDER).perform("hold").perform("authorize");
     parallel.reply("capture", SagaDriver.NO);
     assertThat(waitingFor(parallel.read().outcome()))
         .containsExactlyInAnyOrder("hold", "authorize");
 
-    var inLine = SagaDriver.begin(shop.inLine(), ORDER).perform("hold").perform("authorize");
-    inLine.reply("capture", SagaDriver.NO);
-    assertThat(waitingFor(inLine.read().outcome())).containsExactly("authorize");
-    assertThat(waitingFor(inLine.ok("~authorize").read().outcome())).containsExactly("hold");
+    var sequential = SagaDriver.begin(shop.sequential(), ORDER).perform("hold").perform("authorize");
+    sequential.reply("capture", SagaDriver.NO);
+    assertThat(waitingFor(sequential.read().outcome())).containsExactly("authorize");
+    assertThat(waitingFor(sequential.ok("~authorize").read().outcome())).containsExactly("hold");
   }
 
   @Test
-  void the_holder_names_a_call_whose_predecessor_is_not_durable_yet() throws Exception {
+  void the_active_coordinator_reports_a_call_before_the_previous_result_is_durable() throws Exception {
     CountDownLatch packing = new CountDownLatch(1);
     var saga =
         SagaDefinition.named("order", 1, String.class)
@@ -60,7 +64,7 @@ class WaitingForTest extends Running {
   }
 
   @Test
-  void a_standby_names_the_call_that_the_holder_has_in_flight() throws Exception {
+  void a_standby_reports_the_active_coordinators_call_in_flight() throws Exception {
     var saga = saga(1, steps.pivot("pay", (c, order) -> new CountDownLatch(1).await()));
     open(saga);
     SagaCoordinator standby = opened(SagaCoordinator.join(log(), QUICK, saga));

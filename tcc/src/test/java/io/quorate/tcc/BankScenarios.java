@@ -117,7 +117,7 @@ abstract class BankScenarios {
           each.get();
         }
         assertThat(call(contested, ref(tx, end, OLD)))
-            .as("seed %d, %s, %s after all", seed, tx, end)
+            .as("seed %d, %s, %s repeated after the race", seed, tx, end)
             .isInstanceOf(Verdict.Ok.class);
         assertThat(List.of(bank.free(), bank.held()))
             .as("seed %d, %s", seed, tx)

@@ -95,9 +95,9 @@ class DeadlineRaceTest {
     for (int race = 0; race < RACES; race++) {
       boolean isDone = reported.get(race) == Places.TAKEN;
       done += isDone ? 1 : 0;
-      assertThat(reported.get(race)).as("race %d has an end", race).isPositive();
-      assertThat(out.state.get(race) == Places.TAKEN).as("race %d out", race).isEqualTo(isDone);
-      assertThat(back.state.get(race) == Places.TAKEN).as("race %d back", race).isEqualTo(isDone);
+      assertThat(reported.get(race)).as("race %d has a final outcome", race).isPositive();
+      assertThat(out.state.get(race) == Places.TAKEN).as("race %d flight", race).isEqualTo(isDone);
+      assertThat(back.state.get(race) == Places.TAKEN).as("race %d train", race).isEqualTo(isDone);
       assertThat(out.state.get(race)).isNotEqualTo(Places.HELD);
       assertThat(back.state.get(race)).isNotEqualTo(Places.HELD);
     }

@@ -119,7 +119,7 @@ class ExternalTest {
         CompletableFuture.supplyAsync(() -> attempt(1), task -> Thread.startVirtualThread(task));
     inside.await();
     assertThat(call(Phase.CANCEL, 1)).isInstanceOf(Verdict.Ok.class);
-    resource.forget();
+    resource.clearCancelled();
     cancelled.countDown();
     assertThat(late.get()).isInstanceOf(Verdict.No.class);
     assertThat(resource.held()).isEmpty();

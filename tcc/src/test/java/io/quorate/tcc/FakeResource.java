@@ -101,7 +101,7 @@ final class FakeResource implements Resource<String, Long> {
   }
 
   /** Clears the record of cancels, to simulate a service that accepts a try after its cancel. */
-  void forget() {
+  void clearCancelled() {
     cancelled.clear();
   }
 

@@ -56,9 +56,9 @@ class KillTest {
           .atMost(Duration.ofMinutes(5))
           .until(
               () -> tcc.operator().unfinished(1).isEmpty() && a.undecided() + b.undecided() == 0);
-      assertThat(a.held() + b.held()).as("frozen").isZero();
+      assertThat(a.held() + b.held()).as("reserved balance").isZero();
       assertThat(a.free() + b.free())
-          .as("all money")
+          .as("total balance")
           .isEqualTo(2 * TransferProcess.ACCOUNTS * MONEY);
       assertThat(tcc.operator().parked(1)).isEmpty();
       int done = 0;
@@ -67,10 +67,10 @@ class KillTest {
         boolean isDone = each.getValue().equals("DONE");
         done += isDone ? 1 : 0;
         assertThat(a.state(id.value()) == 2 && b.state(id.value()) == 2)
-            .as("%s was told %s", id, each.getValue())
+            .as("%s was reported as %s", id, each.getValue())
             .isEqualTo(isDone);
         assertThat(tcc.outcome(id).stream().allMatch(known -> known instanceof Outcome.Done))
-            .as("%s was told %s, and the log says otherwise", id, each.getValue())
+            .as("logged outcome of %s, which was reported as %s", id, each.getValue())
             .isEqualTo(isDone || tcc.outcome(id).isEmpty());
       }
       System.out.printf(
@@ -104,7 +104,7 @@ class KillTest {
       }
     }
     assertThat(outcomes)
-        .as("life %d: %s", round, unexpectedOutput)
+        .as("round %d: %s", round, unexpectedOutput)
         .isGreaterThanOrEqualTo(transfers);
   }
 }

@@ -255,7 +255,7 @@ class LeaseTest {
       assertThat(a.state(TX.value())).as("confirmed, without an effect").isEqualTo(2);
     }
     try (var sweeper = sweeper(tx -> new Inquiry.Finding(Inquiry.Fate.UNKNOWN, 5))) {
-      assertThat(sweeper.sweep()).as("after the log has forgotten it").isZero();
+      assertThat(sweeper.sweep()).as("after the log has purged the transaction").isZero();
     }
   }
 

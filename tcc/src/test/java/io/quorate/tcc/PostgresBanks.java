@@ -31,7 +31,7 @@ final class PostgresBanks {
     pooling.setDataSource(source);
     pooling.setMaximumPoolSize(20);
     pooling.setMinimumIdle(0);
-    // Otherwise the pool opens one connection more as a test, and closes it.
+    // Skip the pool's startup check, which would open and close an extra connection.
     pooling.setInitializationFailTimeout(-1);
     pooling.setIdleTimeout(10_000);
     return new Bank(name, new HikariDataSource(pooling), Barrier.postgres(Bank.BARRIER));

@@ -179,7 +179,7 @@ class RemoteTest {
             .isInstanceOf(Outcome.Done.class);
       }
     }
-    assertThat(faults).as("all have happened").isEmpty();
+    assertThat(faults).as("faults not yet injected").isEmpty();
     assertThat(List.of(a.free(), a.held())).containsExactly(700L, 0L);
   }
 

@@ -112,7 +112,7 @@ class TccCoordinatorTest {
     assertThat(book()).isEqualTo(new Outcome.Undone<>(TRIP, "hotels refused: full"));
     assertThat(flights.cancelled()).containsExactly("trip/1#flights");
     assertThat(flights.held()).isEmpty();
-    assertThat(hotels.calls()).as("nothing to cancel where it was refused").hasSize(1);
+    assertThat(hotels.calls()).as("a refused try needs no cancel").hasSize(1);
   }
 
   static void await(CountDownLatch latch) {

@@ -58,7 +58,7 @@ class TccCrashTest {
         assertThat(bank.undecided()).as("undecided at " + bank.name()).isZero();
         free += bank.free();
       }
-      assertThat(free).as("money of all").isEqualTo(MONEY * banks.size());
+      assertThat(free).as("total balance").isEqualTo(MONEY * banks.size());
     } catch (SQLException broken) {
       throw new IllegalStateException(broken);
     }

@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An interrupt does not unblock a platform thread that reads from a socket. */
+/**
+ * Tests that the call timeout aborts a blocked prepare. An interrupt would not be enough, because it does not unblock a platform thread that reads from a socket.
+ */
 @Timeout(300)
 @Tag("repeat")
 class CallTimeoutTest {

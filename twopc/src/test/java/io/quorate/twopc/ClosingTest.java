@@ -15,7 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks that no background work is still running after a coordinator has closed. */
 class ClosingTest {
 
-  /** Otherwise the application could close its data sources while the scan still uses them. */
+  /**
+   * If close returned earlier, the application could close data sources that the scan still uses.
+   */
   @Test
   void close_waits_for_a_running_recovery_scan(@TempDir Path directory) throws Exception {
     SqlInterceptor a = new SqlInterceptor(Postgres.shared().newDatabase());

@@ -98,7 +98,7 @@ class CommitFaultsTest {
     a.watch(sql -> resume.join());
     coordinator.close();
     log.close();
-    assertThat(resume.complete(true)).as("still hangs").isTrue();
+    assertThat(resume.complete(true)).as("closed while the database was still hanging").isTrue();
   }
 
   @Test

@@ -152,7 +152,9 @@ class EnlistedTest {
     assertThat(two.calls).endsWith("commit", "forget");
   }
 
-  /** XA provides no way to look up the outcome afterwards. */
+  /**
+   * The outcome stays unknown, because XA cannot look up the result of a one-phase commit.
+   */
   @Test
   @Tag("trap-42")
   void a_lost_response_to_a_one_phase_commit_is_a_hazard() throws Exception {
@@ -185,7 +187,7 @@ class EnlistedTest {
   }
 
   @Test
-  void a_branch_that_is_still_listed_was_not_rolled_back() throws Exception {
+  void a_rollback_error_is_ignored_while_the_branch_is_still_prepared() throws Exception {
     two.fails("commit", XAException.XA_RBROLLBACK);
     assertThat(commit(one, two)).isInstanceOf(Outcome.Done.class);
   }

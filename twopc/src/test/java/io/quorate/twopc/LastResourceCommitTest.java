@@ -243,7 +243,7 @@ class LastResourceCommitTest {
     Sql.execute(tx.connection(atLedger), "insert into entry values (1)");
     tx.enlist(new ScriptedXaResource().votesReadOnly());
     assertThat(tx.commit()).isInstanceOf(Outcome.Done.class);
-    assertThat(log.read(tx.id())).as("a decision").isEmpty();
+    assertThat(log.read(tx.id())).as("decision records").isEmpty();
     assertThat(Sql.number(ledger, "select count(*) from entry")).isEqualTo(1);
   }
 

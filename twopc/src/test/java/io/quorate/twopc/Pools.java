@@ -10,8 +10,7 @@ final class Pools {
   private Pools() {}
 
   /**
-   * A pool of connections to the database at {@code url}, for many transactions: a new connection
-   * costs the server more than a transaction.
+   * Returns a connection pool for tests that run many transactions, because opening a connection costs more than a transaction.
    */
   static HikariDataSource of(String url) {
     HikariConfig config = new HikariConfig();
@@ -20,7 +19,7 @@ final class Pools {
     config.setMaximumPoolSize(CONNECTIONS_MAX);
     config.setMinimumIdle(0);
     config.setIdleTimeout(10_000);
-    // Otherwise the pool opens one connection more as a test, and closes it.
+    // Skip the pool's startup check, which would open and close an extra connection.
     config.setInitializationFailTimeout(-1);
     return new HikariDataSource(config);
   }

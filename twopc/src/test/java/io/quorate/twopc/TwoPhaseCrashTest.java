@@ -31,7 +31,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 class TwoPhaseCrashTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void two_databases_survive_every_pair_of_faults(boolean early) {
+  void two_databases_survive_every_pair_of_faults(boolean isStaged) {
     List<Participant> participants =
         List.of(
             Participant.postgres("a", new PGSimpleDataSource()),
@@ -39,7 +39,9 @@ class TwoPhaseCrashTest {
     Branches branches = new Branches(participants, Duration.ofSeconds(1));
     List<BranchPlan> plans =
         List.of(new BranchPlan("a", "a", new byte[0]), new BranchPlan("b", "b", new byte[0]));
-    Opening opening = early ? Opening.staged(plans) : new Opening(null, plans, true);
+    // An Opening is the transaction's input. With a staged (parallel) commit, the caller gets its
+    // result before the decision is logged.
+    Opening opening = isStaged ? Opening.staged(plans) : new Opening(null, plans, true);
     CrashReport report =
         CrashPoints.of(
                 Commitment.protocol(TransactionCompletion.PROTOCOL, Registration.LAZY, branches),

@@ -33,7 +33,7 @@ class RetryTest {
       assertThat(retry.pauseAfter(1, seed)).isEqualTo(pause);
       seen.add(pause);
     }
-    assertThat(seen.size()).as("different seeds, different pauses").isGreaterThan(900);
+    assertThat(seen.size()).as("distinct backoffs across seeds").isGreaterThan(900);
   }
 
   @Test

@@ -207,7 +207,7 @@ class TxTelemetryTest {
         .containsExactly(txSpans.get(0).getSpanContext());
     assertThat(span("try stock").getAttributes().get(TxAttributes.VERDICT)).isEqualTo("abandoned");
     on(answered(stock, ok()));
-    assertThat(all("try stock")).as("a late answer changes nothing").hasSize(1);
+    assertThat(all("try stock")).as("a late response adds no span").hasSize(1);
   }
 
   @Test
@@ -326,7 +326,7 @@ class TxTelemetryTest {
     on(called(stock));
     String ofCall = headers.of(stock).get("traceparent");
     assertThat(headers.of(ref("stock", Phase.TRY, 2)))
-        .as("not the call that was asked for")
+        .as("another attempt gets the transaction's span")
         .containsEntry("traceparent", ofTransaction);
     on(answered(stock, ok()), new TxEvent.Ended(TX, true));
     assertThat(ofCall).isEqualTo(traceparent(span("try stock")));

@@ -19,7 +19,8 @@ class WalToolTest {
       WalConfig.defaults()
           .segmentBytes(64 << 10)
           .freeBytesMin(0)
-          .idleAfter(Duration.ofMinutes(1)); // No idle seal shifts positions.
+          // Delays the seal record that an idle log appends, which would shift positions.
+          .idleAfter(Duration.ofMinutes(1));
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 

@@ -102,7 +102,9 @@ class WriteAheadLogTest {
     }
   }
 
-  /** The writer sleeps without a timer once the log is sealed: an append has to wake it. */
+  /**
+   * An idle writer appends a seal record and then sleeps without a timeout, so even a lazy append has to wake it.
+   */
   @Test
   @Timeout(300)
   void a_lazy_record_is_flushed_even_after_the_writer_was_idle() {

@@ -13,59 +13,59 @@ class CommitTest {
   @Test
   void an_entry_is_committed_once_it_is_durable_on_a_quorum() {
     OneCore leader = OneCore.of(1, 2, 3, 4, 5).ready();
-    leader.propose(1).persistAll().endTurn().forget();
+    leader.propose(1).persistAll().endTurn().clearEffects();
 
     leader.ack(2, 2);
-    assertThat(leader.take()).isEmpty();
+    assertThat(leader.takeEffects()).isEmpty();
     leader.ack(3, 2);
-    assertThat(leader.take()).containsExactly("apply 2");
+    assertThat(leader.takeEffects()).containsExactly("apply 2");
   }
 
   @Test
   void the_leaders_own_copy_counts_once_it_is_durable() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
-    leader.propose(1).endTurn().forget();
+    leader.propose(1).endTurn().clearEffects();
 
     leader.ack(2, 2);
-    assertThat(leader.take()).isEmpty();
+    assertThat(leader.takeEffects()).isEmpty();
     assertThat(leader.status().commitIndex()).isEqualTo(1);
     leader.persistAll();
-    assertThat(leader.take()).containsExactly("apply 2");
+    assertThat(leader.takeEffects()).containsExactly("apply 2");
   }
 
   @Test
   void the_leader_may_commit_before_its_own_fsync_but_applies_after_it() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
-    leader.propose(1).endTurn().forget();
+    leader.propose(1).endTurn().clearEffects();
 
     leader.ack(2, 2).ack(3, 2);
     assertThat(leader.status().commitIndex()).isEqualTo(2);
-    assertThat(leader.take()).isEmpty();
+    assertThat(leader.takeEffects()).isEmpty();
     leader.persistAll();
-    assertThat(leader.take()).containsExactly("apply 2");
+    assertThat(leader.takeEffects()).containsExactly("apply 2");
   }
 
   @Test
   void entries_of_earlier_terms_commit_with_the_first_entry_of_the_current_term() {
-    OneCore leader = OneCore.withLog(new HardState(2, 0), 1, 2).elected().endTurn().forget();
+    OneCore leader = OneCore.withLog(new HardState(2, 0), 1, 2).elected().endTurn().clearEffects();
 
     leader.ack(2, 2);
     leader.ack(3, 2);
-    assertThat(leader.take()).isEmpty();
+    assertThat(leader.takeEffects()).isEmpty();
     assertThat(leader.status().commitIndex()).isZero();
     leader.ack(2, 3);
-    assertThat(leader.take()).containsExactly("apply 3");
+    assertThat(leader.takeEffects()).containsExactly("apply 3");
   }
 
   @Test
   void learners_do_not_count() {
     OneCore leader = OneCore.of(Membership.of(NodeIds.of(1, 2, 3), NodeIds.of(4, 5))).ready();
-    leader.propose(1).persistAll().endTurn().forget();
+    leader.propose(1).persistAll().endTurn().clearEffects();
 
     leader.ack(4, 2).ack(5, 2);
-    assertThat(leader.take()).isEmpty();
+    assertThat(leader.takeEffects()).isEmpty();
     leader.ack(3, 2);
-    assertThat(leader.take()).containsExactly("apply 2");
+    assertThat(leader.takeEffects()).containsExactly("apply 2");
   }
 
   /**
@@ -150,17 +150,17 @@ class CommitTest {
   void a_followers_commit_index_never_exceeds_its_log_or_decreases() {
     OneCore node = OneCore.of(1, 2, 3);
 
-    node.append(2, 1, 0, 0, 9, OneCore.batch(1, 1, 2)).forget();
+    node.append(2, 1, 0, 0, 9, OneCore.batch(1, 1, 2)).clearEffects();
     assertThat(node.status().commitIndex()).isEqualTo(2);
-    node.append(2, 1, 2, 1, 1).forget();
+    node.append(2, 1, 2, 1, 1).clearEffects();
     assertThat(node.status().commitIndex()).isEqualTo(2);
     node.append(2, 1, 2, 1, 9, OneCore.batch(1, 3, 1)).persistAll();
-    assertThat(node.take()).contains("apply 3");
+    assertThat(node.takeEffects()).contains("apply 3");
   }
 
   @Test
   void a_follower_commits_only_up_to_the_last_entry_that_the_request_verifies() {
-    OneCore node = OneCore.withLog(new HardState(1, 0), 1, 1, 1).forget();
+    OneCore node = OneCore.withLog(new HardState(1, 0), 1, 1, 1).clearEffects();
 
     // Entries 2 and 3 may come from another leader; this request verifies only entry 1.
     node.append(2, 2, 1, 1, 3);

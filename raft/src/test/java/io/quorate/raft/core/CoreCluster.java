@@ -59,7 +59,9 @@ final class CoreCluster {
     }
   }
 
-  /** Nodes 1 to {@code voters}, all new, with the defaults. */
+  /**
+   * Creates a new cluster of nodes 1 to {@code voters}, with the default options.
+   */
   static CoreCluster of(int voters) {
     return of(voters, config -> config);
   }
@@ -100,7 +102,7 @@ final class CoreCluster {
   CoreNode requireLeader() {
     CoreNode leader = leader();
     if (leader == null) {
-      throw new AssertionError("nobody leads (expected: somebody)");
+      throw new AssertionError("the cluster has no leader");
     }
     return leader;
   }
@@ -110,7 +112,7 @@ final class CoreCluster {
   }
 
   /** Records the leader of a term, and checks that the term has no other leader. */
-  void leads(long term, long node) {
+  void recordLeader(long term, long node) {
     Long other = leaders.putIfAbsent(term, node);
     if (other != null && other != node) {
       throw new AssertionError("term %d has leaders %d and %d".formatted(term, other, node));
@@ -118,7 +120,7 @@ final class CoreCluster {
   }
 
   /** Records an applied batch, and checks that no node applied a different one at that index. */
-  void applies(long node, long index, String batch) {
+  void recordApplied(long node, long index, String batch) {
     String other = applied.putIfAbsent(index, batch);
     if (other != null && !other.equals(batch)) {
       throw new AssertionError("node %d applies %s, others %s".formatted(node, batch, other));
@@ -165,7 +167,9 @@ final class CoreCluster {
     }
   }
 
-  /** Persists writes, ends turns and delivers messages until the cluster is quiescent. */
+  /**
+   * Delivers messages, completes writes and flushes batched work until the cluster is quiescent.
+   */
   CoreCluster settle() {
     for (int i = 0; i < STEPS_MAX; i++) {
       boolean quiet = network.isEmpty();
@@ -181,7 +185,7 @@ final class CoreCluster {
         return this;
       }
     }
-    throw new AssertionError("never quiet: " + network);
+    throw new AssertionError("the cluster did not settle; in flight: " + network);
   }
 
   /** Advances the clock in steps of half a heartbeat interval, settling after each step. */
@@ -215,7 +219,9 @@ final class CoreCluster {
     return this;
   }
 
-  /** {@code count} commands of ten bytes each. */
+  /**
+   * Returns a payload of {@code count} commands of ten bytes each.
+   */
   static Payload.Commands commands(int count) {
     return new Payload.Commands(count, ByteBuffer.allocate(10 * count));
   }

@@ -316,7 +316,7 @@ final class CoreNode implements Effects {
       if (batch.firstIndex() > applied && batch.lastIndex() <= index) {
         String text = RecordingEffects.text(batch);
         appliedBatches.add(text);
-        cluster.applies(id(), batch.firstIndex(), text);
+        cluster.recordApplied(id(), batch.firstIndex(), text);
       }
     }
     applied = index;
@@ -364,7 +364,7 @@ final class CoreNode implements Effects {
   @Override
   public void role(RoleChange change) {
     if (change.role() == Role.LEADER) {
-      cluster.leads(change.term(), id());
+      cluster.recordLeader(change.term(), id());
     }
   }
 }

@@ -20,9 +20,9 @@ class ElectionTest {
     OneCore node = OneCore.of(1, 2, 3);
 
     node.tick(ELECTION.minusNanos(1));
-    assertThat(node.take()).containsExactly("FOLLOWER of term 0");
+    assertThat(node.takeEffects()).containsExactly("FOLLOWER of term 0");
     node.tick(Duration.ofNanos(1));
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .containsExactly(
             "to 2: PreVote[term=1, lastIndex=0, lastTerm=0]",
             "to 3: PreVote[term=1, lastIndex=0, lastTerm=0]",
@@ -31,24 +31,24 @@ class ElectionTest {
 
   @Test
   void vote_requests_are_sent_once_the_candidates_own_vote_is_durable() {
-    OneCore node = OneCore.of(1, 2, 3).tick(ELECTION).forget();
+    OneCore node = OneCore.of(1, 2, 3).tick(ELECTION).clearEffects();
 
     node.receive(2, new Message.PreVoteReply(1, true));
-    assertThat(node.take()).containsExactly("#1 term 1 vote 1", "CANDIDATE of term 1");
+    assertThat(node.takeEffects()).containsExactly("#1 term 1 vote 1", "CANDIDATE of term 1");
     node.persist(1);
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .containsExactly(
             "to 2: RequestVote[term=1, lastIndex=0, lastTerm=0, transfer=false]",
             "to 3: RequestVote[term=1, lastIndex=0, lastTerm=0, transfer=false]");
     node.receive(3, new Message.VoteReply(1, true));
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .containsExactly(
             "#2 append 1/1 new term",
             "to 2: Heartbeat[term=1, round=1, priority=0]",
             "to 3: Heartbeat[term=1, round=1, priority=0]",
             "LEADER of term 1");
     node.endTurn();
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .containsExactly(
             "to 2: entries 1..1 behind 0/0, term 1, commit 0, boot 0",
             "to 3: entries 1..1 behind 0/0, term 1, commit 0, boot 0");
@@ -59,17 +59,17 @@ class ElectionTest {
     OneCore node = OneCore.of(1, 2, 3);
 
     node.receive(2, new Message.RequestVote(1, 0, 0, false));
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .containsExactly("#1 term 1 vote 0", "#2 term 1 vote 2", "FOLLOWER of term 1");
     node.persist(1);
-    assertThat(node.take()).isEmpty();
+    assertThat(node.takeEffects()).isEmpty();
     node.persist(2);
-    assertThat(node.take()).containsExactly("to 2: VoteReply[term=1, granted=true]");
+    assertThat(node.takeEffects()).containsExactly("to 2: VoteReply[term=1, granted=true]");
 
     node.receive(3, new Message.RequestVote(1, 9, 9, false));
-    assertThat(node.take()).containsExactly("to 3: VoteReply[term=1, granted=false]");
+    assertThat(node.takeEffects()).containsExactly("to 3: VoteReply[term=1, granted=false]");
     node.receive(2, new Message.RequestVote(1, 0, 0, false));
-    assertThat(node.take()).containsExactly("to 2: VoteReply[term=1, granted=true]");
+    assertThat(node.takeEffects()).containsExactly("to 2: VoteReply[term=1, granted=true]");
   }
 
   @Test
@@ -77,31 +77,31 @@ class ElectionTest {
     OneCore node = OneCore.withLog(new HardState(1, 0), 1);
 
     node.receive(2, new Message.RequestVote(2, 0, 0, false));
-    assertThat(node.take()).containsExactly("#1 term 2 vote 0", "FOLLOWER of term 2");
+    assertThat(node.takeEffects()).containsExactly("#1 term 2 vote 0", "FOLLOWER of term 2");
     node.persist(1);
-    assertThat(node.take()).containsExactly("to 2: VoteReply[term=2, granted=false]");
+    assertThat(node.takeEffects()).containsExactly("to 2: VoteReply[term=2, granted=false]");
   }
 
   @Test
   void a_granted_vote_waits_for_all_earlier_writes() {
     OneCore node = OneCore.of(1, 2, 3);
-    node.append(3, 1, 0, 0, 0, OneCore.batch(1, 1, 1)).persist(1).forget();
-    node.pass(ELECTION);
+    node.append(3, 1, 0, 0, 0, OneCore.batch(1, 1, 1)).persist(1).clearEffects();
+    node.advanceClock(ELECTION);
 
-    node.receive(2, new Message.RequestVote(2, 5, 1, false)).forget();
+    node.receive(2, new Message.RequestVote(2, 5, 1, false)).clearEffects();
     node.persist(3);
-    assertThat(node.take()).doesNotContain("to 2: VoteReply[term=2, granted=true]");
+    assertThat(node.takeEffects()).doesNotContain("to 2: VoteReply[term=2, granted=true]");
     node.persist(4);
-    assertThat(node.take()).contains("to 2: VoteReply[term=2, granted=true]");
+    assertThat(node.takeEffects()).contains("to 2: VoteReply[term=2, granted=true]");
   }
 
   @Test
   void a_pre_vote_raises_no_term_and_is_granted_to_any_number_of_nodes() {
-    OneCore node = OneCore.withLog(new HardState(4, 0), 1, 3).forget();
+    OneCore node = OneCore.withLog(new HardState(4, 0), 1, 3).clearEffects();
 
     node.receive(2, new Message.PreVote(5, 2, 3));
     node.receive(3, new Message.PreVote(6, 3, 3));
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .containsExactly(
             "to 2: PreVoteReply[term=5, granted=true]",
             "FOLLOWER of term 4",
@@ -117,7 +117,7 @@ class ElectionTest {
     node.receive(2, new Message.PreVote(5, 9, 2));
     node.receive(2, new Message.PreVote(4, 9, 3));
     node.receive(2, new Message.PreVote(3, 9, 3));
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .containsExactly(
             "to 2: PreVoteReply[term=4, granted=false]",
             "FOLLOWER of term 4",
@@ -128,46 +128,46 @@ class ElectionTest {
 
   @Test
   void a_node_adopts_the_higher_term_of_a_pre_vote_rejection() {
-    OneCore node = OneCore.of(1, 2, 3).tick(ELECTION).forget();
+    OneCore node = OneCore.of(1, 2, 3).tick(ELECTION).clearEffects();
 
     node.receive(2, new Message.PreVoteReply(7, false));
-    assertThat(node.take()).containsExactly("#1 term 7 vote 0", "FOLLOWER of term 7");
+    assertThat(node.takeEffects()).containsExactly("#1 term 7 vote 0", "FOLLOWER of term 7");
   }
 
   @Test
   void grants_from_an_earlier_campaign_are_ignored() {
     OneCore node = OneCore.of(1, 2, 3).tick(ELECTION);
     node.receive(2, new Message.PreVoteReply(1, true)).persistAll();
-    node.tick(ELECTION).forget();
+    node.tick(ELECTION).clearEffects();
     assertThat(node.status().role()).isEqualTo(Role.PRE_CANDIDATE);
 
     node.receive(3, new Message.PreVoteReply(1, true));
     node.receive(3, new Message.VoteReply(1, true));
-    assertThat(node.take()).isEmpty();
+    assertThat(node.takeEffects()).isEmpty();
     assertThat(node.status().hardState()).isEqualTo(new HardState(1, 1));
   }
 
   @Test
   void a_follower_ignores_candidates_while_its_leader_is_active() {
     OneCore node = OneCore.of(1, 2, 3);
-    node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll().forget();
-    node.pass(ELECTION.minusNanos(1));
+    node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll().clearEffects();
+    node.advanceClock(ELECTION.minusNanos(1));
 
     node.receive(3, new Message.PreVote(2, 9, 1));
     node.receive(3, new Message.RequestVote(2, 9, 1, false));
-    assertThat(node.take()).isEmpty();
+    assertThat(node.takeEffects()).isEmpty();
     assertThat(node.term()).isEqualTo(1);
 
-    node.pass(Duration.ofNanos(1));
+    node.advanceClock(Duration.ofNanos(1));
     node.receive(3, new Message.PreVote(2, 9, 1));
-    assertThat(node.take()).containsExactly("to 3: PreVoteReply[term=2, granted=true]");
+    assertThat(node.takeEffects()).containsExactly("to 3: PreVoteReply[term=2, granted=true]");
   }
 
   @Test
   void a_leader_ignores_candidates_and_steps_down_without_an_active_quorum() {
     OneCore node = OneCore.of(1, 2, 3).ready();
     node.receive(3, new Message.RequestVote(2, 9, 9, false));
-    assertThat(node.take()).isEmpty();
+    assertThat(node.takeEffects()).isEmpty();
 
     for (int i = 0; i < 9; i++) {
       node.tick(OneCore.HEARTBEAT);
@@ -181,10 +181,10 @@ class ElectionTest {
   @Test
   void a_leadership_transfer_bypasses_leader_stickiness() {
     OneCore node = OneCore.of(1, 2, 3);
-    node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll().forget();
+    node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll().clearEffects();
 
     node.receive(3, new Message.RequestVote(2, 0, 0, true)).persistAll();
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .containsExactly(
             "#2 term 2 vote 0",
             "#3 term 2 vote 3",
@@ -199,41 +199,41 @@ class ElectionTest {
 
     node.receive(2, new Message.PreVote(1, 0, 0));
     node.receive(2, new Message.RequestVote(1, 0, 0, false));
-    assertThat(node.take()).containsExactly("FOLLOWER of term 0");
-    node.pass(ELECTION);
+    assertThat(node.takeEffects()).containsExactly("FOLLOWER of term 0");
+    node.advanceClock(ELECTION);
     node.receive(2, new Message.PreVote(1, 0, 0));
-    assertThat(node.take()).containsExactly("to 2: PreVoteReply[term=1, granted=true]");
+    assertThat(node.takeEffects()).containsExactly("to 2: PreVoteReply[term=1, granted=true]");
   }
 
   @Test
   void a_duplicate_vote_request_does_not_clear_the_known_leader() {
     OneCore node = OneCore.of(1, 2, 3);
     node.receive(2, new Message.RequestVote(1, 0, 0, false)).persistAll();
-    node.receive(2, new Message.Heartbeat(1, 1, 0)).forget();
+    node.receive(2, new Message.Heartbeat(1, 1, 0)).clearEffects();
 
     node.receive(2, new Message.RequestVote(1, 0, 0, false));
-    assertThat(node.take()).containsExactly("to 2: VoteReply[term=1, granted=true]");
+    assertThat(node.takeEffects()).containsExactly("to 2: VoteReply[term=1, granted=true]");
     assertThat(node.status().leader()).isEqualTo(2);
   }
 
   @Test
   void a_node_denies_its_vote_in_a_term_that_has_a_leader() {
     OneCore node = OneCore.of(1, 2, 3);
-    node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll().forget();
+    node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll().clearEffects();
 
     node.receive(3, new Message.RequestVote(1, 9, 9, true));
-    assertThat(node.take()).containsExactly("to 3: VoteReply[term=1, granted=false]");
+    assertThat(node.takeEffects()).containsExactly("to 3: VoteReply[term=1, granted=false]");
   }
 
   @Test
   void an_election_is_lost_once_a_majority_refuses() {
     OneCore node = OneCore.of(1, 2, 3).tick(ELECTION);
-    node.receive(2, new Message.PreVoteReply(1, true)).persistAll().forget();
+    node.receive(2, new Message.PreVoteReply(1, true)).persistAll().clearEffects();
 
     node.receive(2, new Message.VoteReply(1, false));
-    assertThat(node.take()).isEmpty();
+    assertThat(node.takeEffects()).isEmpty();
     node.receive(3, new Message.VoteReply(1, false));
-    assertThat(node.take()).containsExactly("FOLLOWER of term 1");
+    assertThat(node.takeEffects()).containsExactly("FOLLOWER of term 1");
   }
 
   @Test
@@ -241,24 +241,24 @@ class ElectionTest {
     OneCore node = OneCore.of(1);
 
     node.tick(ELECTION);
-    assertThat(node.take()).containsExactly("#1 term 1 vote 1", "CANDIDATE of term 1");
+    assertThat(node.takeEffects()).containsExactly("#1 term 1 vote 1", "CANDIDATE of term 1");
     node.persist(1);
-    assertThat(node.take()).containsExactly("#2 append 1/1 new term", "LEADER of term 1");
+    assertThat(node.takeEffects()).containsExactly("#2 append 1/1 new term", "LEADER of term 1");
     node.endTurn();
-    assertThat(node.take()).isEmpty();
+    assertThat(node.takeEffects()).isEmpty();
     node.persist(2);
-    assertThat(node.take()).containsExactly("apply 1");
+    assertThat(node.takeEffects()).containsExactly("apply 1");
   }
 
   @Test
   void a_node_of_lower_priority_waits_one_timeout_longer_from_the_first_heartbeat_on() {
     OneCore node = OneCore.of(1, 2, 3);
-    node.receive(2, new Message.Heartbeat(1, 1, 5)).persistAll().forget();
+    node.receive(2, new Message.Heartbeat(1, 1, 5)).persistAll().clearEffects();
 
     node.tick(ELECTION.multipliedBy(2).minusNanos(1));
-    assertThat(node.take()).isEmpty();
+    assertThat(node.takeEffects()).isEmpty();
     node.tick(Duration.ofNanos(1));
-    assertThat(node.take()).contains("PRE_CANDIDATE of term 1");
+    assertThat(node.takeEffects()).contains("PRE_CANDIDATE of term 1");
   }
 
   @Test
@@ -267,14 +267,14 @@ class ElectionTest {
     leader.receive(2, new Message.HeartbeatAck(1, 1, 0));
     leader.receive(3, new Message.HeartbeatAck(1, 1, 5));
 
-    leader.pass(ELECTION.minusNanos(1)).receive(2, new Message.HeartbeatAck(1, 1, 0)).forget();
+    leader.advanceClock(ELECTION.minusNanos(1)).receive(2, new Message.HeartbeatAck(1, 1, 0)).clearEffects();
     leader.tick(Duration.ZERO);
-    assertThat(leader.take())
+    assertThat(leader.takeEffects())
         .containsExactly(
             "to 2: Heartbeat[term=1, round=2, priority=5]",
             "to 3: Heartbeat[term=1, round=2, priority=5]");
     leader.tick(OneCore.HEARTBEAT);
-    assertThat(leader.take())
+    assertThat(leader.takeEffects())
         .containsExactly(
             "to 2: Heartbeat[term=1, round=3, priority=0]",
             "to 3: Heartbeat[term=1, round=3, priority=0]");
@@ -286,7 +286,7 @@ class ElectionTest {
     leader.receive(2, new Message.HeartbeatAck(1, 1, 2));
 
     leader.tick(OneCore.HEARTBEAT);
-    assertThat(leader.take())
+    assertThat(leader.takeEffects())
         .containsExactly(
             "to 2: Heartbeat[term=1, round=2, priority=2]",
             "to 3: Heartbeat[term=1, round=2, priority=2]");
@@ -296,12 +296,12 @@ class ElectionTest {
   void a_low_priority_delays_only_the_first_campaign() {
     OneCore node = OneCore.of(1, 2, 3);
     node.receive(2, new Message.Heartbeat(1, 1, 5)).persistAll();
-    node.tick(ELECTION.multipliedBy(2)).forget();
+    node.tick(ELECTION.multipliedBy(2)).clearEffects();
 
     node.tick(ELECTION.minusNanos(1));
-    assertThat(node.take()).isEmpty();
+    assertThat(node.takeEffects()).isEmpty();
     node.tick(Duration.ofNanos(1));
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .containsExactly(
             "to 2: PreVote[term=2, lastIndex=0, lastTerm=0]",
             "to 3: PreVote[term=2, lastIndex=0, lastTerm=0]");
@@ -327,7 +327,7 @@ class ElectionTest {
     node.receive(2, new Message.HeartbeatAck(1, 1, 2));
 
     node.tick(OneCore.HEARTBEAT);
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .contains("to 2: Heartbeat[term=1, round=2, priority=2]")
         .doesNotContain("to 2: Heartbeat[term=1, round=2, priority=9]");
   }
@@ -338,11 +338,11 @@ class ElectionTest {
     OneCore nonMember = OneCore.of(2, 3);
 
     for (OneCore node : new OneCore[] {learner, nonMember}) {
-      node.forget();
+      node.clearEffects();
       node.tick(ELECTION).tick(ELECTION).step(new Input.Campaign());
-      node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll().forget();
+      node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll().clearEffects();
       node.receive(2, new Message.TimeoutNow(1));
-      assertThat(node.take()).isEmpty();
+      assertThat(node.takeEffects()).isEmpty();
     }
   }
 
@@ -351,7 +351,7 @@ class ElectionTest {
     OneCore learner = OneCore.of(Membership.of(NodeIds.of(2, 3), NodeIds.of(1)));
 
     learner.receive(2, new Message.RequestVote(1, 0, 0, false)).persistAll();
-    assertThat(learner.take()).contains("to 2: VoteReply[term=1, granted=true]");
+    assertThat(learner.takeEffects()).contains("to 2: VoteReply[term=1, granted=true]");
   }
 
   @Test
@@ -377,9 +377,9 @@ class ElectionTest {
   void a_learner_leads_if_a_candidate_that_lacks_its_entries_needs_its_vote() {
     OneCore learner = OneCore.of(Membership.of(NodeIds.of(2, 3), NodeIds.of(1)));
     learner.receive(3, new Message.Append(4, 0, 0, List.of(OneCore.batch(4, 1, 1)), 0, 0));
-    learner.persistAll().tick(Duration.ofSeconds(5)).forget();
+    learner.persistAll().tick(Duration.ofSeconds(5)).clearEffects();
     learner.receive(2, new Message.PreVote(5, 9, 3)).tick(Duration.ofSeconds(5));
-    assertThat(learner.take()).anyMatch(line -> line.startsWith("to 2: PreVote["));
+    assertThat(learner.takeEffects()).anyMatch(line -> line.startsWith("to 2: PreVote["));
 
     learner.receive(2, new Message.PreVoteReply(5, true));
     learner.receive(3, new Message.PreVoteReply(5, true)).persistAll();
@@ -387,7 +387,7 @@ class ElectionTest {
     assertThat(learner.core.isLeader()).isTrue();
     learner.receive(2, new Message.AppendAck(5, 2, 0, 0)).persistAll();
     learner.receive(3, new Message.AppendAck(5, 2, 0, 0)).endTurn();
-    assertThat(learner.core.isLeader()).as("it leaves once that is committed").isFalse();
+    assertThat(learner.core.isLeader()).as("the learner steps down after the commit").isFalse();
   }
 
   @Test
@@ -404,13 +404,13 @@ class ElectionTest {
 
   @Test
   void a_request_from_a_stale_term_is_rejected_with_the_current_term() {
-    OneCore node = OneCore.withLog(new HardState(3, 0), 3).forget();
+    OneCore node = OneCore.withLog(new HardState(3, 0), 3).clearEffects();
 
     node.receive(2, new Message.Heartbeat(2, 1, 0));
     node.append(2, 2, 0, 0, 0);
     node.receive(2, new Message.RequestVote(2, 9, 9, false));
     node.receive(2, new Message.AppendAck(2, 1, 1, 1));
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .containsExactly(
             "to 2: TermIsOver[term=3]",
             "FOLLOWER of term 3",

@@ -21,7 +21,7 @@ class FullDiskTest {
           .receive(2, new Message.HeartbeatAck(1, round, second))
           .receive(3, new Message.HeartbeatAck(1, round, third));
     }
-    return leader.take().stream().filter(line -> line.contains("TimeoutNow")).toList();
+    return leader.takeEffects().stream().filter(line -> line.contains("TimeoutNow")).toList();
   }
 
   private static OneCore full() {
@@ -45,10 +45,10 @@ class FullDiskTest {
   void a_follower_with_a_full_disk_reports_the_lowest_priority() {
     OneCore node = OneCore.with(Membership.of(1, 2, 3), config -> config.priority(9));
     node.core.room(false);
-    assertThat(node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll().take())
+    assertThat(node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll().takeEffects())
         .contains("to 2: " + new Message.HeartbeatAck(1, 1, FULL));
     node.core.room(true);
-    assertThat(node.receive(2, new Message.Heartbeat(1, 2, 0)).take())
+    assertThat(node.receive(2, new Message.Heartbeat(1, 2, 0)).takeEffects())
         .contains("to 2: " + new Message.HeartbeatAck(1, 2, 9));
   }
 
@@ -56,8 +56,8 @@ class FullDiskTest {
   void commands_are_refused_while_a_majority_is_full() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
     assertThat(transfersSent(leader, FULL, FULL)).isEmpty();
-    assertThat(leader.propose(1).take()).containsExactly("refused NO_ROOM");
+    assertThat(leader.propose(1).takeEffects()).containsExactly("refused NO_ROOM");
     assertThat(transfersSent(leader, FULL, 0)).isEmpty();
-    assertThat(leader.propose(1).take()).containsExactly("#3 append 1/2");
+    assertThat(leader.propose(1).takeEffects()).containsExactly("#3 append 1/2");
   }
 }

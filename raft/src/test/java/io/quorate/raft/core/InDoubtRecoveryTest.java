@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class InDoubtRecoveryTest {
 
   private static OneCore inDoubt() {
-    return OneCore.withLog(config -> config, new HardState(2, 0), 3, true, 1, 2).forget();
+    return OneCore.withLog(config -> config, new HardState(2, 0), 3, true, 1, 2).clearEffects();
   }
 
   private static Message.Append append(long term, long commit, long boot, EntryBatch... batches) {
@@ -29,7 +29,7 @@ class InDoubtRecoveryTest {
 
     node.receive(2, new Message.PreVote(3, 9, 9));
     node.receive(2, new Message.RequestVote(3, 9, 9, true)).persistAll();
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .containsExactly(
             "to 2: PreVoteReply[term=2, granted=false]",
             "FOLLOWER of term 2",
@@ -37,9 +37,9 @@ class InDoubtRecoveryTest {
             "FOLLOWER of term 3",
             "to 2: VoteReply[term=3, granted=false]");
     node.tick(Duration.ofSeconds(5)).step(new Input.Campaign());
-    node.receive(2, new Message.Heartbeat(3, 1, 0)).forget();
+    node.receive(2, new Message.Heartbeat(3, 1, 0)).clearEffects();
     node.receive(2, new Message.TimeoutNow(3));
-    assertThat(node.take()).isEmpty();
+    assertThat(node.takeEffects()).isEmpty();
   }
 
   @Test
@@ -47,23 +47,23 @@ class InDoubtRecoveryTest {
     OneCore node = inDoubt();
 
     node.receive(2, append(3, 3, 3, OneCore.batch(3, 3, 1)));
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .containsExactly("#1 term 3 vote 0", "#2 append 3/3", "apply 2", "FOLLOWER of 2 in term 3");
     node.persist(1);
-    assertThat(node.take()).isEmpty();
+    assertThat(node.takeEffects()).isEmpty();
     node.persist(2);
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .containsExactly(
             "to 2: AppendAck[term=3, matchIndex=3, commitIndex=0, boot=3]",
             "doubt over",
             "apply 3");
     assertThat(node.status().inDoubt()).isFalse();
     node.persistAll();
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .as("the leader may rely on its vote, since it is not in doubt after a restart")
         .containsExactly("to 2: AppendAck[term=3, matchIndex=3, commitIndex=3, boot=3]");
     node.tick(Duration.ofSeconds(2));
-    assertThat(node.take()).contains("PRE_CANDIDATE of term 3");
+    assertThat(node.takeEffects()).contains("PRE_CANDIDATE of term 3");
   }
 
   @Test
@@ -72,9 +72,9 @@ class InDoubtRecoveryTest {
 
     node.receive(2, append(3, 3, 0, OneCore.batch(3, 3, 1))).persistAll();
     node.receive(2, append(3, 3, 2)).persistAll();
-    assertThat(node.take()).doesNotContain("doubt over");
+    assertThat(node.takeEffects()).doesNotContain("doubt over");
     node.receive(2, new Message.Append(3, 3, 3, List.of(), 3, 3));
-    assertThat(node.take()).contains("doubt over");
+    assertThat(node.takeEffects()).contains("doubt over");
   }
 
   @Test
@@ -82,7 +82,7 @@ class InDoubtRecoveryTest {
     OneCore node = inDoubt();
 
     node.receive(2, append(3, 2, 3)).persistAll();
-    assertThat(node.take()).doesNotContain("doubt over");
+    assertThat(node.takeEffects()).doesNotContain("doubt over");
     assertThat(node.status().inDoubt()).isTrue();
   }
 
@@ -91,10 +91,10 @@ class InDoubtRecoveryTest {
     OneCore node = inDoubt();
 
     node.receive(2, append(3, 4, 3, OneCore.batch(3, 3, 1))).persistAll();
-    assertThat(node.take()).doesNotContain("doubt over");
+    assertThat(node.takeEffects()).doesNotContain("doubt over");
     node.receive(2, new Message.Append(3, 3, 3, List.of(OneCore.batch(3, 4, 1)), 4, 3))
         .persistAll();
-    assertThat(node.take()).contains("doubt over");
+    assertThat(node.takeEffects()).contains("doubt over");
   }
 
   @Test
@@ -104,16 +104,16 @@ class InDoubtRecoveryTest {
     node.receive(
             2, new Message.InstallSnapshot(3, new SnapshotMark(9, 2, Membership.of(1, 2, 3)), 3))
         .persistAll();
-    assertThat(node.take()).doesNotContain("doubt over");
+    assertThat(node.takeEffects()).doesNotContain("doubt over");
     node.receive(2, new Message.Append(3, 9, 2, List.of(OneCore.batch(3, 10, 1)), 10, 3))
         .persistAll();
-    assertThat(node.take()).contains("doubt over");
+    assertThat(node.takeEffects()).contains("doubt over");
   }
 
   @Test
   void a_leader_ignores_acknowledgements_from_before_a_restart() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
-    leader.propose(1).endTurn().persistAll().forget();
+    leader.propose(1).endTurn().persistAll().clearEffects();
 
     leader.receive(2, new Message.AppendReject(1, 2, 0, 0, 2));
     assertThat(leader.follower(2).match()).isZero();
@@ -157,7 +157,7 @@ class InDoubtRecoveryTest {
     OneCore node = inDoubt();
 
     node.receive(2, new Message.Heartbeat(2, 1, 0));
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .containsExactly(
             "to 2: HeartbeatAck[term=2, round=1, priority=0]",
             "to 2: AppendReject[term=2, previousIndex=0, hintIndex=2, hintTerm=2, boot=3]",
@@ -167,22 +167,22 @@ class InDoubtRecoveryTest {
   @Test
   void a_leader_probes_the_log_of_a_restarted_follower() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
-    leader.propose(1).endTurn().persistAll().ack(2, 2).forget();
+    leader.propose(1).endTurn().persistAll().ack(2, 2).clearEffects();
 
     leader.receive(2, new Message.AppendReject(1, 0, 1, 1, 2)).endTurn();
-    assertThat(leader.take()).contains("to 2: nothing behind 1/2, term 1, commit 2, boot 2");
+    assertThat(leader.takeEffects()).contains("to 2: nothing behind 1/2, term 1, commit 2, boot 2");
     leader.receive(2, new Message.AppendReject(1, 2, 1, 1, 2)).endTurn();
-    assertThat(leader.take())
+    assertThat(leader.takeEffects())
         .containsExactly("to 2: entries 2..2 behind 1/1, term 1, commit 2, boot 2");
   }
 
   @Test
   void a_leader_confirms_the_boot_number_of_an_up_to_date_follower() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
-    leader.receive(2, new Message.AppendAck(1, 1, 1, 2)).endTurn().forget();
+    leader.receive(2, new Message.AppendAck(1, 1, 1, 2)).endTurn().clearEffects();
 
     leader.receive(2, new Message.AppendReject(1, 0, 1, 1, 2)).endTurn();
-    assertThat(leader.take()).containsExactly("to 2: nothing behind 1/1, term 1, commit 1, boot 2");
+    assertThat(leader.takeEffects()).containsExactly("to 2: nothing behind 1/1, term 1, commit 1, boot 2");
   }
 
   @Test

@@ -44,11 +44,11 @@ class IncarnationHandshakeTest {
                 false,
                 Starts.NONE.started(7).of(1).alone(true)));
     node.tick(OneCore.ELECTION).persistAll();
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .anyMatch(line -> line.contains("voters=(1) learners=(4 5) promoting=(4 5)"))
         .noneMatch(line -> line.endsWith("starts"));
     node.persistAll();
-    assertThat(node.take()).anyMatch(line -> line.endsWith("starts"));
+    assertThat(node.takeEffects()).anyMatch(line -> line.endsWith("starts"));
   }
 
   private static long changes(CoreCluster group) {
@@ -208,16 +208,16 @@ class IncarnationHandshakeTest {
   void the_handshake_is_retried_until_an_older_peer_is_upgraded() {
     OneCore one = withStartHistory();
     StartMessage.Started started = new StartMessage.Started(0, 7, 0, 0, false, 0);
-    assertThat(one.take()).contains("to 2: " + started, "to 3: " + started);
+    assertThat(one.takeEffects()).contains("to 2: " + started, "to 3: " + started);
 
     one.receive(2, reply(StartMessage.StartKnown.NOT_STORED)).receive(3, reply(0));
-    one.forget().tick(OneCore.ELECTION.dividedBy(2));
-    assertThat(one.take()).doesNotContain("to 2: " + started);
+    one.clearEffects().tick(OneCore.ELECTION.dividedBy(2));
+    assertThat(one.takeEffects()).doesNotContain("to 2: " + started);
     one.tick(OneCore.ELECTION.dividedBy(2));
-    assertThat(one.take()).contains("to 2: " + started).doesNotContain("to 3: " + started);
+    assertThat(one.takeEffects()).contains("to 2: " + started).doesNotContain("to 3: " + started);
 
-    one.receive(2, reply(0)).forget().tick(OneCore.ELECTION);
-    assertThat(one.take()).noneMatch(line -> line.startsWith("to 2: Started"));
+    one.receive(2, reply(0)).clearEffects().tick(OneCore.ELECTION);
+    assertThat(one.takeEffects()).noneMatch(line -> line.startsWith("to 2: Started"));
   }
 
   @Test
@@ -226,10 +226,10 @@ class IncarnationHandshakeTest {
     one.endTurn();
     Message ack = new Message.AppendAck(one.term(), 1, 0, 101);
     one.receive(2, ack);
-    assertThat(one.follower(2).match()).as("perhaps from before the start").isZero();
+    assertThat(one.follower(2).match()).as("the ack may predate the restart").isZero();
 
-    one.forget().tick(OneCore.HEARTBEAT);
-    assertThat(one.take()).anyMatch(line -> line.startsWith("to 2: Started"));
+    one.clearEffects().tick(OneCore.HEARTBEAT);
+    assertThat(one.takeEffects()).anyMatch(line -> line.startsWith("to 2: Started"));
     one.receive(2, reply(StartMessage.StartKnown.NOT_STORED)).receive(2, ack);
     assertThat(one.follower(2).match()).isEqualTo(1);
   }

@@ -27,32 +27,32 @@ class LeadershipTransferTest {
     OneCore leader = OneCore.of(1, 2, 3).ready();
 
     leader.transfer(3);
-    assertThat(leader.take()).containsExactly("to 3: TimeoutNow[term=1]");
+    assertThat(leader.takeEffects()).containsExactly("to 3: TimeoutNow[term=1]");
     leader.transfer(3);
-    assertThat(leader.take()).isEmpty();
+    assertThat(leader.takeEffects()).isEmpty();
     leader.propose(1);
     leader.change();
-    assertThat(leader.take()).containsExactly("refused TRANSFERRING", "refused TRANSFERRING");
+    assertThat(leader.takeEffects()).containsExactly("refused TRANSFERRING", "refused TRANSFERRING");
   }
 
   @Test
   void a_voter_that_is_behind_is_brought_up_to_date_first() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
-    leader.propose(1).endTurn().persistAll().forget();
+    leader.propose(1).endTurn().persistAll().clearEffects();
 
     leader.transfer(3).ack(2, 2);
-    assertThat(leader.take()).containsExactly("apply 2");
+    assertThat(leader.takeEffects()).containsExactly("apply 2");
     leader.ack(3, 2);
-    assertThat(leader.take()).containsExactly("to 3: TimeoutNow[term=1]");
+    assertThat(leader.takeEffects()).containsExactly("to 3: TimeoutNow[term=1]");
   }
 
   @Test
   void the_voter_with_the_longest_log_is_chosen_if_none_is_named() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
-    leader.propose(1).endTurn().persistAll().ack(3, 2).forget();
+    leader.propose(1).endTurn().persistAll().ack(3, 2).clearEffects();
 
     leader.transfer(0);
-    assertThat(leader.take()).containsExactly("to 3: TimeoutNow[term=1]");
+    assertThat(leader.takeEffects()).containsExactly("to 3: TimeoutNow[term=1]");
   }
 
   @Test
@@ -60,11 +60,11 @@ class LeadershipTransferTest {
     OneCore leader = OneCore.of(Membership.of(NodeIds.of(1, 2, 3), NodeIds.of(4))).ready();
 
     leader.transfer(4).transfer(1).transfer(9);
-    assertThat(leader.take())
+    assertThat(leader.takeEffects())
         .containsExactly(
             "refused BAD_TRANSFEREE", "refused BAD_TRANSFEREE", "refused BAD_TRANSFEREE");
-    OneCore follower = OneCore.of(1, 2, 3).forget().transfer(2);
-    assertThat(follower.take()).containsExactly("refused NOT_LEADER", "FOLLOWER of term 0");
+    OneCore follower = OneCore.of(1, 2, 3).clearEffects().transfer(2);
+    assertThat(follower.takeEffects()).containsExactly("refused NOT_LEADER", "FOLLOWER of term 0");
   }
 
   @Test
@@ -72,24 +72,24 @@ class LeadershipTransferTest {
     OneCore leader = OneCore.of(1, 2, 3).ready();
     leader.propose(1).endTurn().persistAll().ack(2, 2).transfer(3);
 
-    runHeartbeats(leader, Duration.ofMillis(900)).forget();
+    runHeartbeats(leader, Duration.ofMillis(900)).clearEffects();
     leader.tick(OneCore.HEARTBEAT);
-    assertThat(leader.take()).contains("refused TRANSFER_TIMED_OUT");
+    assertThat(leader.takeEffects()).contains("refused TRANSFER_TIMED_OUT");
     leader.propose(1);
-    assertThat(leader.take()).containsExactly("#4 append 1/3");
+    assertThat(leader.takeEffects()).containsExactly("#4 append 1/3");
     leader.ack(3, 2);
-    assertThat(leader.take()).doesNotContain("to 3: TimeoutNow[term=1]");
+    assertThat(leader.takeEffects()).doesNotContain("to 3: TimeoutNow[term=1]");
   }
 
   @Test
   void timeout_now_from_the_leader_starts_an_election_without_a_pre_vote() {
     OneCore node = OneCore.of(1, 2, 3);
-    node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll().forget();
+    node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll().clearEffects();
 
     node.receive(3, new Message.TimeoutNow(1));
-    assertThat(node.take()).isEmpty();
+    assertThat(node.takeEffects()).isEmpty();
     node.receive(2, new Message.TimeoutNow(1)).persistAll();
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .containsExactly(
             "#2 term 2 vote 1",
             "CANDIDATE of term 2",
@@ -112,18 +112,18 @@ class LeadershipTransferTest {
   @Test
   void a_disk_that_hangs_makes_a_leader_hand_over_and_then_step_down() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
-    leader.propose(1).endTurn().ack(3, 2).forget();
+    leader.propose(1).endTurn().ack(3, 2).clearEffects();
 
     runHeartbeats(leader, Duration.ofSeconds(2));
-    assertThat(leader.take()).doesNotContain("to 3: TimeoutNow[term=1]");
+    assertThat(leader.takeEffects()).doesNotContain("to 3: TimeoutNow[term=1]");
     runHeartbeats(leader, Duration.ofMillis(100));
-    assertThat(leader.take()).contains("to 3: TimeoutNow[term=1]");
+    assertThat(leader.takeEffects()).contains("to 3: TimeoutNow[term=1]");
     runHeartbeats(leader, Duration.ofMillis(1_900));
     assertThat(leader.core.isLeader()).isTrue();
     runHeartbeats(leader, Duration.ofMillis(100));
     assertThat(leader.core.isLeader()).isFalse();
-    leader.forget().step(new Input.Campaign()).tick(Duration.ofSeconds(3));
-    assertThat(leader.take()).isEmpty();
+    leader.clearEffects().step(new Input.Campaign()).tick(Duration.ofSeconds(3));
+    assertThat(leader.takeEffects()).isEmpty();
   }
 
   @Test
@@ -162,15 +162,15 @@ class LeadershipTransferTest {
   @Test
   void a_voter_of_higher_priority_takes_over_once_it_has_caught_up() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
-    leader.propose(1).endTurn().persistAll().ack(3, 2).forget();
+    leader.propose(1).endTurn().persistAll().ack(3, 2).clearEffects();
 
     for (int i = 0; i < 9; i++) {
       leader.tick(OneCore.HEARTBEAT);
       leader.receive(2, new Message.HeartbeatAck(1, 2 + i, 0));
       leader.receive(3, new Message.HeartbeatAck(1, 2 + i, 5));
     }
-    assertThat(leader.take()).doesNotContain("to 3: TimeoutNow[term=1]");
+    assertThat(leader.takeEffects()).doesNotContain("to 3: TimeoutNow[term=1]");
     leader.tick(OneCore.HEARTBEAT);
-    assertThat(leader.take()).contains("to 3: TimeoutNow[term=1]");
+    assertThat(leader.takeEffects()).contains("to 3: TimeoutNow[term=1]");
   }
 }

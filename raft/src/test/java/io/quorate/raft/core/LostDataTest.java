@@ -51,11 +51,11 @@ class LostDataTest {
   @Test
   void a_node_sends_no_raft_message_until_the_peer_confirms_its_boot() {
     OneCore one = core(Starts.NONE.started(7)).receive(2, new Message.Heartbeat(0, 1, 0));
-    assertThat(one.take())
+    assertThat(one.takeEffects())
         .filteredOn(line -> line.startsWith("to 2: "))
         .allMatch(line -> line.startsWith("to 2: Started"));
     one.receive(2, new StartMessage.StartKnown(0, 7, 0, false));
-    assertThat(one.take()).anyMatch(line -> line.startsWith("to 2: AppendReject"));
+    assertThat(one.takeEffects()).anyMatch(line -> line.startsWith("to 2: AppendReject"));
   }
 
   @Test
@@ -63,9 +63,9 @@ class LostDataTest {
     OneCore one = core(Starts.NONE.started(7).with(2, new Starts.Known(100, 0))).persistAll();
     one.receive(2, new StartMessage.Started(0, 200, 100, 0, false, 0));
     one.receive(2, new StartMessage.Started(0, 100, 0, 0, false, 0));
-    assertThat(one.take()).noneMatch(line -> line.startsWith("to 2: StartKnown"));
+    assertThat(one.takeEffects()).noneMatch(line -> line.startsWith("to 2: StartKnown"));
     one.persistAll();
-    assertThat(one.take()).contains("to 2: " + new StartMessage.StartKnown(0, 200, 0, false));
+    assertThat(one.takeEffects()).contains("to 2: " + new StartMessage.StartKnown(0, 200, 0, false));
   }
 
   /**
@@ -74,12 +74,12 @@ class LostDataTest {
    */
   @Test
   void a_node_whose_log_ends_before_its_non_voter_index_does_not_vote() {
-    OneCore one = core(Starts.NONE.started(7).since(50, 1, 7)).pass(OneCore.ELECTION);
-    one.receive(2, new StartMessage.StartKnown(0, 7, 0, false)).forget();
+    OneCore one = core(Starts.NONE.started(7).since(50, 1, 7)).advanceClock(OneCore.ELECTION);
+    one.receive(2, new StartMessage.StartKnown(0, 7, 0, false)).clearEffects();
     one.receive(2, new Message.PreVote(1, 40, 0));
-    assertThat(one.take()).contains("to 2: " + new Message.PreVoteReply(0, false));
+    assertThat(one.takeEffects()).contains("to 2: " + new Message.PreVoteReply(0, false));
     one.receive(2, new Message.RequestVote(1, 40, 0, false)).persistAll();
-    assertThat(one.take()).contains("to 2: " + new Message.VoteReply(1, false));
+    assertThat(one.takeEffects()).contains("to 2: " + new Message.VoteReply(1, false));
   }
 
   @Test
@@ -159,11 +159,11 @@ class LostDataTest {
   void one_of_two_voters_wins_alone_only_with_a_current_data_loss_report() {
     OneCore one = core(Starts.NONE.started(7), 1, 2);
     one.receive(2, lost(0, 0)).tick(OneCore.ELECTION).persistAll();
-    assertThat(one.status().role()).as("said before the election").isEqualTo(Role.PRE_CANDIDATE);
+    assertThat(one.status().role()).as("the report predates the election").isEqualTo(Role.PRE_CANDIDATE);
     one.receive(2, lost(0, 0)).persistAll();
     assertThat(one.status().role()).isEqualTo(Role.CANDIDATE);
     one.receive(2, lost(0, 0));
-    assertThat(one.status().role()).as("said in an earlier term").isEqualTo(Role.CANDIDATE);
+    assertThat(one.status().role()).as("the report is from an earlier term").isEqualTo(Role.CANDIDATE);
     one.receive(2, lost(1, 0));
     assertThat(one.core.isLeader()).isTrue();
   }
@@ -180,7 +180,7 @@ class LostDataTest {
   void a_leader_adopts_the_term_of_a_member_that_has_lost_data() {
     OneCore one = core(Starts.NONE.started(7)).elected();
     one.receive(4, lost(9, 0));
-    assertThat(one.core.isLeader()).as("after one that is no member").isTrue();
+    assertThat(one.core.isLeader()).as("a non-member's report is ignored").isTrue();
     one.receive(2, lost(9, 0));
     assertThat(one.status().role()).isEqualTo(Role.FOLLOWER);
     assertThat(one.term()).isEqualTo(9);
@@ -193,9 +193,9 @@ class LostDataTest {
   @Test
   void a_voter_does_not_mistake_a_stale_handshake_reply_for_a_demotion() {
     OneCore one = core(Starts.NONE.started(7));
-    one.receive(2, new StartMessage.StartKnown(0, 7, 50, false)).forget();
+    one.receive(2, new StartMessage.StartKnown(0, 7, 50, false)).clearEffects();
     one.receive(2, new Message.PreVote(1, 40, 0));
-    assertThat(one.take()).contains("to 2: " + new Message.PreVoteReply(1, true));
+    assertThat(one.takeEffects()).contains("to 2: " + new Message.PreVoteReply(1, true));
   }
 
   /**
@@ -205,12 +205,12 @@ class LostDataTest {
   @Test
   void a_new_node_requests_its_non_voter_index_from_the_leader() {
     OneCore one = core(Starts.NONE.started(7), Membership.of(2, 3));
-    one.receive(2, new StartMessage.StartKnown(0, 7, 0, false)).forget();
+    one.receive(2, new StartMessage.StartKnown(0, 7, 0, false)).clearEffects();
     one.receive(2, new Message.Heartbeat(0, 1, 0));
-    assertThat(one.take()).anyMatch(line -> line.startsWith("to 2: Started"));
-    one.receive(2, new StartMessage.StartKnown(0, 7, 50, true)).forget();
+    assertThat(one.takeEffects()).anyMatch(line -> line.startsWith("to 2: Started"));
+    one.receive(2, new StartMessage.StartKnown(0, 7, 50, true)).clearEffects();
     one.receive(2, new Message.Heartbeat(0, 2, 0));
-    assertThat(one.take()).noneMatch(line -> line.startsWith("to 2: Started"));
+    assertThat(one.takeEffects()).noneMatch(line -> line.startsWith("to 2: Started"));
   }
 
   /**
@@ -228,12 +228,12 @@ class LostDataTest {
             : new Message.Append(
                 9, 0, 0, List.of(new EntryBatch(5, 1, new Payload.Configuration(old))), 1, 7);
     one.receive(2, entries).persistAll();
-    assertThat(one.status().lastIndex()).as("the leader has not answered").isZero();
+    assertThat(one.status().lastIndex()).as("before the leader's handshake reply").isZero();
     one.receive(2, new StartMessage.StartKnown(9, 7, 0, true)).receive(2, entries).persistAll();
-    assertThat(one.status().lastIndex()).as("since when it does not know yet").isZero();
+    assertThat(one.status().lastIndex()).as("the non-voter index is still unknown").isZero();
 
-    one.forget().receive(2, new Message.Heartbeat(9, 2, 0));
-    assertThat(one.take()).anyMatch(line -> line.startsWith("to 2: Started"));
+    one.clearEffects().receive(2, new Message.Heartbeat(9, 2, 0));
+    assertThat(one.takeEffects()).anyMatch(line -> line.startsWith("to 2: Started"));
     one.receive(2, new StartMessage.StartKnown(9, 7, 50, true)).persistAll();
     one.receive(2, entries).persistAll();
     assertThat(one.status().membership()).isEqualTo(old);
@@ -246,7 +246,7 @@ class LostDataTest {
   void a_leader_reports_non_voter_status_before_its_first_commit() {
     OneCore one = core(Starts.NONE.started(7), 1, 3).elected();
     one.receive(2, new StartMessage.Started(0, 40, 0, 0, false, 0)).persistAll();
-    assertThat(one.take())
+    assertThat(one.takeEffects())
         .contains("to 2: " + new StartMessage.StartKnown(one.term(), 40, 0, true));
   }
 
@@ -265,12 +265,12 @@ class LostDataTest {
             .persistAll();
     long committed = one.status().commitIndex();
     StartMessage started = new StartMessage.Started(one.term(), 40, 0, 0, false, 0);
-    one.forget().receive(2, started).persistAll();
-    assertThat(one.take())
+    one.clearEffects().receive(2, started).persistAll();
+    assertThat(one.takeEffects())
         .contains("to 2: " + new StartMessage.StartKnown(one.term(), 40, 0, true));
 
     one.receive(2, started).persistAll();
-    assertThat(one.take())
+    assertThat(one.takeEffects())
         .contains("to 2: " + new StartMessage.StartKnown(one.term(), 40, committed + 1, true));
   }
 

@@ -88,11 +88,13 @@ final class OneCore {
       receive(voter, new Message.VoteReply(term, true));
     }
     persistAll();
-    forget();
+    clearEffects();
     return this;
   }
 
-  /** As {@link #elected}, with all followers brought up to its first entry, which is committed. */
+  /**
+   * Like {@link #elected}, but all followers have acknowledged the no-op entry, so it is committed.
+   */
   OneCore ready() {
     elected();
     endTurn();
@@ -103,7 +105,7 @@ final class OneCore {
     for (long other : core.status().membership().members().without(1).toArray()) {
       ack(other, core.status().lastIndex());
     }
-    forget();
+    clearEffects();
     return this;
   }
 
@@ -150,6 +152,9 @@ final class OneCore {
     return step(new Input.Transfer(to));
   }
 
+  /**
+   * Ends one iteration of the event loop, which makes the core send the work that it has batched.
+   */
   OneCore endTurn() {
     return step(new Input.EndOfTurn());
   }
@@ -161,7 +166,7 @@ final class OneCore {
   }
 
   /** Advances the clock without a tick. */
-  OneCore pass(Duration passed) {
+  OneCore advanceClock(Duration passed) {
     now += passed.toNanos();
     return this;
   }
@@ -175,13 +180,13 @@ final class OneCore {
   }
 
   /** Returns and clears the recorded effects, in the notation of {@link RecordingEffects}. */
-  List<String> take() {
-    return effects.take();
+  List<String> takeEffects() {
+    return effects.takeEffects();
   }
 
   /** Discards the recorded effects. */
-  OneCore forget() {
-    effects.take();
+  OneCore clearEffects() {
+    effects.takeEffects();
     return this;
   }
 

@@ -28,7 +28,7 @@ class RaftPaperTest {
         node.receive(voter, new Message.PreVoteReply(1, true));
       }
     }
-    return node.persistAll().forget();
+    return node.persistAll().clearEffects();
   }
 
   @Test
@@ -43,13 +43,13 @@ class RaftPaperTest {
 
   @Test
   void section_5_1_messages_from_a_stale_term_change_nothing() {
-    OneCore node = OneCore.withLog(new HardState(4, 0), 4).forget();
+    OneCore node = OneCore.withLog(new HardState(4, 0), 4).clearEffects();
 
     node.append(2, 3, 0, 0, 1, OneCore.batch(3, 1, 1)).receive(3, new Message.VoteReply(3, true));
     assertThat(node.status().hardState()).isEqualTo(new HardState(4, 0));
     assertThat(node.status().lastIndex()).isEqualTo(1);
     assertThat(node.status().commitIndex()).isZero();
-    assertThat(node.take()).noneMatch(line -> line.contains("append"));
+    assertThat(node.takeEffects()).noneMatch(line -> line.contains("append"));
   }
 
   @Test
@@ -63,9 +63,9 @@ class RaftPaperTest {
     OneCore leader = OneCore.of(1, 2, 3).ready();
 
     leader.tick(OneCore.HEARTBEAT.minusNanos(1));
-    assertThat(leader.take()).isEmpty();
+    assertThat(leader.takeEffects()).isEmpty();
     leader.tick(Duration.ofNanos(1));
-    assertThat(leader.take())
+    assertThat(leader.takeEffects())
         .containsExactly(
             "to 2: Heartbeat[term=1, round=2, priority=0]",
             "to 3: Heartbeat[term=1, round=2, priority=0]");
@@ -75,10 +75,10 @@ class RaftPaperTest {
   void section_5_2_a_follower_or_candidate_that_waits_too_long_begins_an_election() {
     OneCore follower = OneCore.of(1, 2, 3);
     follower.tick(ELECTION);
-    assertThat(follower.take()).contains("to 2: PreVote[term=1, lastIndex=0, lastTerm=0]");
+    assertThat(follower.takeEffects()).contains("to 2: PreVote[term=1, lastIndex=0, lastTerm=0]");
     OneCore candidate = candidate(1, 2, 3);
     candidate.tick(ELECTION);
-    assertThat(candidate.take()).contains("to 3: PreVote[term=2, lastIndex=0, lastTerm=0]");
+    assertThat(candidate.takeEffects()).contains("to 3: PreVote[term=2, lastIndex=0, lastTerm=0]");
   }
 
   @Test
@@ -117,7 +117,7 @@ class RaftPaperTest {
 
     node.receive(3, new Message.RequestVote(1, 9, 9, false));
     node.receive(2, new Message.RequestVote(1, 0, 0, false));
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .containsSubsequence(
             "to 3: VoteReply[term=1, granted=false]", "to 2: VoteReply[term=1, granted=true]");
   }
@@ -150,7 +150,7 @@ class RaftPaperTest {
     OneCore leader = OneCore.of(1, 2, 3).ready();
 
     leader.propose(1).endTurn();
-    assertThat(leader.take())
+    assertThat(leader.takeEffects())
         .containsExactly(
             "#3 append 1/2",
             "to 2: entries 2..2 behind 1/1, term 1, commit 1, boot 1",
@@ -183,7 +183,7 @@ class RaftPaperTest {
       OneCore leader = OneCore.withLog(new HardState(2, 0), terms).elected().endTurn();
 
       leader.ack(2, terms.length + 1L);
-      assertThat(leader.take()).contains("apply " + (terms.length + 1));
+      assertThat(leader.takeEffects()).contains("apply " + (terms.length + 1));
     }
   }
 
@@ -192,9 +192,9 @@ class RaftPaperTest {
     OneCore node = OneCore.of(1, 2, 3);
 
     node.append(2, 1, 0, 0, 1, OneCore.batch(1, 1, 1), OneCore.batch(1, 2, 1)).persistAll();
-    assertThat(node.take()).contains("apply 1").doesNotContain("apply 2");
+    assertThat(node.takeEffects()).contains("apply 1").doesNotContain("apply 2");
     node.append(2, 1, 2, 1, 2);
-    assertThat(node.take()).contains("apply 2");
+    assertThat(node.takeEffects()).contains("apply 2");
   }
 
   @Test
@@ -208,9 +208,9 @@ class RaftPaperTest {
             new Check(2, 1, false),
             new Check(1, 2, false),
             new Check(3, 3, false))) {
-      OneCore node = OneCore.withLog(new HardState(2, 0), 1, 2).forget();
+      OneCore node = OneCore.withLog(new HardState(2, 0), 1, 2).clearEffects();
       node.append(2, 3, each.index, each.term, 0).persistAll();
-      assertThat(node.take().stream().anyMatch(line -> line.contains("AppendAck")))
+      assertThat(node.takeEffects().stream().anyMatch(line -> line.contains("AppendAck")))
           .as(each.toString())
           .isEqualTo(each.taken);
     }
@@ -263,14 +263,14 @@ class RaftPaperTest {
         for (long at = next; at <= 11; at++) {
           batches.add(OneCore.batch(leader.core.termAt(at), at, 1));
         }
-        follower.forget();
+        follower.clearEffects();
         follower
             .receive(
                 2,
                 new Message.Append(
                     8, next - 1, next == 1 ? 0 : leader.core.termAt(next - 1), batches, 0, 0))
             .persistAll();
-        for (String line : follower.take()) {
+        for (String line : follower.takeEffects()) {
           if (line.contains("AppendReject")) {
             long hint = Long.parseLong(line.replaceAll(".*hintIndex=(\\d+).*", "$1"));
             long term = Long.parseLong(line.replaceAll(".*hintTerm=(\\d+).*", "$1"));
@@ -302,7 +302,7 @@ class RaftPaperTest {
       OneCore node = OneCore.withLog(new HardState(2, 0), each.own);
       node.receive(2, new Message.RequestVote(3, each.lastIndex, each.lastTerm, false))
           .persistAll();
-      assertThat(node.take())
+      assertThat(node.takeEffects())
           .as(each.toString())
           .contains("to 2: VoteReply[term=3, granted=%s]".formatted(each.granted));
     }
@@ -322,6 +322,6 @@ class RaftPaperTest {
     OneCore node = candidate(1, 2, 3);
 
     node.receive(2, new Message.VoteReply(1, true));
-    assertThat(node.take()).contains("#2 append 1/1 new term");
+    assertThat(node.takeEffects()).contains("#2 append 1/1 new term");
   }
 }

@@ -8,11 +8,17 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests linearizable reads with ReadIndex and with leases (thesis §6.4). */
+/**
+ * Tests linearizable reads with ReadIndex and with leases (thesis §6.4).
+ * 
+ * <p>A turn is one iteration of the event loop, whose reads are batched. A round is a numbered heartbeat broadcast, which confirms leadership once a quorum has acknowledged it.
+ * 
+ * <p>In the expected effects, {@code read 7 at 1} means that the read with ID 7 may be served once index 1 is applied. {@code to 2: nothing behind 1/2} is an empty append to node 2, whose previous entry has term 1 and index 2.
+ */
 class ReadTest {
   private static final Duration MS = Duration.ofMillis(1);
 
-  private static OneCore leasing() {
+  private static OneCore withLeases() {
     return OneCore.with(Membership.of(1, 2, 3), config -> config.leases(CoreConfig.Leases.ON));
   }
 
@@ -21,110 +27,110 @@ class ReadTest {
   }
 
   @Test
-  void all_reads_of_a_turn_share_a_round_sent_after_them() {
+  void batched_reads_share_one_heartbeat_round_sent_after_they_arrive() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
 
     leader.read(7).read(8).endTurn();
-    assertThat(leader.take())
+    assertThat(leader.takeEffects())
         .containsExactly(
             "to 2: Heartbeat[term=1, round=2, priority=0]",
             "to 3: Heartbeat[term=1, round=2, priority=0]");
-    leader.read(9).endTurn().forget();
+    leader.read(9).endTurn().clearEffects();
     ackHeartbeat(leader, 2, 2);
-    assertThat(leader.take()).containsExactly("read 7 at 1", "read 8 at 1");
+    assertThat(leader.takeEffects()).containsExactly("read 7 at 1", "read 8 at 1");
     ackHeartbeat(leader, 3, 3);
-    assertThat(leader.take()).containsExactly("read 9 at 1");
+    assertThat(leader.takeEffects()).containsExactly("read 9 at 1");
   }
 
   @Test
   void a_response_to_an_earlier_heartbeat_does_not_confirm_a_read() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
-    leader.read(7).endTurn().forget();
+    leader.read(7).endTurn().clearEffects();
 
     ackHeartbeat(leader, 2, 1);
     ackHeartbeat(leader, 3, 1);
     leader.ack(2, 1).ack(3, 1).endTurn();
-    assertThat(leader.take()).isEmpty();
+    assertThat(leader.takeEffects()).isEmpty();
   }
 
   @Test
   void duplicate_responses_from_one_follower_do_not_form_a_quorum() {
     OneCore leader = OneCore.of(1, 2, 3, 4, 5).ready();
-    leader.read(7).endTurn().forget();
+    leader.read(7).endTurn().clearEffects();
 
     ackHeartbeat(leader, 2, 2);
     ackHeartbeat(leader, 2, 2);
-    assertThat(leader.take()).isEmpty();
+    assertThat(leader.takeEffects()).isEmpty();
     ackHeartbeat(leader, 3, 2);
-    assertThat(leader.take()).containsExactly("read 7 at 1");
+    assertThat(leader.takeEffects()).containsExactly("read 7 at 1");
   }
 
   @Test
   void a_read_sees_what_was_committed_when_its_round_began() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
-    leader.propose(1).persistAll().endTurn().ack(2, 2).forget();
+    leader.propose(1).persistAll().endTurn().ack(2, 2).clearEffects();
 
     leader.read(7).endTurn();
-    leader.propose(1).persistAll().endTurn().ack(2, 3).forget();
+    leader.propose(1).persistAll().endTurn().ack(2, 3).clearEffects();
     ackHeartbeat(leader, 3, 2);
-    assertThat(leader.take()).containsExactly("read 7 at 2");
+    assertThat(leader.takeEffects()).containsExactly("read 7 at 2");
   }
 
   @Test
   void reads_wait_until_an_entry_of_the_current_term_is_committed() {
     OneCore leader = OneCore.of(1, 2, 3).elected().endTurn();
 
-    leader.read(7).endTurn().forget();
+    leader.read(7).endTurn().clearEffects();
     ackHeartbeat(leader, 2, 1);
     ackHeartbeat(leader, 3, 1);
-    assertThat(leader.take()).isEmpty();
-    leader.ack(2, 1).forget().endTurn();
-    assertThat(leader.take()).contains("to 2: Heartbeat[term=1, round=2, priority=0]");
+    assertThat(leader.takeEffects()).isEmpty();
+    leader.ack(2, 1).clearEffects().endTurn();
+    assertThat(leader.takeEffects()).contains("to 2: Heartbeat[term=1, round=2, priority=0]");
     ackHeartbeat(leader, 2, 2);
-    assertThat(leader.take()).containsExactly("read 7 at 1");
+    assertThat(leader.takeEffects()).containsExactly("read 7 at 1");
   }
 
   @Test
   void reads_start_over_when_their_leader_steps_down() {
     OneCore node = OneCore.of(1, 2, 3).ready();
-    node.read(7).endTurn().read(8).forget();
+    node.read(7).endTurn().read(8).clearEffects();
 
-    node.receive(2, new Message.Heartbeat(2, 1, 0)).persistAll().forget();
+    node.receive(2, new Message.Heartbeat(2, 1, 0)).persistAll().clearEffects();
     ackHeartbeat(node, 2, 2);
-    assertThat(node.take()).isEmpty();
+    assertThat(node.takeEffects()).isEmpty();
     node.endTurn();
-    assertThat(node.take()).containsExactly("to 2: ReadIndex[term=2, request=1]");
+    assertThat(node.takeEffects()).containsExactly("to 2: ReadIndex[term=2, request=1]");
     node.receive(2, new Message.ReadIndexReply(2, 1, 5));
-    assertThat(node.take()).containsExactly("read 7 at 5", "read 8 at 5");
+    assertThat(node.takeEffects()).containsExactly("read 7 at 5", "read 8 at 5");
   }
 
   @Test
-  void a_follower_asks_its_leader_once_for_all_reads_of_a_turn() {
+  void a_follower_sends_one_read_index_request_per_batch_of_reads() {
     OneCore node = OneCore.of(1, 2, 3);
-    node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll().forget();
+    node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll().clearEffects();
 
     node.read(7).read(8).endTurn();
-    assertThat(node.take()).containsExactly("to 2: ReadIndex[term=1, request=1]");
+    assertThat(node.takeEffects()).containsExactly("to 2: ReadIndex[term=1, request=1]");
     node.receive(2, new Message.ReadIndexReply(1, 1, 3));
-    assertThat(node.take()).containsExactly("read 7 at 3", "read 8 at 3");
+    assertThat(node.takeEffects()).containsExactly("read 7 at 3", "read 8 at 3");
     node.receive(2, new Message.ReadIndexReply(1, 1, 4));
-    assertThat(node.take()).isEmpty();
+    assertThat(node.takeEffects()).isEmpty();
   }
 
   @Test
   void a_lost_read_index_request_is_resent() {
     OneCore node = OneCore.of(1, 2, 3);
     node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll();
-    node.read(7).endTurn().forget();
+    node.read(7).endTurn().clearEffects();
 
-    node.pass(OneCore.HEARTBEAT.minus(MS)).endTurn();
-    assertThat(node.take()).isEmpty();
-    node.pass(MS).endTurn();
-    assertThat(node.take()).containsExactly("to 2: ReadIndex[term=1, request=1]");
+    node.advanceClock(OneCore.HEARTBEAT.minus(MS)).endTurn();
+    assertThat(node.takeEffects()).isEmpty();
+    node.advanceClock(MS).endTurn();
+    assertThat(node.takeEffects()).containsExactly("to 2: ReadIndex[term=1, request=1]");
     node.receive(2, new Message.ReadIndexReply(1, 1, 3));
-    assertThat(node.take()).containsExactly("read 7 at 3");
+    assertThat(node.takeEffects()).containsExactly("read 7 at 3");
     node.receive(2, new Message.ReadIndexReply(1, 1, 3));
-    assertThat(node.take()).isEmpty();
+    assertThat(node.takeEffects()).isEmpty();
   }
 
   /** Each response arrives only after its request has been resent. */
@@ -132,15 +138,15 @@ class ReadTest {
   void follower_reads_complete_when_latency_exceeds_the_retry_interval() {
     OneCore node = OneCore.of(1, 2, 3);
     node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll();
-    node.read(7).endTurn().pass(MS.multipliedBy(60)).read(8).endTurn().forget();
+    node.read(7).endTurn().advanceClock(MS.multipliedBy(60)).read(8).endTurn().clearEffects();
 
-    node.pass(MS.multipliedBy(60)).endTurn();
-    assertThat(node.take()).containsExactly("to 2: ReadIndex[term=1, request=1]");
+    node.advanceClock(MS.multipliedBy(60)).endTurn();
+    assertThat(node.takeEffects()).containsExactly("to 2: ReadIndex[term=1, request=1]");
     node.receive(2, new Message.ReadIndexReply(1, 1, 3));
-    assertThat(node.take()).containsExactly("read 7 at 3");
-    node.pass(MS.multipliedBy(60)).endTurn().forget();
+    assertThat(node.takeEffects()).containsExactly("read 7 at 3");
+    node.advanceClock(MS.multipliedBy(60)).endTurn().clearEffects();
     node.receive(2, new Message.ReadIndexReply(1, 2, 4));
-    assertThat(node.take()).containsExactly("read 8 at 4");
+    assertThat(node.takeEffects()).containsExactly("read 8 at 4");
   }
 
   @Test
@@ -149,18 +155,18 @@ class ReadTest {
     node.receive(2, new Message.Heartbeat(1, 1, 0)).persistAll();
     node.read(7).endTurn();
 
-    node.receive(3, new Message.Heartbeat(2, 1, 0)).persistAll().forget();
+    node.receive(3, new Message.Heartbeat(2, 1, 0)).persistAll().clearEffects();
     node.receive(2, new Message.ReadIndexReply(1, 1, 3));
-    assertThat(node.take()).isEmpty();
+    assertThat(node.takeEffects()).isEmpty();
   }
 
   @Test
-  void reads_of_followers_wait_for_a_round_as_well() {
+  void a_follower_read_also_waits_for_a_heartbeat_quorum() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
 
-    leader.receive(2, new Message.ReadIndex(1, 41)).endTurn().forget();
+    leader.receive(2, new Message.ReadIndex(1, 41)).endTurn().clearEffects();
     ackHeartbeat(leader, 3, 2);
-    assertThat(leader.take()).containsExactly("to 2: ReadIndexReply[term=1, request=41, index=1]");
+    assertThat(leader.takeEffects()).containsExactly("to 2: ReadIndexReply[term=1, request=41, index=1]");
   }
 
   @Test
@@ -168,12 +174,12 @@ class ReadTest {
     OneCore leader =
         OneCore.with(Membership.of(1, 2, 3), config -> config.commitNoticeDelay(MS.multipliedBy(9)))
             .ready();
-    leader.pass(MS.multipliedBy(9)).endTurn().propose(1).persistAll().endTurn();
-    leader.ack(2, 2).endTurn().forget();
+    leader.advanceClock(MS.multipliedBy(9)).endTurn().propose(1).persistAll().endTurn();
+    leader.ack(2, 2).endTurn().clearEffects();
 
-    leader.receive(2, new Message.ReadIndex(1, 41)).endTurn().forget();
+    leader.receive(2, new Message.ReadIndex(1, 41)).endTurn().clearEffects();
     ackHeartbeat(leader, 3, 2).endTurn();
-    assertThat(leader.take())
+    assertThat(leader.takeEffects())
         .containsExactly(
             "to 2: ReadIndexReply[term=1, request=41, index=2]",
             "to 2: nothing behind 1/2, term 1, commit 2, boot 1",
@@ -182,10 +188,10 @@ class ReadTest {
 
   @Test
   void a_single_node_reads_at_the_end_of_the_turn() {
-    OneCore node = OneCore.of(1).tick(OneCore.ELECTION).persistAll().persistAll().forget();
+    OneCore node = OneCore.of(1).tick(OneCore.ELECTION).persistAll().persistAll().clearEffects();
 
     node.read(7).endTurn();
-    assertThat(node.take()).containsExactly("read 7 at 1");
+    assertThat(node.takeEffects()).containsExactly("read 7 at 1");
   }
 
   @Test
@@ -193,92 +199,93 @@ class ReadTest {
     OneCore leader = OneCore.with(Membership.of(1, 2, 3), config -> config.readsMax(2)).ready();
 
     leader.read(1).read(2).read(3);
-    assertThat(leader.take()).containsExactly("read 3 refused TOO_MANY_READS");
+    assertThat(leader.takeEffects()).containsExactly("read 3 refused TOO_MANY_READS");
     leader.endTurn().read(4);
-    assertThat(leader.take()).contains("read 4 refused TOO_MANY_READS");
+    assertThat(leader.takeEffects()).contains("read 4 refused TOO_MANY_READS");
     ackHeartbeat(leader, 2, 2);
-    leader.forget().read(5);
-    assertThat(leader.take()).isEmpty();
+    leader.clearEffects().read(5);
+    assertThat(leader.takeEffects()).isEmpty();
   }
 
   @Test
-  void with_a_lease_a_read_costs_no_message() {
-    OneCore leader = leasing().ready();
+  void a_lease_read_sends_no_messages() {
+    OneCore leader = withLeases().ready();
     leader.tick(OneCore.HEARTBEAT);
-    ackHeartbeat(leader, 2, 2).forget();
+    ackHeartbeat(leader, 2, 2).clearEffects();
 
     leader.read(7).endTurn();
-    assertThat(leader.take()).containsExactly("read 7 at 1");
+    assertThat(leader.takeEffects()).containsExactly("read 7 at 1");
   }
 
   @Test
-  void without_leases_every_read_costs_a_round() {
+  void without_leases_a_read_needs_a_new_heartbeat_round() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
     leader.tick(OneCore.HEARTBEAT);
-    ackHeartbeat(leader, 2, 2).forget();
+    ackHeartbeat(leader, 2, 2).clearEffects();
 
     leader.read(7).endTurn();
-    assertThat(leader.take()).contains("to 2: Heartbeat[term=1, round=3, priority=0]");
+    assertThat(leader.takeEffects()).contains("to 2: Heartbeat[term=1, round=3, priority=0]");
   }
 
   @Test
-  void a_lease_lasts_from_when_the_round_was_sent_less_the_drift() {
-    OneCore leader = leasing().ready();
+  void a_lease_starts_when_the_heartbeat_is_sent_and_allows_for_clock_drift() {
+    OneCore leader = withLeases().ready();
     leader.tick(OneCore.HEARTBEAT);
-    leader.pass(Duration.ofMillis(300));
-    ackHeartbeat(leader, 2, 2).forget();
+    leader.advanceClock(Duration.ofMillis(300));
+    ackHeartbeat(leader, 2, 2).clearEffects();
 
-    // 1 s / 1.05 after round 2 was sent.
-    leader.pass(Duration.ofNanos(1_000_000_000L * 100 / 105 - 1).minus(Duration.ofMillis(300)));
+    // Advance to just before the lease expires. It starts when round 2 was sent, and lasts for the
+    // election timeout of 1 s divided by 1.05 to allow for clock drift.
+    leader.advanceClock(Duration.ofNanos(1_000_000_000L * 100 / 105 - 1).minus(Duration.ofMillis(300)));
     leader.read(7).endTurn();
-    assertThat(leader.take()).containsExactly("read 7 at 1");
-    leader.pass(Duration.ofNanos(2)).read(8).endTurn();
-    assertThat(leader.take()).contains("to 2: Heartbeat[term=1, round=3, priority=0]");
+    assertThat(leader.takeEffects()).containsExactly("read 7 at 1");
+    leader.advanceClock(Duration.ofNanos(2)).read(8).endTurn();
+    assertThat(leader.takeEffects()).contains("to 2: Heartbeat[term=1, round=3, priority=0]");
   }
 
   @Test
   void a_lease_expires_while_the_leader_is_paused() {
-    OneCore leader = leasing().ready();
+    OneCore leader = withLeases().ready();
     leader.tick(OneCore.HEARTBEAT);
     ackHeartbeat(leader, 2, 2);
 
-    leader.pass(Duration.ofSeconds(5));
-    ackHeartbeat(leader, 3, 2).forget();
+    leader.advanceClock(Duration.ofSeconds(5));
+    ackHeartbeat(leader, 3, 2).clearEffects();
     leader.read(7).endTurn();
-    assertThat(leader.take())
+    assertThat(leader.takeEffects())
         .contains("to 2: Heartbeat[term=1, round=3, priority=0]")
         .doesNotContain("read 7 at 1");
   }
 
   @Test
   void a_leadership_transfer_revokes_the_lease_for_the_rest_of_the_term() {
-    OneCore leader = leasing().ready();
+    OneCore leader = withLeases().ready();
     leader.tick(OneCore.HEARTBEAT);
     ackHeartbeat(leader, 2, 2);
-    leader.transfer(2).forget();
+    leader.transfer(2).clearEffects();
 
     leader.read(7).endTurn();
-    assertThat(leader.take()).contains("to 2: Heartbeat[term=1, round=3, priority=0]");
+    assertThat(leader.takeEffects()).contains("to 2: Heartbeat[term=1, round=3, priority=0]");
     ackHeartbeat(leader, 2, 3);
-    assertThat(leader.take()).containsExactly("read 7 at 1");
+    assertThat(leader.takeEffects()).containsExactly("read 7 at 1");
     for (int round = 4; round < 20; round++) {
       leader.tick(OneCore.HEARTBEAT);
       ackHeartbeat(leader, 2, round);
       ackHeartbeat(leader, 3, round);
     }
-    leader.forget().read(8).endTurn();
-    assertThat(leader.take()).doesNotContain("read 8 at 1");
+    leader.clearEffects().read(8).endTurn();
+    assertThat(leader.takeEffects()).doesNotContain("read 8 at 1");
   }
 
   @Test
   void lease_reads_also_wait_for_a_commit_in_the_current_term() {
-    OneCore leader = leasing().elected().endTurn();
-    ackHeartbeat(leader, 2, 1).forget();
+    OneCore leader = withLeases().elected().endTurn();
+    ackHeartbeat(leader, 2, 1).clearEffects();
 
     leader.read(7).endTurn();
-    assertThat(leader.take()).doesNotContain("read 7 at 0");
+    assertThat(leader.takeEffects()).doesNotContain("read 7 at 0");
     leader.ack(2, 1).endTurn();
-    assertThat(leader.take()).contains("read 7 at 1");
+    assertThat(leader.takeEffects()).contains("read 7 at 1");
   }
 
   @Test
@@ -310,13 +317,13 @@ class ReadTest {
 
   @Test
   void a_response_from_before_a_restart_does_not_confirm_a_new_read() {
-    OneCore before = OneCore.withLog(c -> c, new HardState(2, 0), 1, false, 1, 2).forget();
+    OneCore before = OneCore.withLog(c -> c, new HardState(2, 0), 1, false, 1, 2).clearEffects();
     before.receive(2, new Message.Heartbeat(2, 1, 0)).read(7).endTurn();
-    assertThat(before.take()).contains("to 2: ReadIndex[term=2, request=1]");
+    assertThat(before.takeEffects()).contains("to 2: ReadIndex[term=2, request=1]");
 
-    OneCore after = OneCore.withLog(c -> c, new HardState(2, 0), 2, false, 1, 2).forget();
-    after.receive(2, new Message.Heartbeat(2, 2, 0)).read(8).endTurn().forget();
+    OneCore after = OneCore.withLog(c -> c, new HardState(2, 0), 2, false, 1, 2).clearEffects();
+    after.receive(2, new Message.Heartbeat(2, 2, 0)).read(8).endTurn().clearEffects();
     after.receive(2, new Message.ReadIndexReply(2, 1, 2));
-    assertThat(after.take()).isEmpty();
+    assertThat(after.takeEffects()).isEmpty();
   }
 }

@@ -24,7 +24,7 @@ class ReconfigurationTest {
   /** Returns the leader of three voters, with node 4 as an up-to-date learner. */
   private static OneCore withLearner() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
-    return leader.change(LEARN_4).endTurn().persistAll().ack(2, 2).ack(4, 2).endTurn().forget();
+    return leader.change(LEARN_4).endTurn().persistAll().ack(2, 2).ack(4, 2).endTurn().clearEffects();
   }
 
   @Test
@@ -32,11 +32,11 @@ class ReconfigurationTest {
     OneCore leader = withLearner();
 
     leader.change(ADD_4);
-    assertThat(leader.take()).containsExactly("#4 append 1/3 voters=(1 2 3 4)&&(1 2 3) autoleave");
+    assertThat(leader.takeEffects()).containsExactly("#4 append 1/3 voters=(1 2 3 4)&&(1 2 3) autoleave");
     assertThat(leader.status().membership().isJoint()).isTrue();
     leader.endTurn();
-    assertThat(leader.take()).contains("to 4: entries 3..3 behind 1/2, term 1, commit 2, boot 1");
-    leader.persistAll().ack(4, 3).forget();
+    assertThat(leader.takeEffects()).contains("to 4: entries 3..3 behind 1/2, term 1, commit 2, boot 1");
+    leader.persistAll().ack(4, 3).clearEffects();
     assertThat(leader.status().commitIndex()).isEqualTo(2);
     leader.ack(2, 3);
     assertThat(leader.status().commitIndex()).isEqualTo(3);
@@ -47,7 +47,7 @@ class ReconfigurationTest {
     OneCore leader = OneCore.of(1).ready();
 
     leader.change(ADD_4);
-    assertThat(leader.take())
+    assertThat(leader.takeEffects())
         .containsExactly("#3 append 1/2 voters=(1) learners=(4) promoting=(4)");
     leader.persistAll().propose(1).persistAll();
     assertThat(leader.status().commitIndex()).isEqualTo(3);
@@ -58,38 +58,38 @@ class ReconfigurationTest {
     OneCore leader = OneCore.of(1, 2, 3).ready();
 
     leader.change(ADD_4, remove(3));
-    assertThat(leader.take())
+    assertThat(leader.takeEffects())
         .containsExactly("#3 append 1/2 voters=(1 2 3) learners=(4) promoting=(4)");
     leader.endTurn().persistAll().ack(2, 2).ack(4, 2).endTurn();
-    assertThat(leader.take()).contains("#4 append 1/3 voters=(1 2 3 4)&&(1 2 3) autoleave");
+    assertThat(leader.takeEffects()).contains("#4 append 1/3 voters=(1 2 3 4)&&(1 2 3) autoleave");
     leader.persistAll().ack(2, 3).ack(4, 3);
-    assertThat(leader.take()).contains("#5 append 1/4 voters=(1 2 3 4)");
+    assertThat(leader.takeEffects()).contains("#5 append 1/4 voters=(1 2 3 4)");
     leader.persistAll().ack(2, 4).ack(4, 4);
-    assertThat(leader.take()).contains("#6 append 1/5 voters=(1 2 4)&&(1 2 3 4) autoleave");
+    assertThat(leader.takeEffects()).contains("#6 append 1/5 voters=(1 2 4)&&(1 2 3 4) autoleave");
   }
 
   @Test
   void a_pending_replacement_can_be_requested_again() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
-    leader.change(ADD_4, remove(3)).endTurn().persistAll().ack(2, 2).endTurn().forget();
+    leader.change(ADD_4, remove(3)).endTurn().persistAll().ack(2, 2).endTurn().clearEffects();
 
     leader.change(ADD_4, remove(3));
-    assertThat(leader.take())
+    assertThat(leader.takeEffects())
         .containsExactly("#4 append 1/3 voters=(1 2 3) learners=(4) promoting=(4)");
     leader.endTurn().persistAll().ack(2, 3).ack(4, 3).endTurn().persistAll();
     leader.ack(2, 4).ack(4, 4).persistAll().ack(2, 5).ack(4, 5);
-    assertThat(leader.take()).contains("#7 append 1/6 voters=(1 2 4)&&(1 2 3 4) autoleave");
+    assertThat(leader.takeEffects()).contains("#7 append 1/6 voters=(1 2 4)&&(1 2 3 4) autoleave");
   }
 
   @Test
   void joint_consensus_ends_automatically_once_it_is_committed() {
     OneCore leader = withLearner();
-    leader.change(ADD_4).endTurn().persistAll().ack(4, 3).forget();
+    leader.change(ADD_4).endTurn().persistAll().ack(4, 3).clearEffects();
 
     leader.ack(2, 3);
-    assertThat(leader.take()).containsExactly("#5 append 1/4 voters=(1 2 3 4)", "apply 3");
+    assertThat(leader.takeEffects()).containsExactly("#5 append 1/4 voters=(1 2 3 4)", "apply 3");
     leader.ack(3, 3);
-    assertThat(leader.take()).isEmpty();
+    assertThat(leader.takeEffects()).isEmpty();
   }
 
   @Test
@@ -97,27 +97,27 @@ class ReconfigurationTest {
     OneCore leader = OneCore.of(1, 2, 3).ready();
 
     leader.change(LEARN_4);
-    assertThat(leader.take()).containsExactly("#3 append 1/2 voters=(1 2 3) learners=(4)");
+    assertThat(leader.takeEffects()).containsExactly("#3 append 1/2 voters=(1 2 3) learners=(4)");
   }
 
   @Test
   void a_change_is_rejected_while_another_is_in_progress() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
-    leader.change(LEARN_4).forget();
+    leader.change(LEARN_4).clearEffects();
 
     leader.change(remove(3));
-    assertThat(leader.take()).containsExactly("refused CHANGE_IN_PROGRESS");
-    leader.endTurn().persistAll().ack(2, 2).forget();
-    leader.change(remove(3)).forget();
+    assertThat(leader.takeEffects()).containsExactly("refused CHANGE_IN_PROGRESS");
+    leader.endTurn().persistAll().ack(2, 2).clearEffects();
+    leader.change(remove(3)).clearEffects();
     leader.change(remove(4));
-    assertThat(leader.take()).containsExactly("refused CHANGE_IN_PROGRESS");
-    leader.endTurn().persistAll().ack(2, 3).forget();
+    assertThat(leader.takeEffects()).containsExactly("refused CHANGE_IN_PROGRESS");
+    leader.endTurn().persistAll().ack(2, 3).clearEffects();
     assertThat(leader.status().membership()).hasToString("voters=(1 2) learners=(4)");
     leader.change(remove(4));
-    assertThat(leader.take()).containsExactly("refused CHANGE_IN_PROGRESS");
-    leader.endTurn().persistAll().ack(2, 4).forget();
+    assertThat(leader.takeEffects()).containsExactly("refused CHANGE_IN_PROGRESS");
+    leader.endTurn().persistAll().ack(2, 4).clearEffects();
     leader.change(remove(4));
-    assertThat(leader.take()).containsExactly("#6 append 1/5 voters=(1 2)");
+    assertThat(leader.takeEffects()).containsExactly("#6 append 1/5 voters=(1 2)");
   }
 
   @Test
@@ -125,7 +125,7 @@ class ReconfigurationTest {
     OneCore leader = OneCore.of(1, 2, 3).elected();
 
     leader.change(LEARN_4);
-    assertThat(leader.take()).containsExactly("refused NOT_READY");
+    assertThat(leader.takeEffects()).containsExactly("refused NOT_READY");
   }
 
   @Test
@@ -136,12 +136,12 @@ class ReconfigurationTest {
     leader.change(new MembershipChange.AddVoter(2));
     leader.change();
     leader.change(remove(1), remove(2), remove(3));
-    assertThat(leader.take())
+    assertThat(leader.takeEffects())
         .containsExactly(
             "refused BAD_CHANGE", "refused BAD_CHANGE", "refused BAD_CHANGE", "refused BAD_CHANGE");
-    OneCore follower = OneCore.of(1, 2, 3).forget();
+    OneCore follower = OneCore.of(1, 2, 3).clearEffects();
     follower.change(LEARN_4);
-    assertThat(follower.take()).containsExactly("refused NOT_LEADER", "FOLLOWER of term 0");
+    assertThat(follower.takeEffects()).containsExactly("refused NOT_LEADER", "FOLLOWER of term 0");
   }
 
   @Test
@@ -153,7 +153,7 @@ class ReconfigurationTest {
     assertThat(node.status().membership()).isEqualTo(wider);
     node.append(3, 2, 0, 0, 0, OneCore.batch(2, 1, 1));
     assertThat(node.status().membership()).isEqualTo(Membership.of(1, 2, 3));
-    assertThat(node.take()).contains("#4 truncate from 1");
+    assertThat(node.takeEffects()).contains("#4 truncate from 1");
   }
 
   @Test
@@ -174,18 +174,18 @@ class ReconfigurationTest {
   @Test
   void a_removed_leader_excludes_itself_from_the_quorum_and_transfers_leadership() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
-    leader.change(remove(1)).endTurn().persistAll().ack(2, 2).ack(3, 2).forget();
+    leader.change(remove(1)).endTurn().persistAll().ack(2, 2).ack(3, 2).clearEffects();
     assertThat(leader.status().membership()).hasToString("voters=(2 3)");
 
     leader.endTurn().persistAll().ack(2, 3);
     assertThat(leader.status().commitIndex()).isEqualTo(2);
     assertThat(leader.core.isLeader()).isTrue();
-    leader.forget().propose(1);
-    assertThat(leader.take()).containsExactly("refused NOT_LEADER");
-    leader.ack(3, 3).forget();
+    leader.clearEffects().propose(1);
+    assertThat(leader.takeEffects()).containsExactly("refused NOT_LEADER");
+    leader.ack(3, 3).clearEffects();
     assertThat(leader.status().commitIndex()).isEqualTo(3);
     leader.endTurn();
-    assertThat(leader.take())
+    assertThat(leader.takeEffects())
         .containsExactly(
             "to 2: nothing behind 1/3, term 1, commit 3, boot 1",
             "to 3: nothing behind 1/3, term 1, commit 3, boot 1",
@@ -237,24 +237,24 @@ class ReconfigurationTest {
   void a_node_that_joins_stays_a_learner_while_it_is_far_behind() {
     OneCore leader =
         OneCore.with(Membership.of(1, 2, 3), config -> config.promotionLagBytesMax(100)).ready();
-    leader.change(JOIN_4).endTurn().persistAll().ack(2, 2).forget();
+    leader.change(JOIN_4).endTurn().persistAll().ack(2, 2).clearEffects();
 
-    leader.propose(9).propose(9).endTurn().persistAll().ack(2, 20).forget();
+    leader.propose(9).propose(9).endTurn().persistAll().ack(2, 20).clearEffects();
     leader.ack(4, 2);
     assertThat(leader.status().membership().isJoint()).isFalse();
     leader.ack(4, 20);
-    assertThat(leader.take()).containsExactly("#6 append 1/21 voters=(1 2 3 4)&&(1 2 3) autoleave");
+    assertThat(leader.takeEffects()).containsExactly("#6 append 1/21 voters=(1 2 3 4)&&(1 2 3) autoleave");
   }
 
   @Test
   void no_learner_is_promoted_during_a_leadership_transfer() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
-    leader.change(JOIN_4).endTurn().persistAll().ack(2, 2).ack(3, 2).forget();
+    leader.change(JOIN_4).endTurn().persistAll().ack(2, 2).ack(3, 2).clearEffects();
 
     leader.transfer(2);
-    assertThat(leader.take()).containsExactly("to 2: TimeoutNow[term=1]");
+    assertThat(leader.takeEffects()).containsExactly("to 2: TimeoutNow[term=1]");
     leader.ack(4, 2);
-    assertThat(leader.take()).isEmpty();
+    assertThat(leader.takeEffects()).isEmpty();
   }
 
   @Test
@@ -282,10 +282,10 @@ class ReconfigurationTest {
     OneCore leader = OneCore.of(1, 2, 3).ready();
 
     leader.change(new MembershipChange.AddLearner(3));
-    assertThat(leader.take())
+    assertThat(leader.takeEffects())
         .containsExactly("#3 append 1/2 voters=(1 2)&&(1 2 3) learners_next=(3) autoleave");
     leader.endTurn().persistAll().ack(2, 2);
-    assertThat(leader.take()).contains("#4 append 1/3 voters=(1 2) learners=(3)");
+    assertThat(leader.takeEffects()).contains("#4 append 1/3 voters=(1 2) learners=(3)");
   }
 
   @Test

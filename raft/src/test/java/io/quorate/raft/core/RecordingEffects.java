@@ -23,7 +23,7 @@ final class RecordingEffects implements Effects {
   private long written;
 
   /** Returns and clears the recorded effects. */
-  List<String> take() {
+  List<String> takeEffects() {
     List<String> taken = List.copyOf(lines);
     lines.clear();
     return taken;

@@ -27,7 +27,7 @@ class SnapshotTest {
     for (int i = 2; i <= last; i++) {
       leader.propose(1);
     }
-    return leader.persistAll().endTurn().ack(2, last).forget();
+    return leader.persistAll().endTurn().ack(2, last).clearEffects();
   }
 
   private static OneCore withoutRetention(int last) {
@@ -39,7 +39,7 @@ class SnapshotTest {
     OneCore leader = withoutRetention(5);
 
     leader.step(new Input.SnapshotTaken(mark(4, 1)));
-    assertThat(leader.take()).containsExactly("compact to 4");
+    assertThat(leader.takeEffects()).containsExactly("compact to 4");
     assertThat(leader.status().baseIndex()).isEqualTo(4);
     assertThat(leader.status().snapshot().index()).isEqualTo(4);
   }
@@ -47,13 +47,13 @@ class SnapshotTest {
   @Test
   void a_snapshot_that_is_stale_or_beyond_the_applied_index_is_ignored() {
     OneCore leader = withoutRetention(5);
-    leader.step(new Input.SnapshotTaken(mark(3, 1))).forget();
+    leader.step(new Input.SnapshotTaken(mark(3, 1))).clearEffects();
     leader.propose(1);
 
     leader.step(new Input.SnapshotTaken(mark(2, 1)));
     leader.step(new Input.SnapshotTaken(mark(3, 1)));
     leader.step(new Input.SnapshotTaken(mark(6, 1)));
-    assertThat(leader.take()).containsExactly("#7 append 1/6");
+    assertThat(leader.takeEffects()).containsExactly("#7 append 1/6");
     assertThat(leader.status().snapshot().index()).isEqualTo(3);
   }
 
@@ -64,19 +64,19 @@ class SnapshotTest {
     leader.ack(3, 15);
 
     leader.step(new Input.SnapshotTaken(mark(20, 1)));
-    assertThat(leader.take()).containsExactly("compact to 15");
+    assertThat(leader.takeEffects()).containsExactly("compact to 15");
     OneCore behind = leader(20, config -> config.retainBytesMax(420));
     behind.step(new Input.SnapshotTaken(mark(20, 1)));
-    assertThat(behind.take()).containsExactly("compact to 10");
+    assertThat(behind.takeEffects()).containsExactly("compact to 10");
   }
 
   @Test
   void no_extra_entries_are_retained_for_an_inactive_follower() {
     OneCore leader = leader(20, config -> config.retainBytesMax(420));
-    leader.pass(Duration.ofMillis(999)).ack(2, 20).pass(Duration.ofMillis(1)).forget();
+    leader.advanceClock(Duration.ofMillis(999)).ack(2, 20).advanceClock(Duration.ofMillis(1)).clearEffects();
 
     leader.step(new Input.SnapshotTaken(mark(20, 1)));
-    assertThat(leader.take()).containsExactly("compact to 19");
+    assertThat(leader.takeEffects()).containsExactly("compact to 19");
   }
 
   @Test
@@ -85,24 +85,24 @@ class SnapshotTest {
     node.append(2, 1, 0, 0, 3, OneCore.batch(1, 1, 1), OneCore.batch(1, 2, 1))
         .append(2, 1, 2, 1, 3, OneCore.batch(1, 3, 1))
         .persistAll()
-        .forget();
+        .clearEffects();
 
     node.step(new Input.SnapshotTaken(mark(3, 1)));
-    assertThat(node.take()).containsExactly("compact to 2");
+    assertThat(node.takeEffects()).containsExactly("compact to 2");
   }
 
   @Test
   void a_follower_that_needs_compacted_entries_is_sent_a_snapshot() {
     OneCore leader = withoutRetention(5);
-    leader.step(new Input.SnapshotTaken(mark(4, 1))).forget();
+    leader.step(new Input.SnapshotTaken(mark(4, 1))).clearEffects();
 
     leader.step(new Input.Unreachable(3)).endTurn();
-    assertThat(leader.take())
+    assertThat(leader.takeEffects())
         .contains("to 3: snapshot of 4, term 1, boot 1")
         .noneMatch(line -> line.startsWith("to 3: entries"));
     assertThat(leader.follower(3).state()).isEqualTo(Progress.State.SNAPSHOT);
     leader.propose(1).endTurn();
-    assertThat(leader.take()).noneMatch(line -> line.startsWith("to 3"));
+    assertThat(leader.takeEffects()).noneMatch(line -> line.startsWith("to 3"));
   }
 
   @Test
@@ -111,10 +111,10 @@ class SnapshotTest {
         new OneCore(
             CoreConfig.builder(1).build(),
             new Restored(new HardState(1, 0), logFrom(4, 1, 2), mark(4, 1), 1, false));
-    next.elected().endTurn().forget();
+    next.elected().endTurn().clearEffects();
 
     next.receive(3, new Message.AppendReject(2, 6, 2, 1, 1)).endTurn();
-    assertThat(next.take()).containsExactly("to 3: snapshot of 4, term 2, boot 1");
+    assertThat(next.takeEffects()).containsExactly("to 3: snapshot of 4, term 2, boot 1");
   }
 
   private static LogIndex logFrom(long base, long term, int batches) {
@@ -129,12 +129,12 @@ class SnapshotTest {
   void an_inactive_follower_is_sent_no_snapshot_until_it_responds() {
     OneCore leader = withoutRetention(5);
     leader.step(new Input.SnapshotTaken(mark(4, 1)));
-    leader.pass(OneCore.ELECTION).ack(2, 5).step(new Input.Unreachable(3)).forget();
+    leader.advanceClock(OneCore.ELECTION).ack(2, 5).step(new Input.Unreachable(3)).clearEffects();
 
     leader.endTurn();
-    assertThat(leader.take()).noneMatch(line -> line.startsWith("to 3"));
+    assertThat(leader.takeEffects()).noneMatch(line -> line.startsWith("to 3"));
     leader.receive(3, new Message.HeartbeatAck(1, 1, 0)).endTurn();
-    assertThat(leader.take()).contains("to 3: snapshot of 4, term 1, boot 1");
+    assertThat(leader.takeEffects()).contains("to 3: snapshot of 4, term 1, boot 1");
   }
 
   @Test
@@ -142,18 +142,18 @@ class SnapshotTest {
     OneCore leader = withoutRetention(5);
     leader.step(new Input.SnapshotTaken(mark(4, 1))).step(new Input.Unreachable(3)).endTurn();
 
-    leader.ack(3, 4).forget().endTurn();
-    assertThat(leader.take()).contains("to 3: entries 5..5 behind 1/4, term 1, commit 5, boot 1");
+    leader.ack(3, 4).clearEffects().endTurn();
+    assertThat(leader.takeEffects()).contains("to 3: entries 5..5 behind 1/4, term 1, commit 5, boot 1");
     assertThat(leader.follower(3).state()).isEqualTo(Progress.State.REPLICATE);
     leader.step(new Input.SnapshotSent(3, false)).endTurn();
     assertThat(leader.follower(3).state()).isEqualTo(Progress.State.REPLICATE);
 
     OneCore other = withoutRetention(5);
     other.step(new Input.SnapshotTaken(mark(4, 1))).step(new Input.Unreachable(3)).endTurn();
-    other.step(new Input.SnapshotSent(3, true)).forget().endTurn();
-    assertThat(other.take()).isEmpty();
+    other.step(new Input.SnapshotSent(3, true)).clearEffects().endTurn();
+    assertThat(other.takeEffects()).isEmpty();
     other.tick(OneCore.HEARTBEAT).receive(3, new Message.HeartbeatAck(1, 2, 0)).endTurn();
-    assertThat(other.take()).contains("to 3: entries 5..5 behind 1/4, term 1, commit 5, boot 1");
+    assertThat(other.takeEffects()).contains("to 3: entries 5..5 behind 1/4, term 1, commit 5, boot 1");
   }
 
   @Test
@@ -161,28 +161,28 @@ class SnapshotTest {
     OneCore leader = withoutRetention(5);
     leader.step(new Input.SnapshotTaken(mark(4, 1))).step(new Input.Unreachable(3)).endTurn();
 
-    leader.step(new Input.SnapshotSent(3, false)).forget().endTurn();
-    assertThat(leader.take()).isEmpty();
+    leader.step(new Input.SnapshotSent(3, false)).clearEffects().endTurn();
+    assertThat(leader.takeEffects()).isEmpty();
     leader.receive(3, new Message.HeartbeatAck(1, 1, 0)).endTurn();
-    assertThat(leader.take()).isEmpty();
-    leader.tick(OneCore.HEARTBEAT).forget().receive(3, new Message.HeartbeatAck(1, 2, 0)).endTurn();
-    assertThat(leader.take()).containsExactly("to 3: snapshot of 4, term 1, boot 1");
+    assertThat(leader.takeEffects()).isEmpty();
+    leader.tick(OneCore.HEARTBEAT).clearEffects().receive(3, new Message.HeartbeatAck(1, 2, 0)).endTurn();
+    assertThat(leader.takeEffects()).containsExactly("to 3: snapshot of 4, term 1, boot 1");
   }
 
   @Test
   void a_snapshot_replaces_the_log_and_is_acknowledged_once_durable() {
-    OneCore node = OneCore.withLog(new HardState(1, 0), 1, 1).forget();
+    OneCore node = OneCore.withLog(new HardState(1, 0), 1, 1).clearEffects();
 
     node.receive(2, new Message.InstallSnapshot(2, mark(9, 2), 1));
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .containsExactly("#1 term 2 vote 0", "#2 install 2/9", "FOLLOWER of 2 in term 2");
     node.append(2, 2, 9, 2, 10, OneCore.batch(2, 10, 1));
-    assertThat(node.take()).containsExactly("#3 append 2/10");
+    assertThat(node.takeEffects()).containsExactly("#3 append 2/10");
     node.persist(2);
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .containsExactly("to 2: AppendAck[term=2, matchIndex=9, commitIndex=9, boot=1]");
     node.persist(3);
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .containsExactly(
             "to 2: AppendAck[term=2, matchIndex=10, commitIndex=10, boot=1]", "apply 10");
   }
@@ -190,20 +190,20 @@ class SnapshotTest {
   @Test
   void a_snapshot_below_the_commit_index_is_not_installed() {
     OneCore node = OneCore.withLog(new HardState(2, 0), 1, 1, 1);
-    node.append(2, 2, 3, 1, 3).forget();
+    node.append(2, 2, 3, 1, 3).clearEffects();
 
     node.receive(2, new Message.InstallSnapshot(2, mark(2, 1), 1));
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .containsExactly("to 2: AppendAck[term=2, matchIndex=3, commitIndex=3, boot=1]");
     assertThat(node.status().lastIndex()).isEqualTo(3);
   }
 
   @Test
   void a_snapshot_that_matches_the_log_only_advances_the_commit_index() {
-    OneCore node = OneCore.withLog(new HardState(2, 0), 1, 1, 1).forget();
+    OneCore node = OneCore.withLog(new HardState(2, 0), 1, 1, 1).clearEffects();
 
     node.receive(2, new Message.InstallSnapshot(2, mark(2, 1), 1));
-    assertThat(node.take())
+    assertThat(node.takeEffects())
         .containsExactly(
             "to 2: AppendAck[term=2, matchIndex=2, commitIndex=2, boot=1]",
             "apply 2",
@@ -287,8 +287,8 @@ class SnapshotTest {
       leader.step(new Input.Propose(large)).persistAll().ack(2, index);
       assertThat(baseAfter(leader, index)).isEqualTo(index < 260 ? 4 : 260);
     }
-    leader.step(new Input.SnapshotSent(3, true)).ack(3, 4).forget().endTurn();
-    assertThat(leader.take()).contains("to 3: snapshot of 260, term 1, boot 1");
+    leader.step(new Input.SnapshotSent(3, true)).ack(3, 4).clearEffects().endTurn();
+    assertThat(leader.takeEffects()).contains("to 3: snapshot of 260, term 1, boot 1");
   }
 
   @Test

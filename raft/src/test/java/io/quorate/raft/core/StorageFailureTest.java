@@ -11,14 +11,14 @@ class StorageFailureTest {
   @Test
   void a_leader_steps_down_and_rejects_all_requests() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
-    leader.read(7).endTurn().read(8).forget();
+    leader.read(7).endTurn().read(8).clearEffects();
 
     leader.step(new Input.StorageFailed());
-    assertThat(leader.take())
+    assertThat(leader.takeEffects())
         .containsExactly(
             "read 7 refused STORAGE_FAILED", "read 8 refused STORAGE_FAILED", "FOLLOWER of term 1");
     leader.propose(1).transfer(2).change().read(9);
-    assertThat(leader.take())
+    assertThat(leader.takeEffects())
         .containsExactly(
             "refused STORAGE_FAILED",
             "refused STORAGE_FAILED",
@@ -30,14 +30,14 @@ class StorageFailureTest {
   void messages_that_wait_for_a_failed_write_are_never_sent() {
     OneCore node = OneCore.of(1, 2, 3);
     node.append(2, 1, 0, 0, 1, OneCore.batch(1, 1, 1));
-    node.receive(3, new Message.RequestVote(9, 9, 9, true)).forget();
+    node.receive(3, new Message.RequestVote(9, 9, 9, true)).clearEffects();
 
-    node.step(new Input.StorageFailed()).forget();
+    node.step(new Input.StorageFailed()).clearEffects();
     node.persistAll();
     node.receive(2, new Message.Heartbeat(9, 1, 0));
     node.receive(2, new Message.PreVote(10, 9, 9));
     node.tick(Duration.ofSeconds(9)).endTurn().step(new Input.Campaign());
-    assertThat(node.take()).isEmpty();
+    assertThat(node.takeEffects()).isEmpty();
     assertThat(node.status().role()).isEqualTo(Role.FOLLOWER);
   }
 

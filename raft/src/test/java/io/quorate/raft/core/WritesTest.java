@@ -81,18 +81,18 @@ class WritesTest {
   @Test
   void messages_are_sent_in_order_once_their_writes_are_durable() {
     writes.sendDurably(2, new Message.VoteReply(0, true), out);
-    assertThat(out.take()).hasSize(1);
+    assertThat(out.takeEffects()).hasSize(1);
     writes.hardState(0);
     writes.append(1, 0);
     writes.sendDurably(2, new Message.VoteReply(1, true), out);
     writes.sendInTerm(3, new Message.TermIsOver(1), out);
     writes.sendDurably(3, new Message.VoteReply(1, true), out);
-    assertThat(out.take()).isEmpty();
+    assertThat(out.takeEffects()).isEmpty();
 
     writes.persisted(1, out);
-    assertThat(out.take()).containsExactly("to 3: TermIsOver[term=1]");
+    assertThat(out.takeEffects()).containsExactly("to 3: TermIsOver[term=1]");
     writes.persisted(2, out);
-    assertThat(out.take())
+    assertThat(out.takeEffects())
         .containsExactly(
             "to 2: VoteReply[term=1, granted=true]", "to 3: VoteReply[term=1, granted=true]");
   }
@@ -107,10 +107,10 @@ class WritesTest {
     writes.sendDurably(2, ack(3), out);
 
     writes.persisted(2, out);
-    assertThat(out.take())
+    assertThat(out.takeEffects())
         .containsExactly("to 2: AppendAck[term=1, matchIndex=2, commitIndex=0, boot=1]");
     writes.persisted(3, out);
-    assertThat(out.take())
+    assertThat(out.takeEffects())
         .containsExactly("to 2: AppendAck[term=1, matchIndex=3, commitIndex=0, boot=1]");
   }
 
@@ -122,7 +122,7 @@ class WritesTest {
     writes.sendDurably(3, new Message.AppendAck(2, 9, 0, 1), out);
 
     writes.persisted(1, out);
-    assertThat(out.take()).hasSize(3);
+    assertThat(out.takeEffects()).hasSize(3);
   }
 
   @Test

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class InflightTest {
 
   @Test
-  void a_window_is_full_by_number_or_by_bytes() {
+  void the_window_is_limited_by_message_count_and_by_bytes() {
     Inflight window = new Inflight(2, 100);
 
     window.add(1, 10);
@@ -39,7 +39,7 @@ class InflightTest {
   }
 
   @Test
-  void an_acknowledgement_frees_all_before_it() {
+  void an_acknowledgement_frees_all_earlier_messages() {
     Inflight window = new Inflight(9, 1_000);
     for (int i = 1; i <= 7; i++) {
       window.add(i * 10, i);

@@ -43,7 +43,7 @@ class LostVotersTest {
         }
       }
     }
-    assertThat(fewer).as("decisions that need the rule").isPositive();
+    assertThat(fewer).as("cases that need the reduced quorum").isPositive();
   }
 
   @Test

@@ -153,7 +153,7 @@ class GroupStoreTest {
     EntryRange late = store.range(61, 80);
     world.truncate(1, 71);
     assertThat(reason(() -> store.read(71, 72))).isEqualTo(Reason.NOT_IN_LOG);
-    assertThat(late.read()).as("as it was").hasSize(10);
+    assertThat(late.read()).as("a range obtained before the truncation").hasSize(10);
   }
 
   private static Reason reason(org.assertj.core.api.ThrowableAssert.ThrowingCallable reading) {

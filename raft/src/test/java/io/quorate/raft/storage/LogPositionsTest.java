@@ -44,11 +44,11 @@ class LogPositionsTest {
   void settled_batches_use_at_most_a_sixteenth_of_the_cache() {
     append(BATCHES, Long.MAX_VALUE);
     positions.settled(BATCHES - 4, Long.MAX_VALUE);
-    assertThat(cached()).as("those that are not settled").isEqualTo(4);
+    assertThat(cached()).as("batches that a follower may still need").isEqualTo(4);
     positions.settled(BATCHES, Long.MAX_VALUE);
     assertThat(cached()).isEqualTo(1);
     append(2, Long.MAX_VALUE);
-    assertThat(cached()).as("the settled one has gone").isEqualTo(2);
+    assertThat(cached()).as("the settled batch was evicted").isEqualTo(2);
   }
 
   @Test

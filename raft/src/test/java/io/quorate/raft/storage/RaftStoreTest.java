@@ -32,7 +32,7 @@ class RaftStoreTest {
     world.open();
     world.hardState(1, 1, 1);
     for (int i = 0; world.store().hasRoom(); i++) {
-      assertThat(i).as("never full").isLessThan(100);
+      assertThat(i).as("appends until the disk is full").isLessThan(100);
       world.append(1, 1, 1000);
       world.sync();
     }

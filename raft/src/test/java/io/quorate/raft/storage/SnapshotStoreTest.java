@@ -130,14 +130,14 @@ class SnapshotStoreTest {
           assertThat(read(store, mark)).isEqualTo(StoreWorld.contents(mark, 150));
         }
         try {
-          assertThat(left.list()).as("nothing unfinished").hasSize(store.marks().size());
+          assertThat(left.list()).as("no partial files remain").hasSize(store.marks().size());
         } catch (IOException e) {
           throw new AssertionError(e);
         }
       }
       SnapshotStore oldest = open(disk.afterPowerLoss(Choices.oldest()));
       if (oldest.latest().isEmpty()) {
-        assertThat(crash).as("the first one was finished").isLessThan(faultFree.changes() / 2 + 2);
+        assertThat(crash).as("only a crash during the first snapshot leaves none").isLessThan(faultFree.changes() / 2 + 2);
       }
     }
   }
@@ -203,9 +203,9 @@ class SnapshotStoreTest {
         return;
       }
       long before = to.wanted();
-      assertThat(to.accept(before + 1, piece.duplicate())).as("a gap").isEqualTo(before);
+      assertThat(to.accept(before + 1, piece.duplicate())).as("a chunk after a gap").isEqualTo(before);
       assertThat(to.accept(before, piece)).isGreaterThan(before);
-      assertThat(to.accept(before, ByteBuffer.allocate(9))).as("again").isEqualTo(to.wanted());
+      assertThat(to.accept(before, ByteBuffer.allocate(9))).as("a duplicate chunk").isEqualTo(to.wanted());
     }
   }
 

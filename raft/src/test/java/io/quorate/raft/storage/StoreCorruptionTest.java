@@ -187,7 +187,7 @@ class StoreCorruptionTest {
     }
     after.group(1).store().append(1, StoreWorld.batch(3, 11, 4, 10));
     after = restart(after);
-    assertThat(restored(after, 1).log().lastIndex()).as("goes on").isEqualTo(14);
+    assertThat(restored(after, 1).log().lastIndex()).as("later appends survive").isEqualTo(14);
   }
 
   @Test
@@ -202,12 +202,12 @@ class StoreCorruptionTest {
     flipHeader(disk, world, truncation);
     StoreWorld after = open(world, disk);
     assertThat(restored(after, 1).log().lastIndex()).isEqualTo(12);
-    assertThat(restored(after, 1).log().lastTerm()).as("as it once was").isEqualTo(1);
+    assertThat(restored(after, 1).log().lastTerm()).as("the term before the truncation").isEqualTo(1);
     assertThat(restored(after, 1).inDoubt()).isTrue();
     SimDisk headerIntact = world.disk.copy();
     flipPayload(headerIntact, world, truncation);
     StoreWorld whole = open(world, headerIntact);
-    assertThat(restored(whole, 1).inDoubt()).as("a truncation is known by its words").isFalse();
+    assertThat(restored(whole, 1).inDoubt()).as("a truncation needs only its header").isFalse();
     assertThat(StoreWorld.logOf(whole.group(1))).isEqualTo(world.group(1).log);
   }
 
@@ -263,7 +263,7 @@ class StoreCorruptionTest {
         doubt = true;
         boolean isPast = truth.past.stream().anyMatch(past -> past.log().equals(log));
         boolean isPrefix = log.equals(truth.log.subList(0, Math.min(log.size(), truth.log.size())));
-        assertThat(isPast || isPrefix).as("a log it had: %s", log).isTrue();
+        assertThat(isPast || isPrefix).as("an earlier state or a prefix of the log: %s", log).isTrue();
       }
     }
     return doubt;
@@ -408,7 +408,7 @@ class StoreCorruptionTest {
     StoreWorld after = world.fork(world.disk.copy(), SimDisk::copy);
     after.group(1).snapshotDisk.flip(SnapshotFile.name(mark), 150, 0);
     after = open(after, after.disk);
-    assertThat(restored(after, 1).snapshot()).as("the one before").isEqualTo(older);
+    assertThat(restored(after, 1).snapshot()).as("falls back to the older snapshot").isEqualTo(older);
     assertThat(restored(after, 1).log().lastIndex()).isEqualTo(6);
     assertThat(restored(after, 1).inDoubt()).isTrue();
     StoreWorld none = world.fork(world.disk.copy(), disk -> new SimDisk());

@@ -309,11 +309,11 @@ final class StoreWorld {
       at++;
     }
     assertThat(at)
-        .as("%d is in none of %s: %s %s", group.number, possible, found.snapshot(), log)
+        .as("group %d matches none of the valid states %s: %s %s", group.number, possible, found.snapshot(), log)
         .isLessThan(possible.size());
     // The slot may be ahead of the log, which may be ahead of the last write reported as durable.
     assertThat(possible.subList(at, possible.size()))
-        .as("%d: hard states it may have", group.number)
+        .as("valid hard states of group %d", group.number)
         .anyMatch(
             past ->
                 past.hardState.equals(found.hardState())

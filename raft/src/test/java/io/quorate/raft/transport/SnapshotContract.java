@@ -253,6 +253,6 @@ public abstract class SnapshotContract {
     assertThat(sent(MemorySnapshot.of(new byte[10]))).isFalse();
     proceed.countDown();
     assertThat(outcome.get(Recorder.TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
-    assertThat(sent(original)).as("once it is over").isTrue();
+    assertThat(sent(original)).as("after the first transfer has ended").isTrue();
   }
 }

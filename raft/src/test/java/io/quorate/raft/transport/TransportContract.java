@@ -252,7 +252,7 @@ public abstract class TransportContract {
       ByteBuffer request = ByteBuffer.wrap(("question " + i).getBytes(UTF_8));
       assertThat(UTF_8.decode(one.call(3, 2, request).get()).toString())
           .isEqualTo("re: question " + i);
-      assertThat(request.remaining()).as("left alone").isPositive();
+      assertThat(request.remaining()).as("the request buffer is not consumed").isPositive();
     }
   }
 
@@ -277,7 +277,7 @@ public abstract class TransportContract {
             .get();
     assertThat(UTF_8.decode(within).toString()).isEqualTo("0123456789abcdef");
     assertThat(UTF_8.decode(one.call(3, 2, request).get()).toString())
-        .as("asked in no trace")
+        .as("a call outside a trace")
         .isEqualTo("0000000000000000");
   }
 
@@ -333,7 +333,7 @@ public abstract class TransportContract {
   static TransportException failure(CompletableFuture<ByteBuffer> response) {
     try {
       ByteBuffer given = response.get(Recorder.TIMEOUT_SECONDS, TimeUnit.SECONDS);
-      throw new AssertionError("answered: " + given);
+      throw new AssertionError("unexpected response: " + given);
     } catch (ExecutionException e) {
       assertThat(e.getCause()).isInstanceOf(TransportException.class);
       return requireNonNull((TransportException) e.getCause());

@@ -39,7 +39,7 @@ final class LogClockTest {
     advance(LogClock.AHEAD);
     Instant given = now(first, false);
     assertThat(given).isEqualTo(T0.plus(LogClock.AHEAD));
-    assertThat(commitAttempts).as("given out for free").hasValue(0);
+    assertThat(commitAttempts).as("reading the clock needed no commit").hasValue(0);
     LogClock next = new LogClock(nanos::get, T0.minusSeconds(3600));
     next.advancePastReserved(T0);
     assertThat(next.reading()).isAfterOrEqualTo(given);

@@ -118,7 +118,7 @@ final class TransactionTableTest {
     now = T0.plus(LEASE).minusNanos(1);
     assertThat(acquire("bob")).isEqualTo(new Held("ann", Duration.ofNanos(1)));
     now = T0.minusSeconds(3600);
-    assertThat(acquire("bob")).as("a clock behind").isEqualTo(new Held("ann", Duration.ofNanos(1)));
+    assertThat(acquire("bob")).as("from a node whose clock is behind").isEqualTo(new Held("ann", Duration.ofNanos(1)));
     now = T0.plus(LEASE.multipliedBy(5));
     assertThat(append(1, begin(tx("late")))).isEqualTo(new Done());
     assertThat(execute(new TableCommand.Renew(now, 1))).isEqualTo(new Done());
@@ -245,7 +245,7 @@ final class TransactionTableTest {
     assertThatThrownBy(() -> target.restore(new ByteArrayInputStream(newer)))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("version");
-    assertThat(bytes(target)).as("a refused one changes nothing").isEqualTo(state);
+    assertThat(bytes(target)).as("a rejected snapshot changes nothing").isEqualTo(state);
   }
 
   @ParameterizedTest

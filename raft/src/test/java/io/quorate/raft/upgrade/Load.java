@@ -136,7 +136,7 @@ final class Load implements AutoCloseable {
 
   /** Checks a state against the outcomes. */
   synchronized void check(BitSet state) {
-    assertThat(staleReads).as("numbers that were acknowledged and then not read").isEmpty();
+    assertThat(staleReads).as("acknowledged writes missing from later reads").isEmpty();
     BitSet lost = (BitSet) done.clone();
     lost.andNot(state);
     assertThat(lost).as("acknowledged and lost").isEqualTo(new BitSet());

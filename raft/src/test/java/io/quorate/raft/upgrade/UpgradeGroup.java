@@ -213,7 +213,7 @@ final class UpgradeGroup implements AutoCloseable {
   void awaitKnown(long node) {
     long boot = starts(node).own().getLast();
     until(
-        "the start of node %d is known".formatted(node),
+        "peers have recorded the boot of node %d".formatted(node),
         () ->
             nodes().stream()
                 .filter(other -> other != node)

@@ -248,7 +248,7 @@ final class Script {
         return;
       }
     }
-    throw new AssertionError("never quiet: " + network);
+    throw new AssertionError("the cluster did not settle; in flight: " + network);
   }
 
   private void deliver(Case each, List<Long> named) {

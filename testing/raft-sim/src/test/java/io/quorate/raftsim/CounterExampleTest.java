@@ -11,10 +11,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A user's state machine in the simulator. */
+/**
+ * Shows how to test an application's state machine in the Raft simulator.
+ */
 final class CounterExampleTest {
 
-  /** A counter; a command adds one. */
+  /**
+   * A replicated counter that each command increments.
+   */
   private static final class Counter implements StateMachine {
     private long value;
 
@@ -42,7 +46,7 @@ final class CounterExampleTest {
 
   @Tag("integration")
   @Test
-  void a_counter_never_goes_back() {
+  void a_counter_never_decreases() {
     for (long seed = 1; seed <= 20; seed++) {
       AtomicLong known = new AtomicLong();
       RaftSimulation.of(Counter::new)
@@ -69,7 +73,7 @@ final class CounterExampleTest {
   }
 
   @Test
-  void a_machine_that_forgets_to_restore_is_found() {
+  void a_state_machine_that_ignores_snapshots_is_detected() {
     assertThatThrownBy(
             () -> {
               for (long seed = 1; seed <= 40; seed++) {

@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Only closing ends a loop. */
+/**
+ * Tests that a background loop survives failures and interrupts, and stops only when closed. A nudge is a request to run the next iteration without waiting for the delay.
+ */
 @Tag("repeat")
 @Timeout(300)
 final class BackgroundLoopTest {
@@ -120,7 +122,7 @@ final class BackgroundLoopTest {
   }
 
   @Test
-  void closing_lets_the_iteration_finish_unreported_and_ends_the_thread() throws Exception {
+  void close_lets_the_iteration_finish_without_reporting_its_failure() throws Exception {
     CompletableFuture<Thread> thread = new CompletableFuture<>();
     CountDownLatch resume = new CountDownLatch(1);
     BackgroundLoop loop =

@@ -82,6 +82,9 @@ final class TxDriver {
     apply(begun);
   }
 
+  /**
+   * Begins a transaction whose branches are all known, so that no more can be added.
+   */
   static TxDriver closed(String... branches) {
     return new TxDriver(Registration.FORCED, new Opening(null, plans(branches), true));
   }
@@ -95,6 +98,9 @@ final class TxDriver {
     return new TxDriver(Registration.LAZY, Opening.held(plans(branches), held));
   }
 
+  /**
+   * Like {@link #closed}, but writes the BEGIN record without an fsync.
+   */
   static TxDriver lazy(String... branches) {
     return new TxDriver(Registration.LAZY, new Opening(null, plans(branches), true));
   }
@@ -104,6 +110,9 @@ final class TxDriver {
     return new TxDriver(Registration.LAZY, Opening.staged(plans(branches)));
   }
 
+  /**
+   * Begins an interactive transaction, to which the test adds branches with {@link #ask}.
+   */
   static TxDriver open(Duration timeout) {
     return new TxDriver(Registration.FORCED, new Opening(timeout, List.of(), false));
   }
@@ -154,6 +163,9 @@ final class TxDriver {
     return process(new Input.Reply(call, verdict, now));
   }
 
+  /**
+   * Delivers an application request: add branches, cancel a scope ({@code LetGo}), or close the transaction to further branches so that it can commit.
+   */
   TxDriver ask(Ask ask) {
     return process(new Input.Request(ask.encode(), now));
   }

@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the coordinator's state and the notifications that its listeners receive. */
+/**
+ * Tests the coordinator's state and the notifications that its listeners receive. The status {@code LOG_AWAY} means that the log is unavailable.
+ */
 @Timeout(300)
 @Tag("repeat")
 class CoordinatorStateTest {
@@ -67,7 +69,7 @@ class CoordinatorStateTest {
       rig.log.unavailable(true);
       awaitStatus(runtime, LOG_AWAY);
       assertThat(runtime.state().why()).contains("away");
-      assertThat(runtime.isRunning()).as("it takes work still").isTrue();
+      assertThat(runtime.isRunning()).as("still running during the outage").isTrue();
       awaitMorePolls();
       rig.log.unavailable(false);
       awaitStatus(runtime, RUNNING);
@@ -92,7 +94,7 @@ class CoordinatorStateTest {
       awaitStatus(runtime, LOG_AWAY);
       awaitMorePolls();
       assertThat(runtime.state().status())
-          .as("what is due could be read, but the lease is not renewed")
+          .as("polls succeed, but lease renewals still fail")
           .isEqualTo(LOG_AWAY);
       rig.log.renewalsFail(() -> null);
       rig.advanceUntil(Duration.ofSeconds(3), () -> notifications.size() >= 2);

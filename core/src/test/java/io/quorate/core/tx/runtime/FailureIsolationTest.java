@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests that a failing transaction is quarantined without affecting others, and is retried later.
+ * Tests that a failing transaction is quarantined ("set aside" in the operator API) without affecting others, and is retried later.
  */
 @Timeout(300)
 @Tag("repeat")
@@ -122,7 +122,7 @@ class FailureIsolationTest {
       awaitEnd(tx("sick"));
       assertThat(get(start(runtime, "sick", "1"))).isInstanceOf(Outcome.Done.class);
       assertThat(runtime.operator().setAside(null, 10)).isEmpty();
-      assertThat(states).as("one transaction is not the log").isEmpty();
+      assertThat(states).as("one unreadable transaction is not a log outage").isEmpty();
     }
   }
 
@@ -140,7 +140,7 @@ class FailureIsolationTest {
       await().until(() -> runtime.state().status() == CoordinatorState.Status.LOG_AWAY);
       assertThat(attempts(runtime)).isEqualTo(1);
       assertThat(runtime.operator().setAside(null, 10))
-          .as("nobody goes on asking a log that is away")
+          .as("recovery stops loading transactions during an outage")
           .extracting(SetAsideTransaction::tx)
           .containsExactly(tx("a"));
       rig.log.heal(tx("a"));
@@ -151,18 +151,18 @@ class FailureIsolationTest {
 
   @Test
   void a_failed_reload_after_an_outage_is_retried() throws Exception {
-    CountDownLatch out = new CountDownLatch(1);
+    CountDownLatch callStarted = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     Relay relay =
         Relay.of(
             ref -> {
-              out.countDown();
+              callStarted.countDown();
               await(go);
               return Relay.ok();
             });
     try (TransactionRuntime runtime = rig.open(CONFIG, relay)) {
       var answer = start(runtime, "a", "2");
-      await(out);
+      await(callStarted);
       AtomicBoolean once = new AtomicBoolean();
       rig.log.unreadable(tx("a"), () -> new IllegalStateException("a bad cell"));
       rig.log.plan(
@@ -188,7 +188,7 @@ class FailureIsolationTest {
         Duration pause = Quarantine.RETRY.pauseAfter(attempt, tx("sick").hashCode());
         rig.advance(pause.minusNanos(1));
         awaitMorePolls();
-        assertThat(attempts(runtime)).as("not before its time").isEqualTo(attempt);
+        assertThat(attempts(runtime)).as("no retry before the backoff ends").isEqualTo(attempt);
         rig.advance(Duration.ofNanos(1));
       }
       assertThat(Quarantine.RETRY.pauseAfter(12, 7)).isLessThanOrEqualTo(Duration.ofMinutes(5));

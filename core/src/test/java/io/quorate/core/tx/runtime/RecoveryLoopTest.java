@@ -92,7 +92,7 @@ class RecoveryLoopTest {
             });
     try (TransactionRuntime second = rig.open(succeeding)) {
       assertThat(get(start(second, "a", "3"))).isInstanceOf(Outcome.Done.class);
-      assertThat(calls).as("done legs are not run again").containsOnlyKeys("leg-1", "leg-2");
+      assertThat(calls).as("completed steps are not repeated").containsOnlyKeys("leg-1", "leg-2");
     }
   }
 
@@ -142,7 +142,7 @@ class RecoveryLoopTest {
     RuntimeConfig config = Rig.QUICK.withRecoveriesMax(recoveriesMax);
     try (TransactionRuntime runtime = rig.open(config, counting)) {
       await(lastLegs);
-      assertThat(inFlightMax.get()).as("calls out at once").isBetween(2, recoveriesMax);
+      assertThat(inFlightMax.get()).as("peak concurrent calls").isBetween(2, recoveriesMax);
       assertThat(get(start(runtime, "open-9999", "2"))).isInstanceOf(Outcome.Done.class);
       for (int i = 0; i < 3; i++) {
         TxId poisoned = tx("poisoned-" + i);

@@ -62,7 +62,7 @@ class RuntimeBoundsTest {
   }
 
   @Test
-  void closing_begins_calls_in_the_first_half_of_its_wait_only() throws Exception {
+  void close_starts_new_calls_only_in_the_first_half_of_the_close_wait() throws Exception {
     try (Rig rig = new Rig(directory)) {
       Duration wait = Duration.ofHours(1);
       TransactionRuntime runtime =

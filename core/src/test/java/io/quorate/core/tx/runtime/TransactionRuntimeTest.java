@@ -245,7 +245,7 @@ class TransactionRuntimeTest {
     try (TransactionRuntime runtime = rig.open(relay)) {
       assertThat(get(start(runtime, "a", "1"))).isInstanceOf(Outcome.Parked.class);
       assertThat(get(start(runtime, "a", "1")))
-          .as("a later caller hears it too")
+          .as("a repeated start also returns Parked")
           .isInstanceOf(Outcome.Parked.class);
       Operator operator = runtime.operator();
       assertThat(operator.parked(10)).extracting(TxHead::tx).containsExactly(tx("a"));

@@ -143,7 +143,7 @@ class EtcdMachineTest {
     machine.roleChanged(new RoleChange(Role.FOLLOWER, 2, 2));
     advance(Duration.ofSeconds(60));
     assertThat(exists("leased")).as("a follower revokes nothing").isTrue();
-    assertThat(machine.renewHere(LEASE)).as("nor does it renew").isFalse();
+    assertThat(machine.renewHere(LEASE)).as("a follower renews no lease").isFalse();
     becomeLeader(3);
     advance(Duration.ofSeconds(TTL_SECONDS));
     assertThat(exists("leased")).isTrue();

@@ -137,7 +137,7 @@ class KeySpaceTest {
     }
     keys.compact(REVISIONS / 2);
     byte[] before = written(keys.keep());
-    assertThat(keys.reclaim(Integer.MAX_VALUE)).as("while the store is kept").isFalse();
+    assertThat(keys.reclaim(Integer.MAX_VALUE)).as("while a snapshot pins the store").isFalse();
     keys.release();
     long bytes = keys.latest().bytes();
     while (keys.reclaim(7)) {}

@@ -20,7 +20,7 @@ class EnvironmentTest {
   }
 
   @Test
-  void a_variable_stands_for_one_value(@TempDir Path directory) throws IOException {
+  void a_variable_expands_to_a_single_value(@TempDir Path directory) throws IOException {
     GatewayFile file =
         read(
             directory,

@@ -173,7 +173,7 @@ class GrpcTlsTest {
     assertThat(isServed("one")).isFalse();
 
     replace(files.privateKey(), "elsewhere.key");
-    assertThat(isServed("stranger")).as("by a server that shows another name now").isFalse();
+    assertThat(isServed("stranger")).as("the server's certificate now has another name").isFalse();
   }
 
   @Test

@@ -264,7 +264,7 @@ class PeerStreamTest {
       }
     }
     assertThat(refusal(one, new Handshake("c", 1, 1, 1, false).requestHeaders(1)))
-        .as("says to be the node itself")
+        .as("the client claims the server's own node ID")
         .isEqualTo(PeerRefusal.CERTIFICATE);
   }
 

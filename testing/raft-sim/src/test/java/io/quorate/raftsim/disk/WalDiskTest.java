@@ -43,7 +43,7 @@ final class WalDiskTest {
       assertThat(write).isLessThan(100);
     }
 
-    assertThat(store.persistedUpTo()).as("what was taken is kept").isEqualTo(write);
+    assertThat(store.persistedUpTo()).as("accepted writes are durable").isEqualTo(write);
     disk.full(false);
     world.runUntil(world.nowNanos() + 2 * SECOND);
     assertThat(store.hasRoom()).isTrue();

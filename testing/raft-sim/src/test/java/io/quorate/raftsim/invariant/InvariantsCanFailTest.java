@@ -283,7 +283,7 @@ final class InvariantsCanFailTest {
     assertNoViolation();
     assertThat(invariant.isAwaited(1)).isTrue();
     invariant.onAgreed(group, two, configuration(5, 2, Membership.of(1, 2, 3)));
-    assertThat(invariant.isOpen(1)).as("it has nothing yet").isTrue();
+    assertThat(invariant.isOpen(1)).as("the wiped node has not caught up yet").isTrue();
 
     invariant.onAgreed(group, two, without);
     one.disk(5, 0, without);

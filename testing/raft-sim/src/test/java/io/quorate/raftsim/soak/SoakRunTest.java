@@ -78,7 +78,7 @@ final class SoakRunTest {
             Fault.of(Kind.LOSE_END, SHORT));
     assertThat(report.doubts()).isEqualTo(1);
     try (Stream<Path> data = Files.list(directory).filter(Files::isDirectory)) {
-      assertThat(data).as("of four nodes one is gone").hasSize(3);
+      assertThat(data).as("one of four nodes was removed").hasSize(3);
     }
   }
 

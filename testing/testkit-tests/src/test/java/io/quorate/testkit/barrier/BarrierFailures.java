@@ -98,7 +98,7 @@ public abstract class BarrierFailures extends BarrierScenarios {
     if (deadlockRollsAllBack()) {
       assertThat(verdict instanceof Verdict.Ok).as("%s", verdict).isEqualTo(mine);
       assertThat(runs)
-          .as("the work runs again, or not where another call has decided")
+          .as("the work is retried unless another call has decided the branch")
           .hasValue(overtaker == null ? 2 : 1);
     }
     Verdict again = execute(shop.dataSource(), ref(phase));

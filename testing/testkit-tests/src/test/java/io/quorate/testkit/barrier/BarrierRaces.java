@@ -122,7 +122,7 @@ public abstract class BarrierRaces extends BarrierStatements {
         return verdict;
       }
     }
-    return fail("no answer to %s", ref);
+    return fail("no result for %s", ref);
   }
 
   @ParameterizedTest
@@ -174,7 +174,7 @@ public abstract class BarrierRaces extends BarrierStatements {
     call(ref(Phase.TRY));
     call(ref(Phase.CONFIRM));
     String effects = shop.effects(ref(Phase.TRY));
-    assertThat(collectAll(STARTED)).as("not before its start").isZero();
+    assertThat(collectAll(STARTED)).as("a row that started at the cutoff is kept").isZero();
     assertThat(call(ref(Phase.TRY))).isInstanceOf(BarrierResult.Duplicate.class);
 
     assertThat(collectAll(STARTED.plus(Duration.ofDays(30)))).isEqualTo(1);
@@ -206,7 +206,7 @@ public abstract class BarrierRaces extends BarrierStatements {
       TxId tx = new TxId("tx-" + i);
       BranchRef again = new BranchRef(tx, "stock", Phase.TRY, 1, FIRST, STARTED.plusSeconds(i));
       assertThat(call(again))
-          .as("tx %d: what is still there is answered, what is gone is refused", i)
+          .as("tx %d: a duplicate is rejected only if its row was collected", i)
           .isInstanceOf(i < 3 ? BarrierResult.TooOld.class : BarrierResult.Duplicate.class);
     }
     assertThat(gc.collect(source, middle, 3)).isEqualTo(2);
@@ -214,7 +214,7 @@ public abstract class BarrierRaces extends BarrierStatements {
     assertThat(gc.collect(source, STARTED, 3)).isZero();
     BranchRef late =
         new BranchRef(new TxId("late"), "stock", Phase.TRY, 1, FIRST, STARTED.plusSeconds(4));
-    assertThat(call(late)).as("the mark stays").isInstanceOf(BarrierResult.TooOld.class);
+    assertThat(call(late)).as("the watermark does not decrease").isInstanceOf(BarrierResult.TooOld.class);
   }
 
   @Test

@@ -145,7 +145,7 @@ public abstract class BarrierScenarios {
       if (again == 0) {
         assertThat(got.getClass().getSimpleName()).isEqualTo(result);
       } else {
-        assertThat(got).as("asked again").isNotInstanceOf(BarrierResult.Ran.class);
+        assertThat(got).as("a duplicate call").isNotInstanceOf(BarrierResult.Ran.class);
       }
       assertThat(shop.state(ref(phase))).isEqualTo(state);
       assertThat(shop.effects(ref(phase))).isEqualTo(effects);
@@ -201,7 +201,7 @@ public abstract class BarrierScenarios {
       }
       Verdict late = barrier.execute(shop.dataSource(), ref(tx, Phase.TRY, FIRST), c -> every);
       assertThat(late)
-          .as("a try asked again after its confirm")
+          .as("a duplicate try after its confirm")
           .isInstanceOfSatisfying(
               Verdict.Ok.class, ok -> assertThat(ok.result()).hasSize(answer.length));
     }

@@ -82,7 +82,7 @@ public abstract class BarrierStatements extends BarrierFailures {
         .isEqualTo(new Verdict.No("no stock"));
     assertThat(shop.state(ref(Phase.TRY))).isEqualTo(5);
     assertThat(shop.effects(ref(Phase.TRY))).isEmpty();
-    assertThat(perform(ref(Phase.TRY))).as("a copy").isEqualTo(new Verdict.No("no stock"));
+    assertThat(perform(ref(Phase.TRY))).as("a duplicate try").isEqualTo(new Verdict.No("no stock"));
     assertThat(shop.effects(ref(Phase.TRY))).isEmpty();
   }
 

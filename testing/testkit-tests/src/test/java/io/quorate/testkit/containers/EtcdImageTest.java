@@ -69,7 +69,7 @@ final class EtcdImageTest {
     String mine = swap("lock", seen, "mine");
     String yours = swap("lock", seen, "yours");
     assertThat(mine).contains("\"succeeded\":true");
-    assertThat(yours).as("false is left out of the answer").doesNotContain("succeeded");
+    assertThat(yours).as("etcd omits fields that are false").doesNotContain("succeeded");
 
     String got = post("/v3/kv/range", "{\"key\":\"%s\"}".formatted(encoded("lock")));
     assertThat(field(got, "value")).isEqualTo(encoded("mine"));

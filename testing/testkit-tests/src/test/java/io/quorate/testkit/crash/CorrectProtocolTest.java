@@ -38,7 +38,7 @@ final class CorrectProtocolTest {
     assertThat(report.crashPoints()).isGreaterThan(30);
     assertThat(report.ends()).containsOnlyKeys("done", "undone", "never begun");
     assertThat(report.faults().keySet())
-        .as("without a timer nothing is slow or unloaded")
+        .as("all faults except those that need a timer")
         .isEqualTo(allBut(Fault.SLOW, Fault.PUT_ASIDE));
   }
 
@@ -85,7 +85,7 @@ final class CorrectProtocolTest {
     assertThat(report.ends()).containsOnlyKeys("done", "undone", "never begun");
     assertThat(report.faults()).containsKey(Fault.PUT_ASIDE);
     assertThat(report.ends().values().stream().mapToLong(Long::longValue).sum())
-        .as("each of both transactions, in each run that was played to its end")
+        .as("two outcomes for each completed run")
         .isEqualTo(2 * (report.runs() - report.faults().getOrDefault(Fault.PAUSE, 0L)));
   }
 

@@ -20,7 +20,7 @@ final class ConfigurationsTest {
     assertThat(add("s", 0b101)).isTrue();
     assertThat(configurations.size()).isEqualTo(2);
     assertThat(add("s", 0b001)).isTrue();
-    assertThat(configurations.size()).as("both others can do less").isEqualTo(1);
+    assertThat(configurations.size()).as("the other two are dominated").isEqualTo(1);
     assertThat(add("t", 0b111)).as("another state").isTrue();
   }
 }

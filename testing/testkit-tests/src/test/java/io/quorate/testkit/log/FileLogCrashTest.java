@@ -112,8 +112,8 @@ class FileLogCrashTest {
     assertThat(runWorkload(world)).isTrue();
     Set<Operation.Kind> kinds =
         world.disk.operations().stream().map(Operation::kind).collect(Collectors.toSet());
-    assertThat(kinds).as("a checkpoint deletes").contains(Operation.Kind.DELETE);
-    assertThat(world.carriedBytes).as("and carries").isGreaterThan(5_000);
+    assertThat(kinds).as("a checkpoint deletes segments").contains(Operation.Kind.DELETE);
+    assertThat(world.carriedBytes).as("bytes copied by checkpoints").isGreaterThan(5_000);
     return world.disk.changes();
   }
 

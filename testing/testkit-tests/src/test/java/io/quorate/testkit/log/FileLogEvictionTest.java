@@ -190,7 +190,7 @@ class FileLogEvictionTest {
       checkAfter(world, newest, crash % 2 == 0, "power loss at " + crash);
       checkAfter(world, world.disk.copy().afterProcessDeath(), crash % 2 == 1, "death at " + crash);
     }
-    assertThat(incomplete).as("crashes in the middle of its carry").isPositive();
+    assertThat(incomplete).as("crashes that left a partial copy").isPositive();
   }
 
   @Test
@@ -216,7 +216,7 @@ class FileLogEvictionTest {
       world.advance(Duration.ofSeconds(2));
       checkEvicted(world, from % 2 == 0);
     }
-    assertThat(incomplete).as("no room in the middle of its carry").isPositive();
+    assertThat(incomplete).as("full disks that left a partial copy").isPositive();
   }
 
   /**

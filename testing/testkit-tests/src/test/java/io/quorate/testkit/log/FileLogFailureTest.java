@@ -109,7 +109,7 @@ class FileLogFailureTest {
     int changes = world.disk.changes();
     world.nanos += Duration.ofMillis(900).toNanos();
     world.checkClock();
-    assertThat(world.disk.changes()).as("costs nothing").isEqualTo(changes);
+    assertThat(world.disk.changes()).as("reading the clock writes nothing").isEqualTo(changes);
     FileLogWorld after = world.after(world.disk.copy().afterPowerLoss(Choices.oldest()));
     after.wall = after.wall.minusSeconds(7200);
     after.open();
@@ -117,7 +117,7 @@ class FileLogFailureTest {
     after.log().close();
     after.open();
     Instant reopened = after.log().now();
-    assertThat(reopened).as("a clean close gives the rest back").isEqualTo(after.lastNow);
+    assertThat(reopened).as("no clock jump after a clean close").isEqualTo(after.lastNow);
   }
 
   @Test
@@ -192,7 +192,7 @@ class FileLogFailureTest {
 
     world.advance(FileLogWorld.RETENTION);
     assertThatThrownBy(() -> world.append(begin(tx("z"))))
-        .as("makes room for the next one")
+        .as("rejected, but triggers the reclaiming of space")
         .isInstanceOf(LogFullException.class);
     world.append(locking(begin(tx("z")), "lock-0"));
     FileLogWorld after = world.after(world.disk.afterPowerLoss(Choices.oldest()));

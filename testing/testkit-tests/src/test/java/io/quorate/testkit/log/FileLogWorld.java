@@ -184,7 +184,7 @@ final class FileLogWorld {
       FileLogModel least = FileLogModel.after(requests.subList(0, acknowledged));
       least.forget(wall, RETENTION);
       assertThat(found)
-          .as("of %d asked, %d acknowledged", requests.size(), acknowledged)
+          .as("%d appends requested, %d acknowledged", requests.size(), acknowledged)
           .isEqualTo(least.lines());
       throw new AssertionError("unreachable");
     }

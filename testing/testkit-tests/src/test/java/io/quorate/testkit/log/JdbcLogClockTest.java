@@ -125,7 +125,7 @@ final class JdbcLogClockTest {
         }
         // The callers may return before the update has started.
         await().until(() -> attempts.get() > 0);
-        assertThat(attempts).as("one raises the ceiling for all").hasValue(1);
+        assertThat(attempts).as("callers share one ceiling update").hasValue(1);
       } finally {
         givenUp.countDown();
       }

@@ -205,7 +205,7 @@ final class JdbcLogPostgresTest {
           .isGreaterThanOrEqualTo(3);
       assertThat(number(home, commits + "setting <> 'on'")).isZero();
       try (Connection connection = home.pool(log).getConnection()) {
-        assertThat(show(connection, "fsync")).as("the server of these tests").isEqualTo("on");
+        assertThat(show(connection, "fsync")).as("fsync on the test server").isEqualTo("on");
         assertThat(show(connection, "synchronous_commit")).isEqualTo(setting);
         assertThat(show(connection, "lock_timeout")).isEqualTo("0");
       }
@@ -260,7 +260,7 @@ final class JdbcLogPostgresTest {
 
   @Test
   @Tag("repeat")
-  void of_two_logs_that_use_the_same_epoch_one_wins_each_sequence() throws Exception {
+  void only_one_of_two_logs_with_the_same_epoch_writes_each_sequence_number() throws Exception {
     try (JdbcHome home = new JdbcHome(JdbcHome.postgres());
         JdbcTransactionLog first = home.open();
         JdbcTransactionLog second = home.open()) {

@@ -37,7 +37,7 @@ final class JdbcTableVersionTest {
           .isInstanceOf(TableVersionException.class);
       assertThat(number(home, "select count(*) from " + prefix + "epoch")).isZero();
       assertThatThrownBy(() -> number(home, "select count(*) from " + prefix + "lock"))
-          .as("it was not created again")
+          .as("the lock table was not recreated")
           .isInstanceOf(SQLException.class);
       run(home, "update " + prefix + "format set version = 1");
       home.open().close();

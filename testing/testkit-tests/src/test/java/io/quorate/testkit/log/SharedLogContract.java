@@ -322,7 +322,7 @@ abstract class SharedLogContract<L extends JoinableLog & SharedLog> {
   }
 
   @Test
-  void a_claim_draws_a_token_above_one_that_the_counter_has_not_reached() throws Exception {
+  void a_claim_increases_the_token_even_if_the_counter_is_behind() throws Exception {
     Epoch ahead = new Epoch(first.epoch().owner(), 500);
     log.append(ahead, List.of(begin(ID)));
     release(first, ahead);
@@ -378,7 +378,7 @@ abstract class SharedLogContract<L extends JoinableLog & SharedLog> {
   }
 
   @Test
-  void a_slot_keeps_its_first_content_even_after_delivery() throws Exception {
+  void a_signal_slot_keeps_its_first_value_even_after_delivery() throws Exception {
     log.append(first.epoch(), List.of(begin(ID)));
     put("signalled", new byte[] {1});
     put("closed", new byte[0]);

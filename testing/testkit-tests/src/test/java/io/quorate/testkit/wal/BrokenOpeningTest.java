@@ -71,7 +71,7 @@ class BrokenOpeningTest {
         world.checkStillWorks();
       }
     }
-    assertThat(thrown).as("all but those of the spare, which is prepared behind it").isPositive();
+    assertThat(thrown).as("errors thrown by open, excluding those during preallocation").isPositive();
   }
 
   @Test

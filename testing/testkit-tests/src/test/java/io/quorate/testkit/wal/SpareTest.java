@@ -35,7 +35,7 @@ class SpareTest {
         return full;
       }
     }
-    throw new AssertionError("never full");
+    throw new AssertionError("the disk never became full");
   }
 
   /** Returns a log whose disk fails each of these operations on the unfinished spare once. */
@@ -123,7 +123,7 @@ class SpareTest {
         nanos.addAndGet(Duration.ofSeconds(1).toNanos());
         int retried = taken++;
         long end =
-            await("the next spare")
+            await("the next preallocated segment")
                 .ignoreExceptionsInstanceOf(WalFullException.class)
                 .until(() -> log.append(1, 0, retried, 0, new byte[2000], true), position -> true);
         log.awaitDurable(end);

@@ -19,6 +19,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests fair scheduling of due transactions: a backlog of one definition must not starve the others. The definition named "unknown" is not registered, so its transactions cannot run.
+ */
 class DueQueuesTest {
   private static final Duration INTERVAL = Duration.ofMillis(200);
   private final TreeMap<Position, Candidate> rows = new TreeMap<>();
@@ -62,7 +65,10 @@ class DueQueuesTest {
     }
   }
 
-  private List<String> turn() throws FencedException {
+  /**
+   * Reads and takes one batch of due transactions, and returns their definition names.
+   */
+  private List<String> takeBatch() throws FencedException {
     queues.read(scan);
     List<Candidate> taken = queues.take(64, false);
     taken.forEach(
@@ -74,16 +80,16 @@ class DueQueuesTest {
     now = now.plus(INTERVAL);
     List<String> all = new ArrayList<>();
     do {
-      all.addAll(turn());
+      all.addAll(takeBatch());
     } while (queues.hasMore(false));
     return all;
   }
 
   @Test
-  void a_new_start_is_taken_in_the_first_turn() throws Exception {
+  void a_new_transaction_is_in_the_first_batch_despite_a_backlog() throws Exception {
     add("reminder", 20_000, 1);
     add("order", 1, 999);
-    assertThat(turn()).contains("order");
+    assertThat(takeBatch()).contains("order");
     assertThat(rowsRead).isLessThan(2_000);
   }
 
@@ -118,7 +124,7 @@ class DueQueuesTest {
   void a_long_backlog_yields_to_other_definitions_when_memory_is_low() throws Exception {
     add("reminder", 20_000, 1);
     for (int i = 0; i < 5; i++) {
-      turn();
+      takeBatch();
     }
     add("order", 1, 999);
     queues.nudge();

@@ -37,7 +37,8 @@ class BrokenTableTest {
               WalConfig.defaults()
                   .segmentBytes(256 << 10)
                   .freeBytesMin(0)
-                  .idleAfter(Duration.ofMinutes(1))); // No idle seal shifts positions.
+                  // Delays the seal record that an idle log appends, which would shift positions.
+                  .idleAfter(Duration.ofMinutes(1)));
 
   /**
    * Far in the future, so that finished transactions have not expired when the log reopens on the
@@ -133,10 +134,10 @@ class BrokenTableTest {
           indeterminate++;
           assertThat(late).hasRootCauseMessage("drill").hasMessageContaining("open it again");
           long once = fixture.journal.next();
-          assertThat(once).as("it was written").isGreaterThan(written);
+          assertThat(once).as("the failed append reached the journal").isGreaterThan(written);
           assertThatThrownBy(() -> fixture.append(broken))
               .isInstanceOfAny(LogUnavailableException.class, SequenceConflictException.class);
-          assertThat(fixture.journal.next()).as("and is not written again").isEqualTo(once);
+          assertThat(fixture.journal.next()).as("the retry writes nothing").isEqualTo(once);
           assertThatThrownBy(fixture.journal::requireConsistent)
               .isInstanceOf(LogUnavailableException.class);
         }

@@ -183,7 +183,7 @@ class TransactionLogToolTest {
         .asString()
         .startsWith("big ENDED seq=0 records=1 missing=1");
     try (FileTransactionLog log = FileTransactionLog.open(directory, CONFIG)) {
-      assertThat(log.head(new TxId("big"))).as("forgotten").isEmpty();
+      assertThat(log.head(new TxId("big"))).as("the fragment is dropped on open").isEmpty();
     }
   }
 

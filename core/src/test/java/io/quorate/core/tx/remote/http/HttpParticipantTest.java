@@ -188,7 +188,7 @@ class HttpParticipantTest {
     assertThat(verdictFor("HTTP/1.1 " + status + "\r\nContent-Length: 10\r\n\r\nabc"))
         .isInstanceOf(Verdict.Unknown.class);
     assertThat(verdictFor("HTTP/1.1 " + status + "\r\n\r\nabc"))
-        .as("no length: nobody can tell whether it is whole")
+        .as("without a length, truncation cannot be detected")
         .asInstanceOf(type(Verdict.Unknown.class))
         .satisfies(unknown -> assertThat(unknown.cause()).contains("without a length"));
   }
@@ -199,7 +199,7 @@ class HttpParticipantTest {
         new RawServer(
             (socket, out) -> socket.setOption(java.net.StandardSocketOptions.SO_LINGER, 0))) {
       assertThat(ask(reset.uri())).isInstanceOf(Verdict.Unknown.class);
-      assertThat(reset.requests()).as("the participant has run it").isNotEmpty();
+      assertThat(reset.requests()).as("the request reached the server").isNotEmpty();
     }
     assertThat(verdictFor("")).isInstanceOf(Verdict.Unknown.class);
     assertThat(verdictFor("SSH-2.0-OpenSSH\r\n")).isInstanceOf(Verdict.Unknown.class);
@@ -241,7 +241,7 @@ class HttpParticipantTest {
                     .isEqualTo(new Verdict.Unknown("no full answer within PT0.2S"));
                 return !slow.requests().isEmpty();
               });
-      assertThat(hungUp.await(60, TimeUnit.SECONDS)).as("the call is given up").isTrue();
+      assertThat(hungUp.await(60, TimeUnit.SECONDS)).as("the client disconnected").isTrue();
     }
   }
 

@@ -108,7 +108,7 @@ class TxHttpTest {
     assertThat(answer(new Verdict.Ongoing(Duration.ofSeconds(3))))
         .isEqualTo(new Verdict.Ongoing(Duration.ofSeconds(3)));
     assertThat(answer(new Verdict.Ongoing(Duration.ofMillis(1))))
-        .as("rounded up: nobody is to ask too early")
+        .as("the poll delay is rounded up to whole seconds")
         .isEqualTo(new Verdict.Ongoing(Duration.ofSeconds(1)));
     assertThat(answer(new Verdict.Unknown("lost the database")))
         .isEqualTo(new Verdict.Unknown("HTTP 500: lost the database"));
@@ -332,13 +332,15 @@ class TxHttpTest {
       assertThat(inquiry.ask(tx)).isEqualTo(new Inquiry.Finding(Inquiry.Fate.UNDONE, 12));
       outcomes.put(tx, new Outcome.Parked<>(tx, "a", "b", 1));
       assertThat(inquiry.ask(tx)).isEqualTo(new Inquiry.Finding(Inquiry.Fate.UNFINISHED, 12));
+      // A participant may cancel a branch of an unknown transaction (isOver) only if the
+      // responding coordinator's epoch is at least the newest one that has called the branch.
       assertThat(inquiry.ask(new TxId("none")).isOver(12)).isTrue();
       assertThat(inquiry.ask(new TxId("none")).isOver(13)).isFalse();
     }
     for (String other : List.of("/tx", "/nobody", "/failing")) {
       try (HttpInquiry inquiry = HttpInquiry.at(uri(other), Duration.ofSeconds(60))) {
         assertThatThrownBy(() -> inquiry.ask(new TxId("none")))
-            .as("no epoch, no answer")
+            .as("a response without an epoch is rejected")
             .isInstanceOf(IOException.class);
       }
     }
