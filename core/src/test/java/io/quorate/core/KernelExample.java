@@ -34,7 +34,8 @@ import java.util.Set;
 import javax.sql.DataSource;
 
 /**
- * The code examples of core's reference pages. {@link KernelExampleTest} runs all of them except {@link Stock}, which needs a database.
+ * The code examples of core's reference pages. {@link KernelExampleTest} runs all of them except
+ * {@link Stock}, which needs a database.
  */
 final class KernelExample {
   private KernelExample() {}
@@ -44,7 +45,8 @@ final class KernelExample {
   }
 
   /**
-   * Shows that a transaction is decided only once. A timeout and a commit both append a decision with sequence number 1, and the log accepts only the first. Returns the decision that won.
+   * Shows that a transaction is decided only once. A timeout and a commit both append a decision
+   * with sequence number 1, and the log accepts only the first. Returns the decision that won.
    */
   static String decideOnce(Path directory) throws Exception {
     // #region decide-once
@@ -63,9 +65,7 @@ final class KernelExample {
     // #endregion
   }
 
-  /**
-   * A participant that reserves stock in a database. The barrier deduplicates repeated calls.
-   */
+  /** A participant that reserves stock in a database. The barrier deduplicates repeated calls. */
   record Stock(DataSource database, Barrier barrier) {
     // #region hold-stock-once
     Verdict hold(BranchRef ref, String sku) {
@@ -86,9 +86,7 @@ final class KernelExample {
     // #endregion
   }
 
-  /**
-   * Serves a participant over HTTP, calls it once and returns its verdict.
-   */
+  /** Serves a participant over HTTP, calls it once and returns its verdict. */
   static Verdict overHttp(BranchHandler stock, BranchRef ref, byte[] body, Duration timeout)
       throws IOException {
     // #region over-http
@@ -104,9 +102,7 @@ final class KernelExample {
     // #endregion
   }
 
-  /**
-   * Returns the JSON that the built-in codec stores in the log for a Java record.
-   */
+  /** Returns the JSON that the built-in codec stores in the log for a Java record. */
   static String anOrderAsJson() {
     // #region an-order-as-json
     record Line(String sku, int pieces) {}

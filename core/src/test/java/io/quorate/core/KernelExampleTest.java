@@ -40,9 +40,7 @@ final class KernelExampleTest {
     assertThat(KernelExample.decideOnce(directory)).isEqualTo("undo: out of time");
   }
 
-  /**
-   * Opens a write-ahead log, appends one record, and returns the records that it held before.
-   */
+  /** Opens a write-ahead log, appends one record, and returns the records that it held before. */
   private static List<WalRecord> appendOrder(Path directory, long orderId, byte[] payload) {
     List<WalRecord> found = new ArrayList<>();
     try (WriteAheadLog log = WriteAheadLog.open(directory, WalConfig.defaults())) {

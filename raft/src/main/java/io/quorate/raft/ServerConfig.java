@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *     are rejected; default 16 MiB
  * @param forwarding whether a follower forwards proposals to the leader; default true. If false, it
  *     rejects them and reports the leader's id
- * @param handoverPatience the option {@link #transferTimeout()}: how long {@link RaftServer#close} waits for leadership transfers; default
- *     3 s, 0 or more
+ * @param handoverPatience the option {@link #transferTimeout()}: how long {@link RaftServer#close}
+ *     waits for leadership transfers; default 3 s, 0 or more
  * @param telemetry the destination of spans and metrics; default {@code null}, which disables
  *     telemetry
  */

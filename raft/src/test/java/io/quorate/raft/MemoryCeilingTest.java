@@ -47,7 +47,9 @@ class MemoryCeilingTest {
       leader.send("load");
       Report report = Report.parse(leader.readLine().orElseThrow());
       System.out.println(report);
-      assertThat(report.refused()).as("rejections, which show that the leader was overloaded").isPositive();
+      assertThat(report.refused())
+          .as("rejections, which show that the leader was overloaded")
+          .isPositive();
       assertThat(report.bytesMax() - report.bytesAtRest()).isLessThan(report.ceilingBytes());
       follower.signal("CONT");
       follower.send("await " + report.applied());

@@ -276,7 +276,8 @@ class RaftServerTest {
       queued.countDown();
       await("commands to apply").until(() -> Group.get(node.status()).handedIndex() == 9);
       results.add(node.propose(Group.bytes("later")));
-      await("the later command to be appended").until(() -> Group.get(node.status()).lastIndex() == 10);
+      await("the later command to be appended")
+          .until(() -> Group.get(node.status()).lastIndex() == 10);
       gate.countDown();
       results.forEach(Group::get);
     }

@@ -251,8 +251,7 @@ class RaftTelemetryTest {
       for (int i = 0; i < 500; i++) {
         group.put("word " + i);
       }
-      await("log compaction")
-          .until(() -> Group.get(group.leader().status()).baseIndex() > 0);
+      await("log compaction").until(() -> Group.get(group.leader().status()).baseIndex() > 0);
       group.start(4, Membership.NONE);
       group.change(new MembershipChange.Join(4));
       group.settled(500);

@@ -7,20 +7,21 @@ import com.google.protobuf.ByteString;
 import java.util.UUID;
 
 /**
- * The format of the etcd keys and values in which another service discovery library stores instances. Pass a layout
- * to {@link Registry#withLayout} to discover their services, and to register instances that their
- * clients can discover. Immutable.
+ * The format of the etcd keys and values in which another service discovery library stores
+ * instances. Pass a layout to {@link Registry#withLayout} to discover their services, and to
+ * register instances that their clients can discover. Immutable.
  *
  * <pre>{@code
  * Registry goZero = registry.withLayout(ServiceLayout.hostPort(""));
  * ServiceView users = goZero.view("user.rpc"); // reads user.rpc/7587869 = 10.0.0.7:8080
  * }</pre>
  *
- * <p>Two layouts are supported, {@link #endpoints} and {@link #hostPort}. In both, the keys of a service start with {@code PREFIX/SERVICE/}, and a view reads
- * values of either format. Neither layout stores an instance's status, which has three consequences: a registered
- * instance has a key only while it is {@code SERVING}; {@link Registry#drain} is not supported; and
- * instances that disappear are never {@linkplain ServiceSnapshot#held() kept in a view by self-preservation}, because a deleted
- * key is also how an instance shuts down gracefully.
+ * <p>Two layouts are supported, {@link #endpoints} and {@link #hostPort}. In both, the keys of a
+ * service start with {@code PREFIX/SERVICE/}, and a view reads values of either format. Neither
+ * layout stores an instance's status, which has three consequences: a registered instance has a key
+ * only while it is {@code SERVING}; {@link Registry#drain} is not supported; and instances that
+ * disappear are never {@linkplain ServiceSnapshot#held() kept in a view by self-preservation},
+ * because a deleted key is also how an instance shuts down gracefully.
  */
 public final class ServiceLayout {
   private static final int PREFIX_CHARS_MAX = 1_000;
@@ -33,9 +34,7 @@ public final class ServiceLayout {
 
   private final Format format;
 
-  /**
-   * The prefix of all keys, which is empty or ends with a slash.
-   */
+  /** The prefix of all keys, which is empty or ends with a slash. */
   private final String root;
 
   private final String protocol;
@@ -85,14 +84,17 @@ public final class ServiceLayout {
   }
 
   /**
-   * Returns a copy for services that use another protocol than the default, {@code grpc}. These layouts store only one port per instance, and {@code name} selects which entry of {@link Instance#ports} that is.
+   * Returns a copy for services that use another protocol than the default, {@code grpc}. These
+   * layouts store only one port per instance, and {@code name} selects which entry of {@link
+   * Instance#ports} that is.
    */
   public ServiceLayout protocol(String name) {
     return new ServiceLayout(format, root, name);
   }
 
   /**
-   * Returns whether this is the registry's own layout. Only that layout stores an instance's status and owner, and lets operators drain instances.
+   * Returns whether this is the registry's own layout. Only that layout stores an instance's status
+   * and owner, and lets operators drain instances.
    */
   boolean isQuorate() {
     return format == Format.QUORATE;
@@ -139,7 +141,8 @@ public final class ServiceLayout {
   }
 
   /**
-   * Encodes the value to store under an instance's key. Returns no bytes if the key must be absent, which is how a layout without a status represents an instance that is not serving.
+   * Encodes the value to store under an instance's key. Returns no bytes if the key must be absent,
+   * which is how a layout without a status represents an instance that is not serving.
    */
   ByteString write(Instance instance, String owner, long epoch) {
     if (isQuorate()) {

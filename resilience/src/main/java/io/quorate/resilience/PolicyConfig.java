@@ -13,13 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param timeout the timeout of a call, including all attempts; 10 s by default
  * @param attemptTimeout the timeout of one attempt; at most {@code timeout}, which is the default
  * @param attempts the maximum number of attempts; 1 to 10, 3 by default
- * @param pauseFirst the option {@link #backoff()}: the initial backoff, which doubles with each retry and has full jitter; 50 ms by
- *     default
+ * @param pauseFirst the option {@link #backoff()}: the initial backoff, which doubles with each
+ *     retry and has full jitter; 50 ms by default
  * @param pauseMax the option {@link #backoffMax()}: the maximum backoff; 2 s by default
  * @param retryOn the failures that are retried: gRPC status codes, HTTP statuses, and simple or
  *     qualified names of exceptions, which match subclasses and causes too. By default {@code
  *     UNAVAILABLE}, which includes HTTP 502, 503 and 504, and {@code java.io.IOException}
- * @param retryShare the option {@link #retryBudget()}: the retry budget, as a ratio of all calls; 0 to 1, 0.2 by default
+ * @param retryShare the option {@link #retryBudget()}: the retry budget, as a ratio of all calls; 0
+ *     to 1, 0.2 by default
  * @param retriesPerSecond the rate of retries that is allowed regardless of the budget, averaged
  *     over 10 s; 1 by default
  * @param hedges the maximum number of hedged attempts of a slow idempotent call, which use the
@@ -125,11 +126,11 @@ public record PolicyConfig(
   }
 
   /**
-   * Parses {@code name=value} pairs with the names of the settings, separated by commas,
-   * semicolons or line breaks; {@code #} starts a comment. Durations are written like {@code
-   * 200ms}, {@code 1.5s} or {@code 2min}, ratios like {@code 20%} or {@code 0.2}, and sets with
-   * spaces between the elements. Settings that are omitted keep their defaults. A renamed setting
-   * may be given under its current or its deprecated name, but not both.
+   * Parses {@code name=value} pairs with the names of the settings, separated by commas, semicolons
+   * or line breaks; {@code #} starts a comment. Durations are written like {@code 200ms}, {@code
+   * 1.5s} or {@code 2min}, ratios like {@code 20%} or {@code 0.2}, and sets with spaces between the
+   * elements. Settings that are omitted keep their defaults. A renamed setting may be given under
+   * its current or its deprecated name, but not both.
    *
    * @throws IllegalArgumentException names the setting, its value and the rule
    */

@@ -17,13 +17,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A signal that is about to be sent, resolved against the stored state of its saga.
- * 
- * <p>On a database, a signal is written to a <i>slot</i>, a write-once row for one wait; see {@link Signals}. During a rolling deployment, the sender and the saga's owner may run different releases of the application, in which the step has different names. This record determines the name and the slot that both agree on.
+ *
+ * <p>On a database, a signal is written to a <i>slot</i>, a write-once row for one wait; see {@link
+ * Signals}. During a rolling deployment, the sender and the saga's owner may run different releases
+ * of the application, in which the step has different names. This record determines the name and
+ * the slot that both agree on.
+ *
  * @param ledger the saga's state, after the migration that the sender's release would apply
  * @param signal the signal, addressed to the step's name in that ledger
  * @param recordedName the step's name in the stored records, which every possible owner recognizes
  * @param hasDefinition whether the sender's release can run the saga
- * @param skippedNames the step's names in versions that the saga has skipped, which have other slots
+ * @param skippedNames the step's names in versions that the saga has skipped, which have other
+ *     slots
  */
 record AddressedSignal(
     TxId tx,
@@ -135,7 +140,9 @@ record AddressedSignal(
   }
 
   /**
-   * Returns the slot name of a step's current wait: the step's original name and its number of timeouts. A renamed step thus keeps its slot, and a wait that an operator retries after a timeout gets a new one.
+   * Returns the slot name of a step's current wait: the step's original name and its number of
+   * timeouts. A renamed step thus keeps its slot, and a wait that an operator retries after a
+   * timeout gets a new one.
    */
   static String slot(SagaLedger ledger, String step) {
     StepFlow flow = ledger.flow(step);
@@ -195,7 +202,9 @@ record AddressedSignal(
   }
 
   /**
-   * Returns the content to write to the slot: the encoded signal, or {@link #CLOSED} if the wait has expired. A late sender still attempts the write, because its result shows whether an earlier copy of the signal arrived in time.
+   * Returns the content to write to the slot: the encoded signal, or {@link #CLOSED} if the wait
+   * has expired. A late sender still attempts the write, because its result shows whether an
+   * earlier copy of the signal arrived in time.
    */
   byte[] offer(Instant now) {
     Instant until = ledger.flow(signal.step()).until();

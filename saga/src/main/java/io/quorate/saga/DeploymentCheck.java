@@ -97,7 +97,8 @@ final class DeploymentCheck {
   }
 
   /**
-   * Sends an empty request to each parked saga of a version. Recovery never loads a parked saga, so this request is what makes it migrate and drop a wait that the migration has retired.
+   * Sends an empty request to each parked saga of a version. Recovery never loads a parked saga, so
+   * this request is what makes it migrate and drop a wait that the migration has retired.
    */
   private void migrateParked(ProtocolId version) {
     TransactionRuntime active = runtime.get();

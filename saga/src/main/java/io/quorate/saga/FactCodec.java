@@ -54,12 +54,14 @@ final class FactCodec {
   private static final String KEPT_KEYS = "#keys";
 
   /**
-   * The tag of a start that has a key namespace. It is a separate tag so that releases without namespaces skip the saga instead of calling participants with the wrong idempotency keys.
+   * The tag of a start that has a key namespace. It is a separate tag so that releases without
+   * namespaces skip the saga instead of calling participants with the wrong idempotency keys.
    */
   private static final int BEGAN_IN_NAMESPACE = 20;
 
   /**
-   * The placeholder resolution that carries a record's timestamp. It uses {@link #TRACE_BRANCH}, because earlier releases ignore such a resolution after the first record.
+   * The placeholder resolution that carries a record's timestamp. It uses {@link #TRACE_BRANCH},
+   * because earlier releases ignore such a resolution after the first record.
    */
   private static final Resolution TIME =
       new Resolution(TRACE_BRANCH, Resolution.Action.UNDO, "#", "#time");

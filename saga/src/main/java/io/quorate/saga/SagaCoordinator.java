@@ -415,7 +415,8 @@ public final class SagaCoordinator implements AutoCloseable {
   }
 
   /**
-   * Creates the first record of a saga. Like a local start, it uses the registered definition if there is one, because the caller's copy may lack the key namespace.
+   * Creates the first record of a saga. Like a local start, it uses the registered definition if
+   * there is one, because the caller's copy may lack the key namespace.
    */
   LogRecord firstRecord(SagaDefinition<?> saga, TxId id, byte[] input, Instant now) {
     SagaDefinition<?> definition =

@@ -100,7 +100,9 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
   }
 
   /**
-   * Marks the retired steps whose results a crash may have lost as in doubt. A step that a migration has removed is never called again, so a rollback must compensate it even without a result.
+   * Marks the retired steps whose results a crash may have lost as in doubt. A step that a
+   * migration has removed is never called again, so a rollback must compensate it even without a
+   * result.
    */
   private static SagaLedger withRetiredInDoubt(SagaDefinition<?> definition, SagaLedger ledger) {
     SagaLedger seen = ledger;

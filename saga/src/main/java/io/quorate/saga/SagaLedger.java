@@ -64,7 +64,8 @@ record SagaLedger(
   }
 
   /**
-   * Returns whether the step has a condition that has not been evaluated yet. Such a step has never run.
+   * Returns whether the step has a condition that has not been evaluated yet. Such a step has never
+   * run.
    */
   boolean isGated(String name) {
     SagaFact.Outline step = outline(name);
@@ -154,7 +155,9 @@ record SagaLedger(
   }
 
   /**
-   * Carries the conditions, waits and signals over to the new version's steps. A wait continues only if its step keeps its role. A step that has begun is marked as selected, so that a condition added by the new version cannot skip it.
+   * Carries the conditions, waits and signals over to the new version's steps. A wait continues
+   * only if its step keeps its role. A step that has begun is marked as selected, so that a
+   * condition added by the new version cannot skip it.
    */
   private Map<String, StepFlow> migrateFlows(SagaFact.Migrated migrated) {
     Map<String, SagaFact.Outline> next = new HashMap<>();

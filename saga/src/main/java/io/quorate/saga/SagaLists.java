@@ -5,7 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Computes the items of {@code forEach} steps when the saga reaches them, and limits how many items run in parallel. Each pass of {@link SagaPlan} over the steps uses a new instance.
+ * Computes the items of {@code forEach} steps when the saga reaches them, and limits how many items
+ * run in parallel. Each pass of {@link SagaPlan} over the steps uses a new instance.
  */
 final class SagaLists<I> {
   private final SagaTransitionBuilder<I> builder;

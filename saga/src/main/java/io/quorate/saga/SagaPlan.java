@@ -41,7 +41,8 @@ final class SagaPlan<I> {
   }
 
   /**
-   * Returns whether the log stores signals and replies, so that another release can apply one that this release rejects.
+   * Returns whether the log stores signals and replies, so that another release can apply one that
+   * this release rejects.
    */
   boolean storesMessages() {
     return probes;
@@ -166,7 +167,8 @@ final class SagaPlan<I> {
       builder.call(step.name(), phase, step.timeout());
     } else {
       new SagaReply<>(builder, this)
-          .applyReplyMessage(step, phase, new Verdict.Unknown("no reply within " + step.waitTime()));
+          .applyReplyMessage(
+              step, phase, new Verdict.Unknown("no reply within " + step.waitTime()));
     }
   }
 
@@ -316,7 +318,8 @@ final class SagaPlan<I> {
   }
 
   /**
-   * Returns whether the step's compensation must wait for others. This can be true even after it has begun, if a migration has reordered the steps.
+   * Returns whether the step's compensation must wait for others. This can be true even after it
+   * has begun, if a migration has reordered the steps.
    */
   private boolean isUndoBlocked(String step) {
     return !builder.state().ledger().forward(step) && !isNextToUndo(builder.state(), step);

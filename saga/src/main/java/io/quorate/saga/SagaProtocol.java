@@ -64,7 +64,8 @@ final class SagaProtocol<I>
   private final @Nullable SignalPort signals;
 
   /**
-   * Whether the values of signals and replies must be decodable. False in crash tests, whose stubs send placeholders.
+   * Whether the values of signals and replies must be decodable. False in crash tests, whose stubs
+   * send placeholders.
    */
   private final boolean checksValues;
 

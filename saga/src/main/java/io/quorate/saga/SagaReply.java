@@ -42,7 +42,10 @@ final class SagaReply<I> {
   private final SagaPlan<I> plan;
 
   /**
-   * Whether the verdict arrived as a reply message to a {@link Steps#request} step, rather than as the return value of a call. A refusal in a reply is final, even if an earlier attempt is in doubt. A broker may duplicate any request, so such a participant has to store its refusals and will refuse the earlier attempt too.
+   * Whether the verdict arrived as a reply message to a {@link Steps#request} step, rather than as
+   * the return value of a call. A refusal in a reply is final, even if an earlier attempt is in
+   * doubt. A broker may duplicate any request, so such a participant has to store its refusals and
+   * will refuse the earlier attempt too.
    */
   private boolean isReplyMessage;
 
@@ -51,9 +54,7 @@ final class SagaReply<I> {
     this.plan = plan;
   }
 
-  /**
-   * Applies the verdict that a call has returned.
-   */
+  /** Applies the verdict that a call has returned. */
   void applyCallResult(Call call, Verdict verdict) {
     Step<I, ?> step = builder.state().definitionOf(call.ref().branch());
     if (step.role() == StepRole.AWAIT) {
@@ -63,15 +64,19 @@ final class SagaReply<I> {
     builder.finishCall(step.name());
     builder.emit(new TxEvent.Answered(builder.tx(), call.ref(), verdict));
     builder.returned(call);
-    apply(call, step, step.role() == StepRole.REQUEST ? interpretSendResult(step, verdict) : verdict);
+    apply(
+        call, step, step.role() == StepRole.REQUEST ? interpretSendResult(step, verdict) : verdict);
   }
 
   /**
    * Interprets the result of publishing a request step's message to the broker.
-   * 
-   * <p>A failure to publish is reported as "in progress", so that it is repeated within the step's retry window without counting as an attempt.
-   * 
-   * <p>A refusal at this point was raised by the application's publishing code, not by the participant. If an earlier attempt may have sent the message, the participant may still act on it, so the refusal is converted to an unknown outcome.
+   *
+   * <p>A failure to publish is reported as "in progress", so that it is repeated within the step's
+   * retry window without counting as an attempt.
+   *
+   * <p>A refusal at this point was raised by the application's publishing code, not by the
+   * participant. If an earlier attempt may have sent the message, the participant may still act on
+   * it, so the refusal is converted to an unknown outcome.
    */
   private Verdict interpretSendResult(Step<I, ?> step, Verdict verdict) {
     return switch (verdict) {
@@ -84,7 +89,9 @@ final class SagaReply<I> {
   }
 
   /**
-   * Applies a participant's reply message to a request step, or the {@code Unknown} verdict of a reply timeout. The reply can arrive before the broker has acknowledged the request, so a publishing call that is still in flight is no longer awaited.
+   * Applies a participant's reply message to a request step, or the {@code Unknown} verdict of a
+   * reply timeout. The reply can arrive before the broker has acknowledged the request, so a
+   * publishing call that is still in flight is no longer awaited.
    */
   void applyReplyMessage(Step<I, ?> step, Phase phase, Verdict verdict) {
     Call call = new Call(builder.state().nextCall(step.name(), phase), step.timeout());
@@ -202,7 +209,10 @@ final class SagaReply<I> {
   }
 
   /**
-   * Handles a call that was not sent, or that found an earlier attempt in progress. It is repeated without counting as an attempt until the step's retry window expires. After that, an action that was never sent fails without compensation (a retriable one is parked), and any other call counts as a failed attempt.
+   * Handles a call that was not sent, or that found an earlier attempt in progress. It is repeated
+   * without counting as an attempt until the step's retry window expires. After that, an action
+   * that was never sent fails without compensation (a retriable one is parked), and any other call
+   * counts as a failed attempt.
    */
   private void defer(Call call, Step<I, ?> step, Retry retry, Verdict.Unknown failure) {
     String name = step.name();
@@ -246,7 +256,8 @@ final class SagaReply<I> {
   }
 
   /**
-   * Schedules the next poll of a participant that is still working, or starts a request's reply timeout.
+   * Schedules the next poll of a participant that is still working, or starts a request's reply
+   * timeout.
    */
   private void poll(Call call, Step<I, ?> step, Duration pollAfter) {
     Duration delay = pollAfter.compareTo(POLL_MIN) < 0 ? POLL_MIN : pollAfter;

@@ -18,9 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Signals and replies are idempotent, because they may be delivered more than once.
  */
 final class SagaRequests<I> {
-  /**
-   * The attempt number of a reply that does not specify which attempt it answers.
-   */
+  /** The attempt number of a reply that does not specify which attempt it answers. */
   static final int ANY_ATTEMPT = 0;
 
   private final SagaTransitionBuilder<I> builder;
@@ -128,7 +126,9 @@ final class SagaRequests<I> {
   }
 
   /**
-   * Returns whether a rejected request should be kept, because another release may be able to apply it. The decision uses only the saga's records, since the replica that rejected the request may merely lack the step or the payload's type.
+   * Returns whether a rejected request should be kept, because another release may be able to apply
+   * it. The decision uses only the saga's records, since the replica that rejected the request may
+   * merely lack the step or the payload's type.
    */
   static boolean mayApplyLater(SagaLedger ledger, byte[] request) {
     if (ledger.ended() != null) {
@@ -229,7 +229,9 @@ final class SagaRequests<I> {
   }
 
   /**
-   * Returns whether a reply should be applied rather than ignored. A final reply, such as a success, is accepted from any attempt, even if the step is parked. Any other reply is accepted only for the attempt in progress, so that its duplicates do not use up further attempts.
+   * Returns whether a reply should be applied rather than ignored. A final reply, such as a
+   * success, is accepted from any attempt, even if the step is parked. Any other reply is accepted
+   * only for the attempt in progress, so that its duplicates do not use up further attempts.
    */
   private boolean isExpected(Step<I, ?> step, Phase phase, int attempt, Verdict verdict) {
     SagaState<I> state = builder.state();

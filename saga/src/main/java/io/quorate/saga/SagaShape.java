@@ -128,7 +128,9 @@ final class SagaShape<I> {
   }
 
   /**
-   * Returns a graph in which each {@code forEach} with recorded items has one step per item. These steps are inserted directly before the {@code forEach} step, which preserves the order of compensatable, pivot and retriable steps.
+   * Returns a graph in which each {@code forEach} with recorded items has one step per item. These
+   * steps are inserted directly before the {@code forEach} step, which preserves the order of
+   * compensatable, pivot and retriable steps.
    */
   SagaShape<I> expanded(String saga, Function<String, StepFlow> flows) {
     List<Step<I, ?>> all = new ArrayList<>();

@@ -142,7 +142,8 @@ record SagaState<I>(
   }
 
   /**
-   * Returns whether the step's condition has yet to be evaluated. Unlike {@link SagaLedger#isGated}, it does not search the outline.
+   * Returns whether the step's condition has yet to be evaluated. Unlike {@link
+   * SagaLedger#isGated}, it does not search the outline.
    */
   boolean isGated(String name) {
     return definitionOf(name).isConditional() && ledger.flow(name).isSelected() == null;

@@ -107,9 +107,7 @@ final class SagaTransitionBuilder<I> {
     state = state.with(state.ledger().apply(fact));
   }
 
-  /**
-   * Switches to a definition that includes the item steps of a newly computed {@code forEach}.
-   */
+  /** Switches to a definition that includes the item steps of a newly computed {@code forEach}. */
   void useDefinition(SagaDefinition<I> expanded) {
     state = state.with(expanded);
   }
@@ -146,7 +144,8 @@ final class SagaTransitionBuilder<I> {
   }
 
   /**
-   * Starts the call to {@link SignalPort#closeSlot} that confirms a signal's timeout. It emits no event, because it does not go to a participant.
+   * Starts the call to {@link SignalPort#closeSlot} that confirms a signal's timeout. It emits no
+   * event, because it does not go to a participant.
    */
   void probe(String step, Duration timeout) {
     start(step, new Call(state.nextCall(step, Phase.TRY), timeout));
@@ -177,7 +176,8 @@ final class SagaTransitionBuilder<I> {
   }
 
   /**
-   * Returns a copy of the map with an added entry, in insertion order. The single-entry case avoids allocating a hash table for sequential sagas.
+   * Returns a copy of the map with an added entry, in insertion order. The single-entry case avoids
+   * allocating a hash table for sequential sagas.
    */
   private static <V> Map<String, V> with(Map<String, V> map, String step, V value) {
     if (map.isEmpty()) {

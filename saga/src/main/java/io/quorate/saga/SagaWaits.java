@@ -13,7 +13,8 @@ import java.util.Optional;
 final class SagaWaits<I> {
 
   /**
-   * The prefix of the stored reason for parking a step whose signal cannot be decoded. Such a step continues automatically once a release that can decode the signal delivers it.
+   * The prefix of the stored reason for parking a step whose signal cannot be decoded. Such a step
+   * continues automatically once a release that can decode the signal delivers it.
    */
   static final String UNREADABLE_SIGNAL = "waiting for a release that can read the signal: ";
 
@@ -100,7 +101,7 @@ final class SagaWaits<I> {
     if (state.ledger().ended() == null && isParkedAfterTimeout(name)) {
       // A retry would compute the same end time again, which may be a fixed date in the past.
       new SagaResolution<>(builder, plan)
-          .take(new Resolution(name, Resolution.Action.RETRY, request.by(), request.why()));
+          .apply(new Resolution(name, Resolution.Action.RETRY, request.by(), request.why()));
       builder.note(new SagaFact.TimerMoved(name, request.until(), request.by(), request.why()));
       return true;
     }

@@ -11,12 +11,14 @@ interface SignalPort {
   String TIMED_OUT = "the wait has timed out";
 
   /**
-   * Returns whether signals are first committed to write-once slots in the database, and delivered to their saga later; see {@link Signals}.
+   * Returns whether signals are first committed to write-once slots in the database, and delivered
+   * to their saga later; see {@link Signals}.
    */
   boolean hasSlots();
 
   /**
-   * Tries to record a wait's timeout in its slot. Returns {@code Ok} with the signal if one was stored first, and {@code No} if the timeout stands.
+   * Tries to record a wait's timeout in its slot. Returns {@code Ok} with the signal if one was
+   * stored first, and {@code No} if the timeout stands.
    */
   Verdict closeSlot(TxId tx, SagaLedger ledger, String step);
 

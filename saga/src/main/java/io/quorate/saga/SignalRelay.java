@@ -14,7 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the database for stored signals and replies, and delivers them to their sagas. This covers senders that cannot deliver their own: local transactions, standbys and crashed processes. One query per poll serves all sagas.
+ * Polls the database for stored signals and replies, and delivers them to their sagas. This covers
+ * senders that cannot deliver their own: local transactions, standbys and crashed processes. One
+ * query per poll serves all sagas.
  */
 final class SignalRelay implements AutoCloseable {
 
@@ -26,7 +28,8 @@ final class SignalRelay implements AutoCloseable {
   private static final int DELIVERIES_MAX = 64;
 
   /**
-   * How long a delivery counts toward {@link #DELIVERIES_MAX}. A delivery to a saga that no replica can run ends only with a timeout, and must not hold up the others until then.
+   * How long a delivery counts toward {@link #DELIVERIES_MAX}. A delivery to a saga that no replica
+   * can run ends only with a timeout, and must not hold up the others until then.
    */
   private static final long SLOT_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
@@ -88,7 +91,8 @@ final class SignalRelay implements AutoCloseable {
   }
 
   /**
-   * Returns whether at least half a batch of deliveries can start. Fetching messages costs a commit, so smaller batches would be inefficient.
+   * Returns whether at least half a batch of deliveries can start. Fetching messages costs a
+   * commit, so smaller batches would be inefficient.
    */
   private boolean hasCapacity() {
     return slots.size() <= DELIVERIES_MAX / 2;
@@ -111,7 +115,8 @@ final class SignalRelay implements AutoCloseable {
   }
 
   /**
-   * Returns whether to attempt a delivery. While many deliveries are stalled, messages for sagas that this release cannot run are left to other replicas.
+   * Returns whether to attempt a delivery. While many deliveries are stalled, messages for sagas
+   * that this release cannot run are left to other replicas.
    */
   private boolean isWorthTrying(SignalStore.Entry entry) {
     return inProgress.size() - slots.size() < DELIVERIES_MAX

@@ -134,7 +134,8 @@ final class Signals implements SignalPort {
   }
 
   /**
-   * Returns whether the saga's other slots must be searched for a duplicate of the signal. They are not if no definition has an {@code await} step, because the signal table may not exist then.
+   * Returns whether the saga's other slots must be searched for a duplicate of the signal. They are
+   * not if no definition has an {@code await} step, because the signal table may not exist then.
    */
   private boolean needsSlots(AddressedSignal target) {
     return store != null
@@ -204,7 +205,8 @@ final class Signals implements SignalPort {
   }
 
   /**
-   * Returns whether a reply should be stored for other replicas, because this release cannot run its saga. Delivering it directly would block the caller until a timeout if no replica can.
+   * Returns whether a reply should be stored for other replicas, because this release cannot run
+   * its saga. Delivering it directly would block the caller until a timeout if no replica can.
    */
   private boolean isLeftToOthers(TxId tx, String step) {
     List<LogRecord> history = log.read(tx);

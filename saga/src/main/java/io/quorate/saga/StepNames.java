@@ -6,9 +6,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names that a step had before migrations, which determine its idempotency keys and the slot in which its signal is stored.
- * 
- * <p>A step that is renamed after it has begun keeps its keys, and the migration record lists it in {@code keptKeys}. The first releases of Quorate switched to the new name instead, and a record without that list does not show which behaviour applied. If a step was unfinished at such a migration, its action may therefore have run under either name. Calling under the wrong one would repeat the effect or miss it, and calling under both could refund twice, so an operator decides.
+ * The names that a step had before migrations, which determine its idempotency keys and the slot in
+ * which its signal is stored.
+ *
+ * <p>A step that is renamed after it has begun keeps its keys, and the migration record lists it in
+ * {@code keptKeys}. The first releases of Quorate switched to the new name instead, and a record
+ * without that list does not show which behaviour applied. If a step was unfinished at such a
+ * migration, its action may therefore have run under either name. Calling under the wrong one would
+ * repeat the effect or miss it, and calling under both could refund twice, so an operator decides.
+ *
  * @param former its name before each migration, oldest first
  * @param calledAs the name in its keys, if it had begun before a migration
  * @param perhapsCalledAs the other names under which its action may have run
@@ -22,7 +28,8 @@ record StepNames(
   static final StepNames NONE = new StepNames(List.of(), null, List.of(), null);
 
   /**
-   * The prefix of the stored reason for parking a step with ambiguous names. An operator's {@code RETRY} of a step with this reason counts as the confirmation to call it.
+   * The prefix of the stored reason for parking a step with ambiguous names. An operator's {@code
+   * RETRY} of a step with this reason counts as the confirmation to call it.
    */
   static final String AMBIGUOUS = "an earlier release renamed this step while it was unfinished";
 

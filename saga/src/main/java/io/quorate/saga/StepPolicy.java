@@ -11,7 +11,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of a {@link Step}. Effectively immutable: a step modifies a fresh copy before storing it in a final field, and never afterwards.
+ * The options of a {@link Step}. Effectively immutable: a step modifies a fresh copy before storing
+ * it in a final field, and never afterwards.
  */
 final class StepPolicy<I> {
   private static final Retry ACTION_RETRY =

@@ -15,9 +15,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests which steps a rollback compensates and in what order, and how an operator resolves a parked saga, which has stopped retrying.
- * 
- * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code hold}.
+ * Tests which steps a rollback compensates and in what order, and how an operator resolves a parked
+ * saga, which has stopped retrying.
+ *
+ * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code
+ * hold}.
  */
 class CompensationTest {
   private final Shop shop = new Shop();
@@ -27,7 +29,9 @@ class CompensationTest {
     SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER);
     saga.perform("hold").perform("authorize").reply("capture", NO);
     assertThat(saga.written()).containsExactly("DECIDE");
-    assertThat(saga.calls()).as("the refused pivot is not compensated").containsExactly("~authorize");
+    assertThat(saga.calls())
+        .as("the refused pivot is not compensated")
+        .containsExactly("~authorize");
     saga.perform("~authorize");
     assertThat(saga.calls()).containsExactly("~hold");
     saga.perform("~hold");
@@ -113,7 +117,8 @@ class CompensationTest {
 
   @Test
   void a_pivot_refusal_is_final_even_after_an_unknown_outcome() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER).ok("hold").ok("authorize");
+    SagaDriver<Shop.Order> saga =
+        SagaDriver.begin(shop.sequential(), ORDER).ok("hold").ok("authorize");
     saga.reply("capture", LOST).wait("retry").reply("capture", NO);
     assertThat(saga.calls()).as("the refusal starts the rollback").containsExactly("~authorize");
   }
@@ -132,7 +137,9 @@ class CompensationTest {
     saga.reply("capture", NO);
     assertThat(saga.calls()).containsExactly("~authorize", "~hold");
     saga.ok("~hold");
-    assertThat(saga.calls()).as("~first waits for both compensations").containsExactly("~authorize");
+    assertThat(saga.calls())
+        .as("~first waits for both compensations")
+        .containsExactly("~authorize");
     saga.ok("~authorize");
     assertThat(saga.calls()).containsExactly("~first");
   }

@@ -28,8 +28,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests the forward execution of a saga: ordering, retries, polling, deadlines and locks.
- * 
- * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code hold}, and {@code STEP?} is a lazy STEP record, which is written without an fsync.
+ *
+ * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code
+ * hold}, and {@code STEP?} is a lazy STEP record, which is written without an fsync.
  */
 class ForwardTest {
   private final Shop shop = new Shop();
@@ -99,7 +100,8 @@ class ForwardTest {
 
   @Test
   void a_pivot_whose_outcome_stays_unknown_is_parked() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER).ok("hold").ok("authorize");
+    SagaDriver<Shop.Order> saga =
+        SagaDriver.begin(shop.sequential(), ORDER).ok("hold").ok("authorize");
     saga.reply("capture", LOST).wait("retry").reply("capture", LOST);
     assertThat(saga.calls()).isEmpty();
     assertThat(saga.written()).containsExactly("PARK");
@@ -131,7 +133,8 @@ class ForwardTest {
     assertThat(before.written()).containsExactly("DECIDE");
     assertThat(before.standing().direction()).isEqualTo(Outcome.Direction.BACKWARD);
 
-    SagaDriver<Shop.Order> after = SagaDriver.begin(quick, ORDER).ok("hold").advanceTime(ofMinutes(2));
+    SagaDriver<Shop.Order> after =
+        SagaDriver.begin(quick, ORDER).ok("hold").advanceTime(ofMinutes(2));
     assertThat(after.standing().direction())
         .as("the pivot may still refuse")
         .isEqualTo(Outcome.Direction.UNDECIDED);
@@ -145,7 +148,8 @@ class ForwardTest {
   void the_deadline_takes_effect_at_its_exact_time() {
     SagaDefinition<Shop.Order> quick =
         shop.named("quick").then(shop.hold).then(shop.authorize).deadline(ofMinutes(1)).build();
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(quick, ORDER).advanceTime(ofMinutes(1).minusNanos(1));
+    SagaDriver<Shop.Order> saga =
+        SagaDriver.begin(quick, ORDER).advanceTime(ofMinutes(1).minusNanos(1));
     saga.ok("hold");
     assertThat(saga.calls()).containsExactly("authorize");
     saga.advanceTime(Duration.ofNanos(1)).ok("authorize");
@@ -184,7 +188,8 @@ class ForwardTest {
 
   @Test
   void a_conflict_after_the_point_of_no_return_is_a_hazard() {
-    SagaDriver<Shop.Order> saga = runUntilShip().reply("ship", new Verdict.Conflict("cancelled by hand"));
+    SagaDriver<Shop.Order> saga =
+        runUntilShip().reply("ship", new Verdict.Conflict("cancelled by hand"));
     assertThat(saga.reported(Outcome.Hazard.class).facts())
         .anyMatch(fact -> fact.toString().matches("ship: CONFLICT.*cancelled by hand"));
   }
@@ -233,7 +238,9 @@ class ForwardTest {
     }
     assertThat(saga.history()).containsExactly("BEGIN");
     saga.reply("hold", new Verdict.Ongoing(Duration.ofMinutes(5)));
-    assertThat(saga.history()).as("a long delay is logged so that the saga can be evicted").containsExactly("BEGIN", "STEP?");
+    assertThat(saga.history())
+        .as("a long delay is logged so that the saga can be evicted")
+        .containsExactly("BEGIN", "STEP?");
     assertThat(saga.last().due()).isEqualTo(saga.wakeAt());
     saga.wait("poll").ok("hold");
     assertThat(saga.calls()).containsExactly("authorize");

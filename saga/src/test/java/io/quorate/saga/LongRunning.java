@@ -44,7 +44,8 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class LongRunning extends Running {
 
   /**
-   * The kind of log and deployment. With two instances, signals and replies are sent through the second one.
+   * The kind of log and deployment. With two instances, signals and replies are sent through the
+   * second one.
    */
   enum Setup {
     FILE,
@@ -195,7 +196,8 @@ abstract class LongRunning extends Running {
   }
 
   /**
-   * Advances every instance's clock. One extra minute compensates for a JDBC log's gradual correction of its clock towards the database time.
+   * Advances every instance's clock. One extra minute compensates for a JDBC log's gradual
+   * correction of its clock towards the database time.
    */
   void advance(Duration duration) {
     for (AtomicLong offset : offsetNanos) {

@@ -11,9 +11,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests migrating a running saga to a new version of its definition. Each deployment is simulated as a crash followed by recovery with the new definition.
- * 
- * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code hold}.
+ * Tests migrating a running saga to a new version of its definition. Each deployment is simulated
+ * as a crash followed by recovery with the new definition.
+ *
+ * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code
+ * hold}.
  */
 class MigrationTest {
   record NewOrder(String id, String sku, long cents, String currency) {}
@@ -67,7 +69,8 @@ class MigrationTest {
             .then(capture)
             .migrate(Migration.<Shop.Order>from(1).keep("authorize", "capture").retire(shop.hold))
             .build();
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(v1, ORDER).perform("hold").crash(/* keepLazy= */ true, v2);
+    SagaDriver<Shop.Order> saga =
+        SagaDriver.begin(v1, ORDER).perform("hold").crash(/* keepLazy= */ true, v2);
     assertThat(saga.calls()).containsExactly("authorize");
     saga.perform("authorize").reply("capture", NO);
     assertThat(saga.calls()).containsExactly("~authorize");
@@ -83,7 +86,8 @@ class MigrationTest {
     Steps<NewOrder> steps = Step.on(NewOrder.class);
     var hold =
         steps.compensatable("hold", Shop.Hold.class, (c, o) -> new Shop.Hold(""), (c, o, r) -> {});
-    var pay = steps.pivot("pay", (c, o) -> shop.effects.add("pay " + o.cents() + " " + o.currency()));
+    var pay =
+        steps.pivot("pay", (c, o) -> shop.effects.add("pay " + o.cents() + " " + o.currency()));
     SagaDefinition<NewOrder> v2 =
         SagaDefinition.named("order", 2, NewOrder.class)
             .then(hold)
@@ -163,7 +167,8 @@ class MigrationTest {
             .then(capture)
             .migrate(Migration.<Shop.Order>from(1).keep("hold", "capture").add("authorize"))
             .build();
-    SagaDriver<Shop.Order> before = SagaDriver.begin(withoutAuthorize(), ORDER).crash(/* keepLazy= */ true, v2);
+    SagaDriver<Shop.Order> before =
+        SagaDriver.begin(withoutAuthorize(), ORDER).crash(/* keepLazy= */ true, v2);
     before.ok("hold");
     assertThat(before.calls()).as("the added step runs").containsExactly("authorize");
 

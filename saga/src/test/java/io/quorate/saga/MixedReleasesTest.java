@@ -68,9 +68,7 @@ class MixedReleasesTest extends LongRunning {
     return builder.migrate(migration).build();
   }
 
-  /**
-   * Opens an instance of another release that can send signals, but never runs sagas.
-   */
+  /** Opens an instance of another release that can send signals, but never runs sagas. */
   private SagaCoordinator standby(SagaDefinition<?> saga) {
     Platform neverReady =
         new Platform() {
@@ -83,7 +81,8 @@ class MixedReleasesTest extends LongRunning {
   }
 
   /**
-   * Waits until the saga has been loaded twice more, which shows that at least one attempt to deliver the stored message has finished.
+   * Waits until the saga has been loaded twice more, which shows that at least one attempt to
+   * deliver the stored message has finished.
    */
   private void awaitRedeliveries() {
     events.clear();

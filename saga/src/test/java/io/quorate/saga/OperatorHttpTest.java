@@ -31,9 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests the operator's HTTP API on a real server.
- */
+/** Tests the operator's HTTP API on a real server. */
 @Timeout(300)
 class OperatorHttpTest {
   private static final RuntimeConfig QUICK =

@@ -18,8 +18,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the retry window, in which unsent and in-progress calls use no attempts.
- * 
- * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code hold}.
+ *
+ * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code
+ * hold}.
  */
 class PatienceTest {
   private static final Verdict NOT_SENT = Verdict.Unknown.notSent("the circuit breaker is open");

@@ -6,16 +6,15 @@ import io.quorate.core.tx.log.file.FileTransactionLog;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/**
- * The order saga that the documentation quotes.
- */
+/** The order saga that the documentation quotes. */
 final class PlaceOrderExample {
   record Order(String id, String sku, long cents) {}
 
   record Hold(String shelf) {}
 
   /**
-   * The inventory service. Like the other two participants, it deduplicates calls by idempotency key.
+   * The inventory service. Like the other two participants, it deduplicates calls by idempotency
+   * key.
    */
   interface Stock {
     Hold hold(String key, String sku);

@@ -29,9 +29,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests poison sagas: those whose call keeps crashing the process, or whose result can never be stored. Both are parked for an operator.
- * 
- * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code hold}.
+ * Tests poison sagas: those whose call keeps crashing the process, or whose result can never be
+ * stored. Both are parked for an operator.
+ *
+ * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code
+ * hold}.
  */
 class PoisonTest extends Running {
   private final Shop shop = new Shop();
@@ -103,7 +105,9 @@ class PoisonTest extends Running {
     if (call.equals("~hold")) {
       saga.reply("authorize", SagaDriver.NO);
     }
-    assertThat(saga.crash(/* keepLazy= */ false).written()).as("one crash costs no write").isEmpty();
+    assertThat(saga.crash(/* keepLazy= */ false).written())
+        .as("one crash costs no write")
+        .isEmpty();
     assertThat(saga.crashRepeatedly().written()).containsExactly("STEP");
 
     for (long seconds = 1; seconds <= 16; seconds *= 2) {
@@ -121,7 +125,8 @@ class PoisonTest extends Running {
 
   @Test
   void any_response_resets_the_count_and_a_crash_during_the_backoff_does_not_raise_it() {
-    var saga = SagaDriver.begin(shop.sequential(), ORDER).crashRepeatedly().crash(/* keepLazy= */ true);
+    var saga =
+        SagaDriver.begin(shop.sequential(), ORDER).crashRepeatedly().crash(/* keepLazy= */ true);
     Instant due = saga.wakeAt();
     for (int i = 0; i < 10; i++) {
       assertThat(saga.crash(/* keepLazy= */ true).wakeAt()).isEqualTo(due);

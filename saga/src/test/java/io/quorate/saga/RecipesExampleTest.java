@@ -18,7 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs three examples from the guide to long-running sagas: waiting for the first of several signals, a scheduled saga, and a child saga.
+ * Runs three examples from the guide to long-running sagas: waiting for the first of several
+ * signals, a scheduled saga, and a child saga.
  */
 class RecipesExampleTest {
   private final Steps<String> steps = Step.on(String.class);

@@ -16,10 +16,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests how a saga resumes from its log records after a coordinator crash.
- * 
- * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code hold}, and {@code STEP?} is a lazy STEP record, which is written without an fsync. A crash loses the trailing lazy records unless {@code keepLazy} is true.
- * 
- * <p>With {@link Durability#START_DURABLE}, step results are lazy, so a crash can lose the records of a saga that was already reported as done. After a crash, neither a deadline nor a cancellation may therefore roll such a saga back.
+ *
+ * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code
+ * hold}, and {@code STEP?} is a lazy STEP record, which is written without an fsync. A crash loses
+ * the trailing lazy records unless {@code keepLazy} is true.
+ *
+ * <p>With {@link Durability#START_DURABLE}, step results are lazy, so a crash can lose the records
+ * of a saga that was already reported as done. After a crash, neither a deadline nor a cancellation
+ * may therefore roll such a saga back.
  */
 class RecoveryTest {
   private final Shop shop = new Shop();
@@ -39,7 +43,11 @@ class RecoveryTest {
   @Test
   void results_survive_and_reach_later_steps() {
     SagaDriver<Shop.Order> saga = SagaDriver.begin(shop.sequential(), ORDER);
-    saga.perform("hold").perform("authorize").crash(/* keepLazy= */ true).perform("capture").crash(/* keepLazy= */ true);
+    saga.perform("hold")
+        .perform("authorize")
+        .crash(/* keepLazy= */ true)
+        .perform("capture")
+        .crash(/* keepLazy= */ true);
     saga.perform("ship");
     assertThat(shop.effects).endsWith("capture 500", "ship from shelf of apple");
     assertThat(saga.reported()).isInstanceOf(Outcome.Done.class);
@@ -136,9 +144,13 @@ class RecoveryTest {
     assertThat(saga.forced()).isEqualTo(1);
     assertThat(saga.reported()).isInstanceOf(Outcome.Done.class);
     saga.crash(/* keepLazy= */ false);
-    assertThat(saga.history()).as("the lazy records are lost, and recovery logs the crash").containsExactly("BEGIN", "STEP?");
+    assertThat(saga.history())
+        .as("the lazy records are lost, and recovery logs the crash")
+        .containsExactly("BEGIN", "STEP?");
     saga.ok("hold").ok("authorize").ok("capture").ok("ship");
-    assertThat(saga.reported()).as("the same outcome as before the crash").isInstanceOf(Outcome.Done.class);
+    assertThat(saga.reported())
+        .as("the same outcome as before the crash")
+        .isInstanceOf(Outcome.Done.class);
   }
 
   @ParameterizedTest
@@ -158,7 +170,9 @@ class RecoveryTest {
     saga.advanceTime(ofMinutes(100)).cancel();
     assertThat(saga.standing().direction()).isNotEqualTo(Outcome.Direction.BACKWARD);
     saga.ok("hold").ok("authorize").ok("capture").ok("ship");
-    assertThat(saga.reported()).as("the same outcome as before the crash").isInstanceOf(Outcome.Done.class);
+    assertThat(saga.reported())
+        .as("the same outcome as before the crash")
+        .isInstanceOf(Outcome.Done.class);
   }
 
   @Test
@@ -182,7 +196,10 @@ class RecoveryTest {
     Standing before = saga.read();
     assertThat(before.outcome()).isInstanceOf(Outcome.Pending.class);
     saga.advanceTimeWithoutTick(ofMinutes(2));
-    assertThat(saga.read()).as("reading does not start a rollback").usingRecursiveComparison().isEqualTo(before);
+    assertThat(saga.read())
+        .as("reading does not start a rollback")
+        .usingRecursiveComparison()
+        .isEqualTo(before);
   }
 
   @Test
@@ -205,7 +222,8 @@ class RecoveryTest {
 
   @Test
   void start_durable_parks_instead_of_rolling_back_after_a_crash() {
-    SagaDriver<Shop.Order> saga = SagaDriver.begin(startDurable(), ORDER).crash(/* keepLazy= */ false);
+    SagaDriver<Shop.Order> saga =
+        SagaDriver.begin(startDurable(), ORDER).crash(/* keepLazy= */ false);
     saga.reply("hold", LOST).wait("r").reply("hold", LOST).wait("r").reply("hold", LOST);
     assertThat(saga.reported())
         .isEqualTo(new Outcome.Parked<byte[]>(SagaDriver.TX, "hold", "lost", 3));

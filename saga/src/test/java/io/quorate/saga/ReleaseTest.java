@@ -19,9 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests deployments that change a definition or replace an instance while sagas are running.
- */
+/** Tests deployments that change a definition or replace an instance while sagas are running. */
 class ReleaseTest extends Running {
 
   private final CountDownLatch shipping = new CountDownLatch(1);
@@ -183,7 +181,8 @@ class ReleaseTest extends Running {
   }
 
   @Test
-  void a_saga_with_an_unreadable_result_is_skipped_until_the_release_is_reverted() throws Exception {
+  void a_saga_with_an_unreadable_result_is_skipped_until_the_release_is_reverted()
+      throws Exception {
     var before = holding(Hold.class, new Hold("A7"));
     stopWhileShipping(before);
 
@@ -201,7 +200,10 @@ class ReleaseTest extends Running {
     var before =
         saga(1, steps.compensatable("hold", String.class, (c, o) -> "A7", (c, o, was) -> {}), pay);
 
-    var saga = SagaDriver.begin(before, "lamp").perform("hold").crash(/* keepLazy= */ true, saga(1, hold, pay));
+    var saga =
+        SagaDriver.begin(before, "lamp")
+            .perform("hold")
+            .crash(/* keepLazy= */ true, saga(1, hold, pay));
 
     saga.reply("pay", SagaDriver.NO).perform("~hold").reported(Outcome.Undone.class);
   }

@@ -13,9 +13,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the idempotency keys of a step that a migration renames from "hold" to "keep". A step that may have run must keep its old key, so that its participant can deduplicate the call. A legacy migration record does not list such steps, so the key that was used can be ambiguous.
- * 
- * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code hold}.
+ * Tests the idempotency keys of a step that a migration renames from "hold" to "keep". A step that
+ * may have run must keep its old key, so that its participant can deduplicate the call. A legacy
+ * migration record does not list such steps, so the key that was used can be ambiguous.
+ *
+ * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code
+ * hold}.
  */
 class RenamedStepTest {
   private final Steps<String> steps = Step.on(String.class);
@@ -34,10 +37,9 @@ class RenamedStepTest {
         .then(steps.pivot("pay", note));
   }
 
-  /**
-   * Rewrites the migration record in the legacy format, and recovers the saga.
-   */
-  private static void recoverFromLegacyRecord(SagaDriver<String> saga) throws UnreadableHistoryException {
+  /** Rewrites the migration record in the legacy format, and recovers the saga. */
+  private static void recoverFromLegacyRecord(SagaDriver<String> saga)
+      throws UnreadableHistoryException {
     for (LogRecord old : List.copyOf(saga.records().subList(1, saga.records().size()))) {
       List<SagaFact> facts =
           FactCodec.decode(old.body(), 0).stream()
@@ -64,7 +66,8 @@ class RenamedStepTest {
 
   @Test
   void action_and_compensation_keep_the_old_name() {
-    var saga = SagaDriver.begin(v1, "lamp").ok("check").crash(/* keepLazy= */ true, v2).perform("keep");
+    var saga =
+        SagaDriver.begin(v1, "lamp").ok("check").crash(/* keepLazy= */ true, v2).perform("keep");
 
     saga.crash(/* keepLazy= */ true).reply("pay", SagaDriver.NO).perform("~keep");
 
@@ -94,15 +97,17 @@ class RenamedStepTest {
 
     saga.reply("pay", SagaDriver.NO);
     assertThat(saga.reported(Outcome.Parked.class).why()).contains("as hold or as keep");
-    saga.resolve("keep", Resolution.Action.RETRY).crash(/* keepLazy= */ true).perform("~keep").ok("~check");
+    saga.resolve("keep", Resolution.Action.RETRY)
+        .crash(/* keepLazy= */ true)
+        .perform("~keep")
+        .ok("~check");
 
     assertThat(keys).containsExactly("tx/1#keep/CANCEL", "tx/1#hold/CANCEL");
     assertThat(saga.reported()).isInstanceOf(Outcome.Undone.class);
   }
 
   @Test
-  void after_a_legacy_migration_the_action_is_not_repeated_without_an_operator()
-      throws Exception {
+  void after_a_legacy_migration_the_action_is_not_repeated_without_an_operator() throws Exception {
     var saga = SagaDriver.begin(v1, "lamp").ok("check").crash(/* keepLazy= */ true, v2);
     recoverFromLegacyRecord(saga);
 
@@ -145,7 +150,11 @@ class RenamedStepTest {
             .migrate(Migration.<String>from(2).keep("check", "pay"))
             .build();
     var saga =
-        SagaDriver.begin(v1, "lamp").ok("check").ok("hold").crash(/* keepLazy= */ true, second).crash(/* keepLazy= */ true, third);
+        SagaDriver.begin(v1, "lamp")
+            .ok("check")
+            .ok("hold")
+            .crash(/* keepLazy= */ true, second)
+            .crash(/* keepLazy= */ true, third);
 
     saga.reply("pay", SagaDriver.NO).ok("~check").perform("~hold");
 
@@ -161,7 +170,11 @@ class RenamedStepTest {
             .then(v1.steps().get(2))
             .migrate(Migration.<String>from(1).keep("check", "pay").retire(v1.steps().get(1)))
             .build();
-    var saga = SagaDriver.begin(lazy, "lamp").ok("check").perform("hold").crash(/* keepLazy= */ false, retiring);
+    var saga =
+        SagaDriver.begin(lazy, "lamp")
+            .ok("check")
+            .perform("hold")
+            .crash(/* keepLazy= */ false, retiring);
 
     saga.ok("check")
         .crash(/* keepLazy= */ true)

@@ -47,9 +47,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Tests active-active replicas that share a log. Subclasses provide the PostgreSQL connection.
- */
+/** Tests active-active replicas that share a log. Subclasses provide the PostgreSQL connection. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ReplicaScenarios {
@@ -477,7 +475,8 @@ abstract class ReplicaScenarios {
   }
 
   /**
-   * Injects the fault at the given point, and checks that another replica finishes the saga. Returns false if the saga ended before that point.
+   * Injects the fault at the given point, and checks that another replica finishes the saga.
+   * Returns false if the saga ended before that point.
    */
   private boolean survives(Fault fault, String input, int point) throws Exception {
     CompletableFuture<Boolean> struck = new CompletableFuture<>();

@@ -35,9 +35,7 @@ final class Replicas implements AutoCloseable {
 
   /** One instance, with a log object of its own. */
   record Instance(SagaCoordinator sagas, JdbcTransactionLog log, DatabaseLink link) {
-    /**
-     * Waits until this replica has completed at least one full poll for sagas to claim.
-     */
+    /** Waits until this replica has completed at least one full poll for sagas to claim. */
     void awaitPolls() throws InterruptedException {
       CountDownLatch polls = new CountDownLatch(3);
       link.hook =

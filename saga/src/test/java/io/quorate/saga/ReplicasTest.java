@@ -33,7 +33,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the replica scenarios on a direct PostgreSQL connection, and tests logs that do not support active-active replicas.
+ * Runs the replica scenarios on a direct PostgreSQL connection, and tests logs that do not support
+ * active-active replicas.
  */
 @Tag("repeat")
 class ReplicasTest extends ReplicaScenarios {

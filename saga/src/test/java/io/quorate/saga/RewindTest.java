@@ -44,7 +44,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
- * Tests the detection of a rewind, in which a restore or failover makes the PostgreSQL log lose commits. Also tests coordinators whose clock has fallen behind.
+ * Tests the detection of a rewind, in which a restore or failover makes the PostgreSQL log lose
+ * commits. Also tests coordinators whose clock has fallen behind.
  */
 @Isolated
 @Tag("integration")

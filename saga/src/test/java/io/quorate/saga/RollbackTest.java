@@ -77,7 +77,9 @@ class RollbackTest {
         log.append(
             epoch,
             List.of(protocol.enlist(new TxId("traced"), input, log.now(), Optional.of(TRACE))));
-        log.append(epoch, SagaDriver.begin(saga, "lamp").crashRepeatedly().crash(/* keepLazy= */ true).records());
+        log.append(
+            epoch,
+            SagaDriver.begin(saga, "lamp").crashRepeatedly().crash(/* keepLazy= */ true).records());
         var waiting = Running.saga(2, Step.on(String.class).sleep("pause", Duration.ZERO));
         log.append(
             epoch, List.of(waiting.protocol().enlist(new TxId("waiting"), input, log.now())));

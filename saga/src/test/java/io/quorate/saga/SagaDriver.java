@@ -33,9 +33,8 @@ final class SagaDriver<I> {
   static final TxId TX = new TxId("tx/1");
   static final Verdict OK = new Verdict.Ok(new byte[0]);
   static final Verdict NO = new Verdict.No("no");
-  /**
-   * The verdict of a call whose response was lost, so that its outcome is unknown.
-   */
+
+  /** The verdict of a call whose response was lost, so that its outcome is unknown. */
   static final Verdict LOST = new Verdict.Unknown("lost");
 
   private SagaProtocol<I> protocol;
@@ -143,7 +142,8 @@ final class SagaDriver<I> {
   }
 
   /**
-   * Simulates a crash and recovery by a new coordinator. The lazy records written since the last fsync survive only if {@code keepLazy} is true.
+   * Simulates a crash and recovery by a new coordinator. The lazy records written since the last
+   * fsync survive only if {@code keepLazy} is true.
    */
   SagaDriver<I> crash(boolean keepLazy) {
     return crash(keepLazy, protocol);
@@ -167,9 +167,7 @@ final class SagaDriver<I> {
     return recover();
   }
 
-  /**
-   * Like {@link #crash}, but as if several coordinators had crashed without making progress.
-   */
+  /** Like {@link #crash}, but as if several coordinators had crashed without making progress. */
   SagaDriver<I> crashRepeatedly() {
     isSuspect = true;
     crash(/* keepLazy= */ false);
@@ -200,9 +198,7 @@ final class SagaDriver<I> {
     return new Recovery(history, epoch(), now, lastEpoch != epoch);
   }
 
-  /**
-   * Returns the saga's status as a reader of the log sees it, without resuming the saga.
-   */
+  /** Returns the saga's status as a reader of the log sees it, without resuming the saga. */
   Standing read() {
     try {
       return protocol.standing(recovery());
@@ -258,9 +254,7 @@ final class SagaDriver<I> {
     return history.getLast();
   }
 
-  /**
-   * Returns the number of records that were written with an fsync.
-   */
+  /** Returns the number of records that were written with an fsync. */
   long forced() {
     return history.stream().filter(r -> r.force() == LogRecord.Force.FORCED).count();
   }

@@ -11,8 +11,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests the validation of a saga's step graph when its definition is built.
- * 
- * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code hold}.
+ *
+ * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code
+ * hold}.
  */
 class ShapeTest {
   private final Shop shop = new Shop();

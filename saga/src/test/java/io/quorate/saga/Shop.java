@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A test fixture with the steps of an order saga. Each step records its calls in {@link #effects}. */
+/**
+ * A test fixture with the steps of an order saga. Each step records its calls in {@link #effects}.
+ */
 final class Shop {
   record Order(String id, String sku, long cents) {}
 
@@ -48,16 +50,12 @@ final class Shop {
     return SagaDefinition.named(name, 1, Order.class);
   }
 
-  /**
-   * Returns a saga that runs hold and authorize in parallel, then capture, then ship.
-   */
+  /** Returns a saga that runs hold and authorize in parallel, then capture, then ship. */
   SagaDefinition<Order> placeOrder() {
     return named("place-order").allOf(hold, authorize).then(capture).then(ship).build();
   }
 
-  /**
-   * Returns a saga that runs hold, authorize, capture and ship in sequence.
-   */
+  /** Returns a saga that runs hold, authorize, capture and ship in sequence. */
   SagaDefinition<Order> sequential() {
     return named("in-line").then(hold).then(authorize).then(capture).then(ship).build();
   }

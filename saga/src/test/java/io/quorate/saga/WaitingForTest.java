@@ -14,8 +14,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests that {@code Pending.waitingFor} lists every call in flight.
- * 
- * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code hold}.
+ *
+ * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code
+ * hold}.
  */
 class WaitingForTest extends Running {
   private final Shop shop = new Shop();
@@ -31,14 +32,16 @@ class WaitingForTest extends Running {
     assertThat(waitingFor(parallel.read().outcome()))
         .containsExactlyInAnyOrder("hold", "authorize");
 
-    var sequential = SagaDriver.begin(shop.sequential(), ORDER).perform("hold").perform("authorize");
+    var sequential =
+        SagaDriver.begin(shop.sequential(), ORDER).perform("hold").perform("authorize");
     sequential.reply("capture", SagaDriver.NO);
     assertThat(waitingFor(sequential.read().outcome())).containsExactly("authorize");
     assertThat(waitingFor(sequential.ok("~authorize").read().outcome())).containsExactly("hold");
   }
 
   @Test
-  void the_active_coordinator_reports_a_call_before_the_previous_result_is_durable() throws Exception {
+  void the_active_coordinator_reports_a_call_before_the_previous_result_is_durable()
+      throws Exception {
     CountDownLatch packing = new CountDownLatch(1);
     var saga =
         SagaDefinition.named("order", 1, String.class)

@@ -181,7 +181,9 @@ public final class HeldSweeper implements AutoCloseable {
   }
 
   /**
-   * Queries the coordinator for the outcome of a reservation's transaction, and cancels the reservation if {@link Inquiry.Finding#isOver} reports that the transaction can never be confirmed. Returns whether the reservation was cancelled.
+   * Queries the coordinator for the outcome of a reservation's transaction, and cancels the
+   * reservation if {@link Inquiry.Finding#isOver} reports that the transaction can never be
+   * confirmed. Returns whether the reservation was cancelled.
    */
   private boolean cancelIfOrphaned(JdbcBackend participant, HeldBranch row, HeldPayload held)
       throws Exception {

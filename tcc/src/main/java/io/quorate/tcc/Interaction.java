@@ -15,7 +15,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The state that all scopes of one interactive transaction share. In such a transaction, application code makes reservations as it runs, and this class sends them to the commitment protocol as requests ({@link Ask}).
+ * The state that all scopes of one interactive transaction share. In such a transaction,
+ * application code makes reservations as it runs, and this class sends them to the commitment
+ * protocol as requests ({@link Ask}).
  */
 final class Interaction {
   private final TransactionRuntime runtime;
@@ -27,7 +29,10 @@ final class Interaction {
   private final Set<String> names = ConcurrentHashMap.newKeySet();
 
   Interaction(
-      TransactionRuntime runtime, ParticipantTable registry, PendingReservations pendingReservations, TxId tx) {
+      TransactionRuntime runtime,
+      ParticipantTable registry,
+      PendingReservations pendingReservations,
+      TxId tx) {
     this.runtime = runtime;
     this.registry = registry;
     this.pendingReservations = pendingReservations;
@@ -56,7 +61,8 @@ final class Interaction {
     plans.forEach(plan -> claimName(plan.name()));
     List<CompletableFuture<byte[]>> responses = new ArrayList<>(plans.size());
     for (BranchPlan plan : plans) {
-      responses.add(pendingReservations.expect(tx, plan.name(), registry.terms(plan.participant())));
+      responses.add(
+          pendingReservations.expect(tx, plan.name(), registry.terms(plan.participant())));
     }
     CompletableFuture<Standing> request = runtime.request(tx, new Ask.Add(plans).encode());
     CompletableFuture<Standing> unused =

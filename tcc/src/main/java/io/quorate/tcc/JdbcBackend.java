@@ -116,7 +116,8 @@ final class JdbcBackend implements Backend {
   }
 
   /**
-   * Returns the work for the barrier to run: the statements of an {@link SqlResource}, which it can send in a single round trip, or {@code code} for any other resource.
+   * Returns the work for the barrier to run: the statements of an {@link SqlResource}, which it can
+   * send in a single round trip, or {@code code} for any other resource.
    */
   private SqlWork<byte[]> work(
       BranchRef ref, byte[] input, byte @Nullable [] held, SqlWork<byte[]> code) {

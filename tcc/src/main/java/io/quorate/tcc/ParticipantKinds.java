@@ -89,7 +89,8 @@ public final class ParticipantKinds<I, R> {
    */
   public Participant<I, R> http(HttpParticipant participant) {
     requireNonNull(participant, "participant");
-    return of((ref, body, held) -> validateResponse(ref.phase(), participant.call(ref, body)), false);
+    return of(
+        (ref, body, held) -> validateResponse(ref.phase(), participant.call(ref, body)), false);
   }
 
   /**

@@ -5,14 +5,10 @@ import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.barrier.SqlChanges;
 import java.sql.SQLException;
 
-/**
- * Adapts an {@link SqlResource} to a {@link Resource} that runs its statements one at a time.
- */
+/** Adapts an {@link SqlResource} to a {@link Resource} that runs its statements one at a time. */
 record SqlCode<I, R>(SqlResource<I, R> resource) implements Resource<I, R> {
 
-  /**
-   * Returns the resource's statements for the given phase.
-   */
+  /** Returns the resource's statements for the given phase. */
   SqlChanges changes(Phase phase, TccCall<R> call, I input) {
     return switch (phase) {
       case TRY -> resource.reserve(call, input);

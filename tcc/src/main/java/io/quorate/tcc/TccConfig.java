@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * The configuration of a {@link TccCoordinator}. Immutable; start from {@link #defaults()}.
  *
  * @param runtime the settings that are common to all coordinators
- * @param patience the option {@link #outcomeWait()}: how long {@code run} waits for the participants' responses after a
- *     transaction's timeout. It then returns {@code Pending}, and the transaction continues in the
- *     background. The range is 0 to 1 day; the default is 10 s
+ * @param patience the option {@link #outcomeWait()}: how long {@code run} waits for the
+ *     participants' responses after a transaction's timeout. It then returns {@code Pending}, and
+ *     the transaction continues in the background. The range is 0 to 1 day; the default is 10 s
  * @param lease the participants' lease, as described in {@link #leased}; or {@code null}, the
  *     default, to fsync a transaction's branches before any participant is called
  */

@@ -103,7 +103,8 @@ public final class TccCoordinator implements AutoCloseable {
     RuntimeConfig observed = config.runtime().withObserver(pendingReservations);
     TransactionRuntime runtime =
         TransactionRuntime.open(log, List.of(protocol(config, registry)), observed);
-    return new TccCoordinator(new RuntimeHandle.Fixed(runtime), registry, config, pendingReservations);
+    return new TccCoordinator(
+        new RuntimeHandle.Fixed(runtime), registry, config, pendingReservations);
   }
 
   /**
@@ -135,7 +136,10 @@ public final class TccCoordinator implements AutoCloseable {
     // Disable eviction from memory. Another replica could resume an evicted transaction, but the
     // code of an interactive transaction runs only on this one.
     RuntimeConfig pinned =
-        config.runtime().withObserver(pendingReservations).withEvictAfter(RuntimeConfig.DURATION_MAX);
+        config
+            .runtime()
+            .withObserver(pendingReservations)
+            .withEvictAfter(RuntimeConfig.DURATION_MAX);
     var protocol = Commitment.protocol(PROTOCOL, Registration.FORCED, registry);
     return new TccCoordinator(
         RuntimeHandle.share(log, List.of(protocol), pinned), registry, config, pendingReservations);
@@ -176,9 +180,7 @@ public final class TccCoordinator implements AutoCloseable {
     return opening(ParticipantTable.of(reservations), timeout, reservations);
   }
 
-  /**
-   * Validates the reservations, and encodes them as the protocol's input, an {@link Opening}.
-   */
+  /** Validates the reservations, and encodes them as the protocol's input, an {@link Opening}. */
   private static byte[] opening(
       ParticipantTable registry, Duration timeout, Reservation<?>... reservations) {
     var plans = registry.plans("", reservations);
@@ -281,7 +283,8 @@ public final class TccCoordinator implements AutoCloseable {
       CompletableFuture<?> unused =
           derived.whenComplete(
               (outcome, lost) ->
-                  pendingReservations.end(id, "transaction " + id + ": its outcome is not known here"));
+                  pendingReservations.end(
+                      id, "transaction " + id + ": its outcome is not known here"));
       runWork(id, returned, work);
     }
     // Wait for the outcome. If the start is still pending, wait on the derived future, because a
@@ -297,9 +300,11 @@ public final class TccCoordinator implements AutoCloseable {
    * interrupt it returns false, and arranges to cancel the transaction if this call still begins
    * it.
    */
-  private boolean awaitBegin(TxId id, CompletableFuture<Boolean> begunByThisCall, Duration timeout) {
+  private boolean awaitBegin(
+      TxId id, CompletableFuture<Boolean> begunByThisCall, Duration timeout) {
     try {
-      return begunByThisCall.get(timeout.plus(config.outcomeWait()).toNanos(), TimeUnit.NANOSECONDS);
+      return begunByThisCall.get(
+          timeout.plus(config.outcomeWait()).toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     } catch (TimeoutException notYet) {
@@ -324,7 +329,9 @@ public final class TccCoordinator implements AutoCloseable {
     try {
       value =
           returned.encode(
-              work.run(new TccScope(new Interaction(runtime.get(), registry, pendingReservations, id), "")));
+              work.run(
+                  new TccScope(
+                      new Interaction(runtime.get(), registry, pendingReservations, id), "")));
       if (value.length > ParticipantTable.VALUE_BYTES_MAX) {
         throw new IllegalArgumentException(
             "value: %d bytes (expected: <= %d)"

@@ -84,9 +84,7 @@ final class Branches implements Participants, PooledCalls {
     return live;
   }
 
-  /**
-   * Returns the protocol's description of a branch for an ordinary two-phase commit.
-   */
+  /** Returns the protocol's description of a branch for an ordinary two-phase commit. */
   static BranchPlan preparePlan(Branch branch) {
     return new BranchPlan(branch.id().branch(), branch.participant(), Branch.NOTHING.result());
   }
@@ -99,9 +97,7 @@ final class Branches implements Participants, PooledCalls {
     return new BranchPlan(branch.id().branch(), branch.participant(), branch.evidence());
   }
 
-  /**
-   * Returns the plan for a branch whose one-phase commit has an outcome to look up.
-   */
+  /** Returns the plan for a branch whose one-phase commit has an outcome to look up. */
   static BranchPlan outcomeLookupPlan(Branch branch) {
     return new BranchPlan(branch.id().branch(), branch.participant() + OUTCOME, branch.evidence());
   }
@@ -118,9 +114,7 @@ final class Branches implements Participants, PooledCalls {
     return outcome ? readBackTerms : twoPhaseTerms;
   }
 
-  /**
-   * Returns whether the branch needs a second phase. An empty result is a read-only vote.
-   */
+  /** Returns whether the branch needs a second phase. An empty result is a read-only vote. */
   @Override
   public boolean isHeld(String participant, byte[] result) {
     return result.length > 0;

@@ -18,11 +18,17 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses and runs the cheapest commit protocol that keeps a transaction atomic. The choice depends on its <em>writers</em>, the branches that may have changed data.
- * 
- * <p>A transaction without writers needs no protocol, and a single writer commits in one phase. Several writers use {@link LastResourceCommit} if one of them is in the database that also holds the coordinator's log. Otherwise they use two-phase commit, with sequential or concurrent prepares.
- * 
- * <p>Two-phase commit is carried out by the state machine of {@link io.quorate.core.tx.commitment}, called "the protocol" below. Its input is an {@link Opening}, which lists the branches and, if they are already prepared, their votes.
+ * Chooses and runs the cheapest commit protocol that keeps a transaction atomic. The choice depends
+ * on its <em>writers</em>, the branches that may have changed data.
+ *
+ * <p>A transaction without writers needs no protocol, and a single writer commits in one phase.
+ * Several writers use {@link LastResourceCommit} if one of them is in the database that also holds
+ * the coordinator's log. Otherwise they use two-phase commit, with sequential or concurrent
+ * prepares.
+ *
+ * <p>Two-phase commit is carried out by the state machine of {@link io.quorate.core.tx.commitment},
+ * called "the protocol" below. Its input is an {@link Opening}, which lists the branches and, if
+ * they are already prepared, their votes.
  */
 final class CommitStrategies {
   private final TransactionRuntime runtime;
@@ -55,7 +61,8 @@ final class CommitStrategies {
   }
 
   /**
-   * Runs the pre-commit checks, and then commits with the protocol that suits the transaction's writers. Rolls back if a check fails.
+   * Runs the pre-commit checks, and then commits with the protocol that suits the transaction's
+   * writers. Rolls back if a check fails.
    */
   CompletableFuture<Outcome<TxId>> commitActive(TwoPhaseTransaction tx) {
     EnlistedBranch[] writers = {};
@@ -86,7 +93,8 @@ final class CommitStrategies {
     }
     for (EnlistedBranch part : writers) {
       if (lastResource != null
-          && (branches.isLastResource(part.branch()) || lastResource.canBeLastResource(part, writers[0]))) {
+          && (branches.isLastResource(part.branch())
+              || lastResource.canBeLastResource(part, writers[0]))) {
         tx.applyNetworkTimeout(config.callTimeout());
         return lastResource.commit(this, tx, writers, part, config.commitWait());
       }
@@ -95,7 +103,8 @@ final class CommitStrategies {
   }
 
   /**
-   * Commits the only writer without preparing it. Nothing is logged unless the response is lost or late. A lost response is a hazard if the database cannot look up the outcome, as with XA.
+   * Commits the only writer without preparing it. Nothing is logged unless the response is lost or
+   * late. A lost response is a hazard if the database cannot look up the outcome, as with XA.
    */
   CompletableFuture<Outcome<TxId>> commitOnePhase(TwoPhaseTransaction tx, EnlistedBranch part) {
     Verdict verdict = part.commitOnePhase();
@@ -123,12 +132,16 @@ final class CommitStrategies {
   }
 
   /**
-   * Starts the protocol for a one-phase commit whose response was lost or came too late for the caller. Instead of preparing the branch, the protocol queries the database until the outcome is known, and then logs that outcome.
+   * Starts the protocol for a one-phase commit whose response was lost or came too late for the
+   * caller. Instead of preparing the branch, the protocol queries the database until the outcome is
+   * known, and then logs that outcome.
    */
-  private CompletableFuture<Outcome<TxId>> resolveOnePhaseCommit(TwoPhaseTransaction tx, EnlistedBranch part) {
+  private CompletableFuture<Outcome<TxId>> resolveOnePhaseCommit(
+      TwoPhaseTransaction tx, EnlistedBranch part) {
     part.markInDoubt();
     tx.retainBranches(new EnlistedBranch[] {part});
-    byte[] opening = new Opening(null, List.of(Branches.outcomeLookupPlan(part.branch())), true).encode();
+    byte[] opening =
+        new Opening(null, List.of(Branches.outcomeLookupPlan(part.branch())), true).encode();
     return outcomes.trackOutcome(
         tx,
         () -> runtime.start(PROTOCOL, tx.id(), opening),
@@ -138,16 +151,22 @@ final class CommitStrategies {
   }
 
   /**
-   * Runs two-phase commit. The branches are prepared concurrently if possible, and otherwise sequentially on the current thread, as resources that the application enlisted itself always are.
-   * 
-   * <p>With {@link TwoPhaseConfig#answerEarly}, a concurrent commit is <em>staged</em>: the caller receives {@code Done} once the list of branches is durable and all are prepared. Recovery must then be able to check whether each branch was prepared, which requires its {@link Branch#evidence}.
+   * Runs two-phase commit. The branches are prepared concurrently if possible, and otherwise
+   * sequentially on the current thread, as resources that the application enlisted itself always
+   * are.
+   *
+   * <p>With {@link TwoPhaseConfig#answerEarly}, a concurrent commit is <em>staged</em>: the caller
+   * receives {@code Done} once the list of branches is durable and all are prepared. Recovery must
+   * then be able to check whether each branch was prepared, which requires its {@link
+   * Branch#evidence}.
    */
   private CompletableFuture<Outcome<TxId>> commitTwoPhase(
       TwoPhaseTransaction tx, EnlistedBranch[] writers) {
     // Prepare sequentially if the log shares a connection pool with a participant, because open
     // transactions may hold all of its connections. The sequential path logs nothing before the
     // decision, so it can still roll everything back if the log gets no connection.
-    boolean onCurrentThread = !config.parallel() || (lastResource != null && lastResource.sharesPool());
+    boolean onCurrentThread =
+        !config.parallel() || (lastResource != null && lastResource.sharesPool());
     boolean isStaged = config.answerEarly();
     for (EnlistedBranch part : writers) {
       onCurrentThread |= part.branch().participant().equals(Branches.ENLISTED);
@@ -166,7 +185,8 @@ final class CommitStrategies {
     }
     List<BranchPlan> plans = new ArrayList<>(writers.length);
     for (EnlistedBranch part : writers) {
-      plans.add(isStaged ? Branches.stagedPlan(part.branch()) : Branches.preparePlan(part.branch()));
+      plans.add(
+          isStaged ? Branches.stagedPlan(part.branch()) : Branches.preparePlan(part.branch()));
     }
     if (!isStaged) {
       return startProtocol(tx, new Opening(null, plans, true), false);
@@ -211,9 +231,12 @@ final class CommitStrategies {
   }
 
   /**
-   * Runs the second phase after {@link LastResourceCommit} has logged a commit decision at time {@code at}. {@link TransactionRuntime#goOnHere} resumes the protocol from that record on the current thread.
-   * 
-   * <p>A failure here yields {@code Pending} and must never cause a rollback: the decision is durable, so a recovering coordinator would commit the remaining branches.
+   * Runs the second phase after {@link LastResourceCommit} has logged a commit decision at time
+   * {@code at}. {@link TransactionRuntime#goOnHere} resumes the protocol from that record on the
+   * current thread.
+   *
+   * <p>A failure here yields {@code Pending} and must never cause a rollback: the decision is
+   * durable, so a recovering coordinator would commit the remaining branches.
    */
   CompletableFuture<Outcome<TxId>> deliverCommit(
       TwoPhaseTransaction tx, Opening decided, Instant at) {

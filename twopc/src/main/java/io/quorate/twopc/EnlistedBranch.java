@@ -75,9 +75,7 @@ final class EnlistedBranch {
     commitResult = result;
   }
 
-  /**
-   * Returns the outcome of the one-phase commit, querying the database if necessary.
-   */
+  /** Returns the outcome of the one-phase commit, querying the database if necessary. */
   private Verdict readBack() {
     Verdict known = commitResult;
     return known == null ? branch.readBack() : known;

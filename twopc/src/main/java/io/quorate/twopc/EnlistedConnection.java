@@ -183,7 +183,9 @@ final class EnlistedConnection implements InvocationHandler {
   }
 
   /**
-   * Cancels the statement that the application is running, if any. Closing the connection is not enough: a server that is waiting for a lock does not detect the disconnect, and keeps the transaction's other locks.
+   * Cancels the statement that the application is running, if any. Closing the connection is not
+   * enough: a server that is waiting for a lock does not detect the disconnect, and keeps the
+   * transaction's other locks.
    */
   void cancel() {
     isRevoked = true;
@@ -219,7 +221,8 @@ final class EnlistedConnection implements InvocationHandler {
   }
 
   /**
-   * Closes the physical connection to unblock a thread that is waiting for a statement on it. Does nothing if the connection has already been returned to its pool.
+   * Closes the physical connection to unblock a thread that is waiting for a statement on it. Does
+   * nothing if the connection has already been returned to its pool.
    */
   void abort() {
     if (!isReleased.getAndSet(true)) {
@@ -323,7 +326,8 @@ final class EnlistedConnection implements InvocationHandler {
   }
 
   /**
-   * Applies a JDBC setter on MySQL or MariaDB by restarting the XA branch, because the server reads the setting when a branch starts. Returns false for other databases.
+   * Applies a JDBC setter on MySQL or MariaDB by restarting the XA branch, because the server reads
+   * the setting when a branch starts. Returns false for other databases.
    */
   private boolean applyByRestart(Method setter, @Nullable Object value) throws Throwable {
     if (mysql == null) {
@@ -391,7 +395,8 @@ final class EnlistedConnection implements InvocationHandler {
   }
 
   /**
-   * Checks that the application may run a statement, and applies its isolation level before the first one.
+   * Checks that the application may run a statement, and applies its isolation level before the
+   * first one.
    */
   private void beforeStatement(boolean rollsBackToSavepoint) throws SQLException {
     requireOpen();

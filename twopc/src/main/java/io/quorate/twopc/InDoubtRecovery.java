@@ -136,9 +136,7 @@ final class InDoubtRecovery {
     }
   }
 
-  /**
-   * Commits or rolls back a prepared branch if the log determines its outcome.
-   */
+  /** Commits or rolls back a prepared branch if the log determines its outcome. */
   private void resolve(Participant participant, ResourceManager.Prepared found) {
     BranchId id = found.id();
     InDoubt.Fate fate = fate(id);

@@ -66,7 +66,9 @@ final class LastResourceCommit {
         last.inSamePool.add(each.name());
       }
     }
-    return last.sharesPool() || participants.stream().anyMatch(Participant::isLastResource) ? last : null;
+    return last.sharesPool() || participants.stream().anyMatch(Participant::isLastResource)
+        ? last
+        : null;
   }
 
   boolean sharesPool() {
@@ -74,7 +76,10 @@ final class LastResourceCommit {
   }
 
   /**
-   * Returns whether a branch whose connection comes from the log's pool can be the last resource, which avoids borrowing a second connection for the decision. The last resource commits before all others, so no other branch may precede it in the commit order. Its session must also still have the search path and role that the log's statements need.
+   * Returns whether a branch whose connection comes from the log's pool can be the last resource,
+   * which avoids borrowing a second connection for the decision. The last resource commits before
+   * all others, so no other branch may precede it in the commit order. Its session must also still
+   * have the search path and role that the log's statements need.
    */
   boolean canBeLastResource(EnlistedBranch part, EnlistedBranch firstToCommit) {
     return part.branch() instanceof PostgresBranch branch
@@ -84,7 +89,9 @@ final class LastResourceCommit {
   }
 
   /**
-   * Prepares the other writers, commits the last resource together with the decision, and then ends the prepared branches accordingly.
+   * Prepares the other writers, commits the last resource together with the decision, and then ends
+   * the prepared branches accordingly.
+   *
    * @param timeout how long to poll for the outcome if the response to the COMMIT is lost
    */
   CompletableFuture<Outcome<TxId>> commit(

@@ -109,7 +109,8 @@ final class MySqlBranch {
   }
 
   /**
-   * Implements the JDBC method {@code setSavepoint}, {@code releaseSavepoint} or {@code rollback} by running the equivalent SQL on {@code view}, the application's connection proxy.
+   * Implements the JDBC method {@code setSavepoint}, {@code releaseSavepoint} or {@code rollback}
+   * by running the equivalent SQL on {@code view}, the application's connection proxy.
    */
   @Nullable Savepoint savepoint(Connection view, String method, @Nullable Object argument)
       throws SQLException {

@@ -33,8 +33,11 @@ final class OutcomeHandler {
   }
 
   /**
-   * Starts the commitment protocol with {@code start}, and concludes the transaction when the protocol reports an outcome.
-   * @param onStartFailure derives the outcome from the error message if the runtime rejects the start
+   * Starts the commitment protocol with {@code start}, and concludes the transaction when the
+   * protocol reports an outcome.
+   *
+   * @param onStartFailure derives the outcome from the error message if the runtime rejects the
+   *     start
    */
   CompletableFuture<Outcome<TxId>> trackOutcome(
       TwoPhaseTransaction tx,
@@ -72,9 +75,7 @@ final class OutcomeHandler {
     return OutcomeFutures.mapValue(outcome, ignored -> value);
   }
 
-  /**
-   * Marks the transaction as ended, and returns {@code outcome}.
-   */
+  /** Marks the transaction as ended, and returns {@code outcome}. */
   Outcome<TxId> ended(TwoPhaseTransaction tx, Outcome<TxId> outcome) {
     tx.ended();
     boolean isDone = outcome instanceof Outcome.Done;
@@ -91,9 +92,7 @@ final class OutcomeHandler {
     return outcome;
   }
 
-  /**
-   * Ends a transaction whose databases may be inconsistent, and logs an error.
-   */
+  /** Ends a transaction whose databases may be inconsistent, and logs an error. */
   Outcome<TxId> hazard(TwoPhaseTransaction tx, List<String> facts) {
     LOGGER.error("conflicting results tx={} facts={}; compare the databases", tx.id(), facts);
     return ended(tx, new Outcome.Hazard<>(tx.id(), facts));

@@ -12,10 +12,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A PostgreSQL branch, together with the connection on which the application did its work. */
 final class PostgresBranch implements Branch {
-  /**
-   * SQL for the values that reveal a later crash or failover; see {@link XactId}.
-   */
+  /** SQL for the values that reveal a later crash or failover; see {@link XactId}. */
   private static final String ORIGIN = XactId.INCARNATION + ", " + ServerIdentity.START;
+
   private static final String SELECT_XID = "select pg_current_xact_id_if_assigned(), " + ORIGIN;
 
   /**
@@ -41,7 +40,8 @@ final class PostgresBranch implements Branch {
   private final AtomicBoolean released = new AtomicBoolean();
 
   /**
-   * The error message of a COMMIT with an unknown outcome, which {@link #readBack} reports if the transaction turns out not to have committed.
+   * The error message of a COMMIT with an unknown outcome, which {@link #readBack} reports if the
+   * transaction turns out not to have committed.
    */
   private String commitError = "";
 
@@ -125,7 +125,8 @@ final class PostgresBranch implements Branch {
       xact =
           assigned == null
               ? XactId.NONE
-              : new XactId(assigned, row.getString(2), serverIdentity(ServerIdentity.start(row, 3)));
+              : new XactId(
+                  assigned, row.getString(2), serverIdentity(ServerIdentity.start(row, 3)));
     }
     if (hasXid()) {
       return false;
@@ -243,7 +244,8 @@ final class PostgresBranch implements Branch {
   }
 
   /**
-   * Sends PREPARE TRANSACTION and returns a yes vote that carries the PostgreSQL transaction ID. If that ID is not known yet, it is queried in the same round trip.
+   * Sends PREPARE TRANSACTION and returns a yes vote that carries the PostgreSQL transaction ID. If
+   * that ID is not known yet, it is queried in the same round trip.
    */
   private Verdict sendPrepare() throws SQLException {
     String prepare = "prepare transaction '" + id.gid() + "'";

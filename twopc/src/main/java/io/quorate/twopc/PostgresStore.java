@@ -169,9 +169,7 @@ final class PostgresStore implements ResourceManager {
     }
   }
 
-  /**
-   * Derives the verdict from the branch's state after COMMIT or ROLLBACK PREPARED has failed.
-   */
+  /** Derives the verdict from the branch's state after COMMIT or ROLLBACK PREPARED has failed. */
   private Verdict verifyFinished(
       Connection connection, BranchId id, boolean commit, XactId xact, String errorMessage)
       throws SQLException {

@@ -22,7 +22,10 @@ final class PreCommitChecks {
   }
 
   /**
-   * Returns whether the commit may block on a database, and so must run on another thread for the caller's wait to be bounded. It can stay on the caller's thread if the runtime makes all database calls on its own threads, or if the transaction uses no database that is registered with the coordinator.
+   * Returns whether the commit may block on a database, and so must run on another thread for the
+   * caller's wait to be bounded. It can stay on the caller's thread if the runtime makes all
+   * database calls on its own threads, or if the transaction uses no database that is registered
+   * with the coordinator.
    */
   boolean mayBlock(TwoPhaseTransaction tx) {
     boolean hasDatabase = false;

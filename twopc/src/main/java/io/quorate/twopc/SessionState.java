@@ -22,7 +22,8 @@ final class SessionState {
       EnumSet.range(Trait.SESSION_LOCK, Trait.CHANGES_SESSION);
 
   /**
-   * SQL that acquires a transaction-level copy of each advisory lock of the session. The session's locks can then be released, while the transaction stays protected until it commits.
+   * SQL that acquires a transaction-level copy of each advisory lock of the session. The session's
+   * locks can then be released, while the transaction stays protected until it commits.
    */
   private static final String HOLD_UNTIL_COMMIT =
       """
@@ -148,7 +149,8 @@ final class SessionState {
 
   /** Reverts session changes before COMMIT or PREPARE. Sends nothing if there are none. */
   void beforeCommit() throws SQLException {
-    if (!isPostgresTransaction || (settings.isEmpty() && Collections.disjoint(traits, OUTLIVE_TRANSACTION))) {
+    if (!isPostgresTransaction
+        || (settings.isEmpty() && Collections.disjoint(traits, OUTLIVE_TRANSACTION))) {
       return;
     }
     Statements.execute(

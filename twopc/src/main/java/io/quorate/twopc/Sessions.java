@@ -10,12 +10,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the objects of a coordinator that depend on its epoch (its fencing token), and creates them again when a replica rejoins its group with a new epoch.
+ * Holds the objects of a coordinator that depend on its epoch (its fencing token), and creates them
+ * again when a replica rejoins its group with a new epoch.
  */
 final class Sessions {
-  /**
-   * The runtime, the ID generator and the commit logic of one epoch.
-   */
+  /** The runtime, the ID generator and the commit logic of one epoch. */
   record Session(TransactionRuntime runtime, TxNames names, TransactionCompletion completion) {}
 
   private final RuntimeHandle handle;

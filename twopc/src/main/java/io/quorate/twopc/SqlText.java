@@ -43,21 +43,18 @@ final class SqlText {
   private static final Set<String> MYSQL_COMMITS =
       words("start lock unlock flush optimize repair check xa");
 
-  /**
-   * The H2 commands that do not commit implicitly. Nearly all others do.
-   */
+  /** The H2 commands that do not commit implicitly. Nearly all others do. */
   private static final Set<String> H2_COMMANDS =
       words(
           "select insert update delete merge replace with values table call explain show help"
               + " savepoint release ( { ?");
 
-  /**
-   * The H2 settings that SET changes without an implicit commit.
-   */
+  /** The H2 settings that SET changes without an implicit commit. */
   private static final Set<String> H2_SETTINGS =
       words(
           "@ schema schema_search_path search_path catalog lock_timeout query_timeout"
               + " statement_timeout time non_keywords lazy_query_execution");
+
   private static final Set<String> DML = words("insert update delete merge replace truncate");
   private static final Set<String> LOCK_MODES = words("update share no key");
   private static final Pattern SETTING = Pattern.compile("[a-z_][a-z0-9_.]*");

@@ -23,14 +23,15 @@ final class TransactionGuard {
   private final Connection connection;
   private final SqlDialect dialect;
   private boolean hasBegun;
-  /**
-   * Whether the application has unwrapped a proxy, and can thus call the driver directly.
-   */
+
+  /** Whether the application has unwrapped a proxy, and can thus call the driver directly. */
   private boolean isUnwrapped;
+
   private boolean isEnded;
 
   /**
-   * Whether the connection was lost. No statement is allowed afterwards, because a driver may reconnect by itself, and the new session would be outside the transaction.
+   * Whether the connection was lost. No statement is allowed afterwards, because a driver may
+   * reconnect by itself, and the new session would be outside the transaction.
    */
   private boolean isConnectionLost;
 

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
  *     branches
  * @param timeout the default transaction timeout, after which a transaction that is still running
  *     is rolled back; 1 s to 1 day, checked once per second. Default 1 min
- * @param answerWithin the option {@link #commitWait()}: how long a commit waits for its outcome before it returns {@code Pending}; 1 ms
- *     to 1 day. Default 30 s
+ * @param answerWithin the option {@link #commitWait()}: how long a commit waits for its outcome
+ *     before it returns {@code Pending}; 1 ms to 1 day. Default 30 s
  * @param callTimeout the timeout of each prepare, commit or rollback call to a participant; 1 ms to
  *     1 day. Default 10 s
  * @param sweepEvery the interval of the recovery scan, which commits or rolls back abandoned

@@ -52,7 +52,8 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
   private final Ticker ticker;
 
   /**
-   * The background loops that expire timed-out transactions and resolve in-doubt branches. They are separate, so that a database that hangs during recovery does not delay timeouts.
+   * The background loops that expire timed-out transactions and resolve in-doubt branches. They are
+   * separate, so that a database that hangs during recovery does not delay timeouts.
    */
   private final List<BackgroundLoop> loops;
 

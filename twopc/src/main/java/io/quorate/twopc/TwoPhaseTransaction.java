@@ -47,7 +47,8 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.ACTIVE);
 
   /**
-   * The branches that still take part in the commit. The array is copied on write, because the thread that expires timed-out transactions also reads it.
+   * The branches that still take part in the commit. The array is copied on write, because the
+   * thread that expires timed-out transactions also reads it.
    */
   private volatile EnlistedBranch[] parts = NONE;
 
@@ -318,7 +319,9 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   }
 
   /**
-   * Applies the call timeout as a network timeout to the transaction's connections. Callers skip this when the runtime enforces the call timeout itself, because a network timeout makes a virtual thread set a timer for every socket read.
+   * Applies the call timeout as a network timeout to the transaction's connections. Callers skip
+   * this when the runtime enforces the call timeout itself, because a network timeout makes a
+   * virtual thread set a timer for every socket read.
    */
   void applyNetworkTimeout(Duration callTimeout) {
     for (EnlistedBranch part : parts) {
@@ -333,9 +336,7 @@ public final class TwoPhaseTransaction implements AutoCloseable {
     return completion;
   }
 
-  /**
-   * Records the final decision: commit if {@code forward} is true, and otherwise rollback.
-   */
+  /** Records the final decision: commit if {@code forward} is true, and otherwise rollback. */
   void decided(boolean forward) {
     direction = forward ? Outcome.Direction.FORWARD : Outcome.Direction.BACKWARD;
   }
@@ -380,9 +381,7 @@ public final class TwoPhaseTransaction implements AutoCloseable {
     outcomeLookup = lookup;
   }
 
-  /**
-   * Marks the commit as staged; see {@link TwoPhaseConfig#answerEarly}.
-   */
+  /** Marks the commit as staged; see {@link TwoPhaseConfig#answerEarly}. */
   void answeredEarly() {
     answeredEarly = true;
   }
@@ -391,9 +390,7 @@ public final class TwoPhaseTransaction implements AutoCloseable {
     return answeredEarly;
   }
 
-  /**
-   * Returns whether the caller received {@code Pending} and recovery must obtain a decision.
-   */
+  /** Returns whether the caller received {@code Pending} and recovery must obtain a decision. */
   boolean isUndecided() {
     return outcomeLookup != null
         || (callerStoppedWaiting && cancellable && direction == Outcome.Direction.UNDECIDED);

@@ -47,7 +47,8 @@ final class TxNames {
   }
 
   TxId next() {
-    return new TxId(epochPrefix + Long.toString(last.incrementAndGet(), RADIX) + (hasXa ? suffix : ""));
+    return new TxId(
+        epochPrefix + Long.toString(last.incrementAndGet(), RADIX) + (hasXa ? suffix : ""));
   }
 
   /**

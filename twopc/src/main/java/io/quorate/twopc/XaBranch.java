@@ -154,7 +154,8 @@ final class XaBranch implements Branch {
   }
 
   /**
-   * Records that another coordinator may have sent the commit. If the branch is then found not to be prepared any longer, it counts as committed instead of as a conflict.
+   * Records that another coordinator may have sent the commit. If the branch is then found not to
+   * be prepared any longer, it counts as committed instead of as a conflict.
    */
   void assumeCommitSent() {
     mayHaveCommitted = true;
@@ -263,7 +264,8 @@ final class XaBranch implements Branch {
   }
 
   /**
-   * Returns whether PostgreSQL lists the branch as prepared. Queries both the driver's resource and the pool's wrapper around it, because a wrapper may translate Xids.
+   * Returns whether PostgreSQL lists the branch as prepared. Queries both the driver's resource and
+   * the pool's wrapper around it, because a wrapper may translate Xids.
    */
   private boolean isPreparedAt(PostgresResource found) throws XAException {
     return XaErrors.holds(found.driver(), id) || XaErrors.holds(resource, id);

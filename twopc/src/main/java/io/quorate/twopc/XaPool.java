@@ -17,7 +17,8 @@ final class XaPool {
   static final int VALID_SECONDS_MAX = 5;
 
   /**
-   * The maximum age at which a connection is reused. It limits how long the pool keeps using a server after a failover has pointed the host name to another one.
+   * The maximum age at which a connection is reused. It limits how long the pool keeps using a
+   * server after a failover has pointed the host name to another one.
    */
   static final Duration LIFETIME = Duration.ofMinutes(30);
 

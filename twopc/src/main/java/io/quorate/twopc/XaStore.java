@@ -13,9 +13,7 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A resource manager for a database with an XA driver, whose connections it pools.
- */
+/** A resource manager for a database with an XA driver, whose connections it pools. */
 final class XaStore implements ResourceManager {
   private final XaPool pool;
 
@@ -123,7 +121,9 @@ final class XaStore implements ResourceManager {
     }
 
     /**
-     * Ends the branch on another connection. If the original connection is broken, it is closed first, because no other connection can end the branch while the server considers that one alive.
+     * Ends the branch on another connection. If the original connection is broken, it is closed
+     * first, because no other connection can end the branch while the server considers that one
+     * alive.
      */
     @Override
     public Verdict finish(BranchId id, boolean commit, int attempt) {

@@ -40,9 +40,7 @@ record XactId(String number, String incarnation, String server) {
 
   private static final Duration STILL_RUNNING = Duration.ofMillis(100);
 
-  /**
-   * Returns a copy that stays valid after a crash, because PREPARE has made the ID durable.
-   */
+  /** Returns a copy that stays valid after a crash, because PREPARE has made the ID durable. */
   XactId onDisk() {
     return new XactId(number, "", server);
   }

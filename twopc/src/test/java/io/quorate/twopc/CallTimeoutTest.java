@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that the call timeout aborts a blocked prepare. An interrupt would not be enough, because it does not unblock a platform thread that reads from a socket.
+ * Tests that the call timeout aborts a blocked prepare. An interrupt would not be enough, because
+ * it does not unblock a platform thread that reads from a socket.
  */
 @Timeout(300)
 @Tag("repeat")

@@ -152,9 +152,7 @@ class EnlistedTest {
     assertThat(two.calls).endsWith("commit", "forget");
   }
 
-  /**
-   * The outcome stays unknown, because XA cannot look up the result of a one-phase commit.
-   */
+  /** The outcome stays unknown, because XA cannot look up the result of a one-phase commit. */
   @Test
   @Tag("trap-42")
   void a_lost_response_to_a_one_phase_commit_is_a_hazard() throws Exception {

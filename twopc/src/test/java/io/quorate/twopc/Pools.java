@@ -10,7 +10,8 @@ final class Pools {
   private Pools() {}
 
   /**
-   * Returns a connection pool for tests that run many transactions, because opening a connection costs more than a transaction.
+   * Returns a connection pool for tests that run many transactions, because opening a connection
+   * costs more than a transaction.
    */
   static HikariDataSource of(String url) {
     HikariConfig config = new HikariConfig();

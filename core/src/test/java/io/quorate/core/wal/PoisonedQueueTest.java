@@ -8,7 +8,9 @@ import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the interval after a failed fsync in which {@link DurableGate} has already failed its waiters, but {@link AppendQueue} has not been notified yet. The queue must already reject appends.
+ * Tests the interval after a failed fsync in which {@link DurableGate} has already failed its
+ * waiters, but {@link AppendQueue} has not been notified yet. The queue must already reject
+ * appends.
  */
 class PoisonedQueueTest {
   private static final String DIRECTORY = "a directory";

@@ -103,7 +103,8 @@ class WriteAheadLogTest {
   }
 
   /**
-   * An idle writer appends a seal record and then sleeps without a timeout, so even a lazy append has to wake it.
+   * An idle writer appends a seal record and then sleeps without a timeout, so even a lazy append
+   * has to wake it.
    */
   @Test
   @Timeout(300)

@@ -11,10 +11,10 @@ import java.util.Objects;
  *   committed = the quorum(n)-th largest match index
  * </pre>
  *
- * <p>A {@link JointQuorum} requires majorities of both the incoming and the outgoing voters. Outside
- * joint consensus the outgoing set is empty and must not affect the result, so an empty set
- * reports every election as won and every entry as committed. Immutable. Source: Ongaro and Ousterhout, "In
- * Search of an Understandable Consensus Algorithm", §5.3, §5.4.2.
+ * <p>A {@link JointQuorum} requires majorities of both the incoming and the outgoing voters.
+ * Outside joint consensus the outgoing set is empty and must not affect the result, so an empty set
+ * reports every election as won and every entry as committed. Immutable. Source: Ongaro and
+ * Ousterhout, "In Search of an Understandable Consensus Algorithm", §5.3, §5.4.2.
  *
  * @param voters the set of voters
  */
@@ -24,25 +24,28 @@ public record Majority(NodeIds voters) {
     Objects.requireNonNull(voters, "voters");
   }
 
-  /**
-   * Returns the number of voters in a quorum.
-   */
+  /** Returns the number of voters in a quorum. */
   public int quorum() {
     return voters.size() / 2 + 1;
   }
 
   /**
-   * Returns the majority that applies while the voters in {@code lost} have lost their data. They are excluded only if they are one of two voters, or two of four; see {@link JointQuorum#without}.
+   * Returns the majority that applies while the voters in {@code lost} have lost their data. They
+   * are excluded only if they are one of two voters, or two of four; see {@link
+   * JointQuorum#without}.
    */
   Majority without(NodeIds lost) {
     NodeIds remaining = voters.filter(voter -> !lost.contains(voter));
     // Exactly half of the voters overlap every earlier quorum, so they suffice if all of them are
     // required. A majority requires all voters only in a set of one or two, hence the size limit.
-    return remaining.size() <= 2 && 2 * remaining.size() == voters.size() ? new Majority(remaining) : this;
+    return remaining.size() <= 2 && 2 * remaining.size() == voters.size()
+        ? new Majority(remaining)
+        : this;
   }
 
   /**
-   * Returns the highest log index that a quorum of voters has replicated, or {@link Long#MAX_VALUE} if there are no voters.
+   * Returns the highest log index that a quorum of voters has replicated, or {@link Long#MAX_VALUE}
+   * if there are no voters.
    */
   public long committed(MatchIndex match) {
     int n = voters.size();
@@ -65,7 +68,8 @@ public record Majority(NodeIds voters) {
   }
 
   /**
-   * Counts the votes so far. The election is won if a quorum has voted yes, lost if the missing votes can no longer complete a quorum, and otherwise pending.
+   * Counts the votes so far. The election is won if a quorum has voted yes, lost if the missing
+   * votes can no longer complete a quorum, and otherwise pending.
    */
   public VoteResult vote(Ballots ballots) {
     if (voters.isEmpty()) {

@@ -10,11 +10,12 @@ import java.time.InstantSource;
  * The immutable options of a {@link RaftTransactionLog}. Start from {@link #defaults()}.
  *
  * @param limits the limits that apply to the table while this log holds the epoch
- * @param patience the option {@link #timeout()}: the timeout of a call, measured on the system's monotonic clock, after which the
- *     call reports that the log is unavailable or that the outcome is unknown. Default 10 s,
- *     positive. If it is shorter than an election, calls fail whenever the leader changes
- * @param pause the option {@link #backoff()}: the delay before retrying a proposal or read that found no leader; default 20 ms,
- *     positive
+ * @param patience the option {@link #timeout()}: the timeout of a call, measured on the system's
+ *     monotonic clock, after which the call reports that the log is unavailable or that the outcome
+ *     is unknown. Default 10 s, positive. If it is shorter than an election, calls fail whenever
+ *     the leader changes
+ * @param pause the option {@link #backoff()}: the delay before retrying a proposal or read that
+ *     found no leader; default 20 ms, positive
  * @param appendBytesMax the maximum encoded size of an append; default 4 MiB minus 64 KiB, from 1
  *     KiB to 16 MiB minus 64 KiB. On every node, the limits of the group ({@code
  *     ReplicaConfig.commandBytesMax}), its log and its transport must be at least 4 KiB higher

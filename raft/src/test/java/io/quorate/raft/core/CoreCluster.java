@@ -59,9 +59,7 @@ final class CoreCluster {
     }
   }
 
-  /**
-   * Creates a new cluster of nodes 1 to {@code voters}, with the default options.
-   */
+  /** Creates a new cluster of nodes 1 to {@code voters}, with the default options. */
   static CoreCluster of(int voters) {
     return of(voters, config -> config);
   }
@@ -219,9 +217,7 @@ final class CoreCluster {
     return this;
   }
 
-  /**
-   * Returns a payload of {@code count} commands of ten bytes each.
-   */
+  /** Returns a payload of {@code count} commands of ten bytes each. */
   static Payload.Commands commands(int count) {
     return new Payload.Commands(count, ByteBuffer.allocate(10 * count));
   }

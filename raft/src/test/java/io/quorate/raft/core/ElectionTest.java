@@ -267,7 +267,10 @@ class ElectionTest {
     leader.receive(2, new Message.HeartbeatAck(1, 1, 0));
     leader.receive(3, new Message.HeartbeatAck(1, 1, 5));
 
-    leader.advanceClock(ELECTION.minusNanos(1)).receive(2, new Message.HeartbeatAck(1, 1, 0)).clearEffects();
+    leader
+        .advanceClock(ELECTION.minusNanos(1))
+        .receive(2, new Message.HeartbeatAck(1, 1, 0))
+        .clearEffects();
     leader.tick(Duration.ZERO);
     assertThat(leader.takeEffects())
         .containsExactly(

@@ -121,9 +121,11 @@ class FollowerTest {
     node.receive(2, new Message.Heartbeat(1, 17, 0));
     assertThat(node.takeEffects()).containsExactly("#1 term 1 vote 0", "FOLLOWER of 2 in term 1");
     node.persist(1);
-    assertThat(node.takeEffects()).containsExactly("to 2: HeartbeatAck[term=1, round=17, priority=0]");
+    assertThat(node.takeEffects())
+        .containsExactly("to 2: HeartbeatAck[term=1, round=17, priority=0]");
     node.receive(2, new Message.Heartbeat(1, 18, 0));
-    assertThat(node.takeEffects()).containsExactly("to 2: HeartbeatAck[term=1, round=18, priority=0]");
+    assertThat(node.takeEffects())
+        .containsExactly("to 2: HeartbeatAck[term=1, round=18, priority=0]");
   }
 
   @Test

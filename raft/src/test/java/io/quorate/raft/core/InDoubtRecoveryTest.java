@@ -182,7 +182,8 @@ class InDoubtRecoveryTest {
     leader.receive(2, new Message.AppendAck(1, 1, 1, 2)).endTurn().clearEffects();
 
     leader.receive(2, new Message.AppendReject(1, 0, 1, 1, 2)).endTurn();
-    assertThat(leader.takeEffects()).containsExactly("to 2: nothing behind 1/1, term 1, commit 1, boot 2");
+    assertThat(leader.takeEffects())
+        .containsExactly("to 2: nothing behind 1/1, term 1, commit 1, boot 2");
   }
 
   @Test

@@ -32,7 +32,8 @@ class LeadershipTransferTest {
     assertThat(leader.takeEffects()).isEmpty();
     leader.propose(1);
     leader.change();
-    assertThat(leader.takeEffects()).containsExactly("refused TRANSFERRING", "refused TRANSFERRING");
+    assertThat(leader.takeEffects())
+        .containsExactly("refused TRANSFERRING", "refused TRANSFERRING");
   }
 
   @Test

@@ -65,7 +65,8 @@ class LostDataTest {
     one.receive(2, new StartMessage.Started(0, 100, 0, 0, false, 0));
     assertThat(one.takeEffects()).noneMatch(line -> line.startsWith("to 2: StartKnown"));
     one.persistAll();
-    assertThat(one.takeEffects()).contains("to 2: " + new StartMessage.StartKnown(0, 200, 0, false));
+    assertThat(one.takeEffects())
+        .contains("to 2: " + new StartMessage.StartKnown(0, 200, 0, false));
   }
 
   /**
@@ -159,11 +160,15 @@ class LostDataTest {
   void one_of_two_voters_wins_alone_only_with_a_current_data_loss_report() {
     OneCore one = core(Starts.NONE.started(7), 1, 2);
     one.receive(2, lost(0, 0)).tick(OneCore.ELECTION).persistAll();
-    assertThat(one.status().role()).as("the report predates the election").isEqualTo(Role.PRE_CANDIDATE);
+    assertThat(one.status().role())
+        .as("the report predates the election")
+        .isEqualTo(Role.PRE_CANDIDATE);
     one.receive(2, lost(0, 0)).persistAll();
     assertThat(one.status().role()).isEqualTo(Role.CANDIDATE);
     one.receive(2, lost(0, 0));
-    assertThat(one.status().role()).as("the report is from an earlier term").isEqualTo(Role.CANDIDATE);
+    assertThat(one.status().role())
+        .as("the report is from an earlier term")
+        .isEqualTo(Role.CANDIDATE);
     one.receive(2, lost(1, 0));
     assertThat(one.core.isLeader()).isTrue();
   }

@@ -10,10 +10,13 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests linearizable reads with ReadIndex and with leases (thesis §6.4).
- * 
- * <p>A turn is one iteration of the event loop, whose reads are batched. A round is a numbered heartbeat broadcast, which confirms leadership once a quorum has acknowledged it.
- * 
- * <p>In the expected effects, {@code read 7 at 1} means that the read with ID 7 may be served once index 1 is applied. {@code to 2: nothing behind 1/2} is an empty append to node 2, whose previous entry has term 1 and index 2.
+ *
+ * <p>A turn is one iteration of the event loop, whose reads are batched. A round is a numbered
+ * heartbeat broadcast, which confirms leadership once a quorum has acknowledged it.
+ *
+ * <p>In the expected effects, {@code read 7 at 1} means that the read with ID 7 may be served once
+ * index 1 is applied. {@code to 2: nothing behind 1/2} is an empty append to node 2, whose previous
+ * entry has term 1 and index 2.
  */
 class ReadTest {
   private static final Duration MS = Duration.ofMillis(1);
@@ -166,7 +169,8 @@ class ReadTest {
 
     leader.receive(2, new Message.ReadIndex(1, 41)).endTurn().clearEffects();
     ackHeartbeat(leader, 3, 2);
-    assertThat(leader.takeEffects()).containsExactly("to 2: ReadIndexReply[term=1, request=41, index=1]");
+    assertThat(leader.takeEffects())
+        .containsExactly("to 2: ReadIndexReply[term=1, request=41, index=1]");
   }
 
   @Test
@@ -236,7 +240,8 @@ class ReadTest {
 
     // Advance to just before the lease expires. It starts when round 2 was sent, and lasts for the
     // election timeout of 1 s divided by 1.05 to allow for clock drift.
-    leader.advanceClock(Duration.ofNanos(1_000_000_000L * 100 / 105 - 1).minus(Duration.ofMillis(300)));
+    leader.advanceClock(
+        Duration.ofNanos(1_000_000_000L * 100 / 105 - 1).minus(Duration.ofMillis(300)));
     leader.read(7).endTurn();
     assertThat(leader.takeEffects()).containsExactly("read 7 at 1");
     leader.advanceClock(Duration.ofNanos(2)).read(8).endTurn();

@@ -24,7 +24,14 @@ class ReconfigurationTest {
   /** Returns the leader of three voters, with node 4 as an up-to-date learner. */
   private static OneCore withLearner() {
     OneCore leader = OneCore.of(1, 2, 3).ready();
-    return leader.change(LEARN_4).endTurn().persistAll().ack(2, 2).ack(4, 2).endTurn().clearEffects();
+    return leader
+        .change(LEARN_4)
+        .endTurn()
+        .persistAll()
+        .ack(2, 2)
+        .ack(4, 2)
+        .endTurn()
+        .clearEffects();
   }
 
   @Test
@@ -32,10 +39,12 @@ class ReconfigurationTest {
     OneCore leader = withLearner();
 
     leader.change(ADD_4);
-    assertThat(leader.takeEffects()).containsExactly("#4 append 1/3 voters=(1 2 3 4)&&(1 2 3) autoleave");
+    assertThat(leader.takeEffects())
+        .containsExactly("#4 append 1/3 voters=(1 2 3 4)&&(1 2 3) autoleave");
     assertThat(leader.status().membership().isJoint()).isTrue();
     leader.endTurn();
-    assertThat(leader.takeEffects()).contains("to 4: entries 3..3 behind 1/2, term 1, commit 2, boot 1");
+    assertThat(leader.takeEffects())
+        .contains("to 4: entries 3..3 behind 1/2, term 1, commit 2, boot 1");
     leader.persistAll().ack(4, 3).clearEffects();
     assertThat(leader.status().commitIndex()).isEqualTo(2);
     leader.ack(2, 3);
@@ -243,7 +252,8 @@ class ReconfigurationTest {
     leader.ack(4, 2);
     assertThat(leader.status().membership().isJoint()).isFalse();
     leader.ack(4, 20);
-    assertThat(leader.takeEffects()).containsExactly("#6 append 1/21 voters=(1 2 3 4)&&(1 2 3) autoleave");
+    assertThat(leader.takeEffects())
+        .containsExactly("#6 append 1/21 voters=(1 2 3 4)&&(1 2 3) autoleave");
   }
 
   @Test

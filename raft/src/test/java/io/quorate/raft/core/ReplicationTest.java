@@ -170,7 +170,8 @@ class ReplicationTest {
 
   @Test
   void a_stale_rejection_is_ignored() {
-    OneCore leader = OneCore.withLog(new HardState(7, 0), 1, 1, 4).elected().endTurn().clearEffects();
+    OneCore leader =
+        OneCore.withLog(new HardState(7, 0), 1, 1, 4).elected().endTurn().clearEffects();
 
     leader.receive(2, new Message.AppendReject(8, 2, 1, 1, 1)).endTurn();
     assertThat(leader.takeEffects()).isEmpty();

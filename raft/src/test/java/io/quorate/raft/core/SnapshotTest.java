@@ -73,7 +73,11 @@ class SnapshotTest {
   @Test
   void no_extra_entries_are_retained_for_an_inactive_follower() {
     OneCore leader = leader(20, config -> config.retainBytesMax(420));
-    leader.advanceClock(Duration.ofMillis(999)).ack(2, 20).advanceClock(Duration.ofMillis(1)).clearEffects();
+    leader
+        .advanceClock(Duration.ofMillis(999))
+        .ack(2, 20)
+        .advanceClock(Duration.ofMillis(1))
+        .clearEffects();
 
     leader.step(new Input.SnapshotTaken(mark(20, 1)));
     assertThat(leader.takeEffects()).containsExactly("compact to 19");
@@ -143,7 +147,8 @@ class SnapshotTest {
     leader.step(new Input.SnapshotTaken(mark(4, 1))).step(new Input.Unreachable(3)).endTurn();
 
     leader.ack(3, 4).clearEffects().endTurn();
-    assertThat(leader.takeEffects()).contains("to 3: entries 5..5 behind 1/4, term 1, commit 5, boot 1");
+    assertThat(leader.takeEffects())
+        .contains("to 3: entries 5..5 behind 1/4, term 1, commit 5, boot 1");
     assertThat(leader.follower(3).state()).isEqualTo(Progress.State.REPLICATE);
     leader.step(new Input.SnapshotSent(3, false)).endTurn();
     assertThat(leader.follower(3).state()).isEqualTo(Progress.State.REPLICATE);
@@ -153,7 +158,8 @@ class SnapshotTest {
     other.step(new Input.SnapshotSent(3, true)).clearEffects().endTurn();
     assertThat(other.takeEffects()).isEmpty();
     other.tick(OneCore.HEARTBEAT).receive(3, new Message.HeartbeatAck(1, 2, 0)).endTurn();
-    assertThat(other.takeEffects()).contains("to 3: entries 5..5 behind 1/4, term 1, commit 5, boot 1");
+    assertThat(other.takeEffects())
+        .contains("to 3: entries 5..5 behind 1/4, term 1, commit 5, boot 1");
   }
 
   @Test
@@ -165,7 +171,11 @@ class SnapshotTest {
     assertThat(leader.takeEffects()).isEmpty();
     leader.receive(3, new Message.HeartbeatAck(1, 1, 0)).endTurn();
     assertThat(leader.takeEffects()).isEmpty();
-    leader.tick(OneCore.HEARTBEAT).clearEffects().receive(3, new Message.HeartbeatAck(1, 2, 0)).endTurn();
+    leader
+        .tick(OneCore.HEARTBEAT)
+        .clearEffects()
+        .receive(3, new Message.HeartbeatAck(1, 2, 0))
+        .endTurn();
     assertThat(leader.takeEffects()).containsExactly("to 3: snapshot of 4, term 1, boot 1");
   }
 

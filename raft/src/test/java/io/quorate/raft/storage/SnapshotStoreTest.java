@@ -137,7 +137,9 @@ class SnapshotStoreTest {
       }
       SnapshotStore oldest = open(disk.afterPowerLoss(Choices.oldest()));
       if (oldest.latest().isEmpty()) {
-        assertThat(crash).as("only a crash during the first snapshot leaves none").isLessThan(faultFree.changes() / 2 + 2);
+        assertThat(crash)
+            .as("only a crash during the first snapshot leaves none")
+            .isLessThan(faultFree.changes() / 2 + 2);
       }
     }
   }
@@ -203,9 +205,13 @@ class SnapshotStoreTest {
         return;
       }
       long before = to.wanted();
-      assertThat(to.accept(before + 1, piece.duplicate())).as("a chunk after a gap").isEqualTo(before);
+      assertThat(to.accept(before + 1, piece.duplicate()))
+          .as("a chunk after a gap")
+          .isEqualTo(before);
       assertThat(to.accept(before, piece)).isGreaterThan(before);
-      assertThat(to.accept(before, ByteBuffer.allocate(9))).as("a duplicate chunk").isEqualTo(to.wanted());
+      assertThat(to.accept(before, ByteBuffer.allocate(9)))
+          .as("a duplicate chunk")
+          .isEqualTo(to.wanted());
     }
   }
 

@@ -202,7 +202,9 @@ class StoreCorruptionTest {
     flipHeader(disk, world, truncation);
     StoreWorld after = open(world, disk);
     assertThat(restored(after, 1).log().lastIndex()).isEqualTo(12);
-    assertThat(restored(after, 1).log().lastTerm()).as("the term before the truncation").isEqualTo(1);
+    assertThat(restored(after, 1).log().lastTerm())
+        .as("the term before the truncation")
+        .isEqualTo(1);
     assertThat(restored(after, 1).inDoubt()).isTrue();
     SimDisk headerIntact = world.disk.copy();
     flipPayload(headerIntact, world, truncation);
@@ -263,7 +265,9 @@ class StoreCorruptionTest {
         doubt = true;
         boolean isPast = truth.past.stream().anyMatch(past -> past.log().equals(log));
         boolean isPrefix = log.equals(truth.log.subList(0, Math.min(log.size(), truth.log.size())));
-        assertThat(isPast || isPrefix).as("an earlier state or a prefix of the log: %s", log).isTrue();
+        assertThat(isPast || isPrefix)
+            .as("an earlier state or a prefix of the log: %s", log)
+            .isTrue();
       }
     }
     return doubt;
@@ -408,7 +412,9 @@ class StoreCorruptionTest {
     StoreWorld after = world.fork(world.disk.copy(), SimDisk::copy);
     after.group(1).snapshotDisk.flip(SnapshotFile.name(mark), 150, 0);
     after = open(after, after.disk);
-    assertThat(restored(after, 1).snapshot()).as("falls back to the older snapshot").isEqualTo(older);
+    assertThat(restored(after, 1).snapshot())
+        .as("falls back to the older snapshot")
+        .isEqualTo(older);
     assertThat(restored(after, 1).log().lastIndex()).isEqualTo(6);
     assertThat(restored(after, 1).inDoubt()).isTrue();
     StoreWorld none = world.fork(world.disk.copy(), disk -> new SimDisk());

@@ -309,7 +309,9 @@ final class StoreWorld {
       at++;
     }
     assertThat(at)
-        .as("group %d matches none of the valid states %s: %s %s", group.number, possible, found.snapshot(), log)
+        .as(
+            "group %d matches none of the valid states %s: %s %s",
+            group.number, possible, found.snapshot(), log)
         .isLessThan(possible.size());
     // The slot may be ahead of the log, which may be ahead of the last write reported as durable.
     assertThat(possible.subList(at, possible.size()))

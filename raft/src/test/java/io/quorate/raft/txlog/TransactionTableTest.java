@@ -118,7 +118,9 @@ final class TransactionTableTest {
     now = T0.plus(LEASE).minusNanos(1);
     assertThat(acquire("bob")).isEqualTo(new Held("ann", Duration.ofNanos(1)));
     now = T0.minusSeconds(3600);
-    assertThat(acquire("bob")).as("from a node whose clock is behind").isEqualTo(new Held("ann", Duration.ofNanos(1)));
+    assertThat(acquire("bob"))
+        .as("from a node whose clock is behind")
+        .isEqualTo(new Held("ann", Duration.ofNanos(1)));
     now = T0.plus(LEASE.multipliedBy(5));
     assertThat(append(1, begin(tx("late")))).isEqualTo(new Done());
     assertThat(execute(new TableCommand.Renew(now, 1))).isEqualTo(new Done());

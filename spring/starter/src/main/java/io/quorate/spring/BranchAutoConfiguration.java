@@ -102,7 +102,9 @@ public final class BranchAutoConfiguration {
   }
 
   /**
-   * Creates the runners of {@link Branch} methods. Barrier cleanup is disabled with {@link TestSagas}, whose clock is in the past: after a cleanup, the barrier would reject its sagas as too old.
+   * Creates the runners of {@link Branch} methods. Barrier cleanup is disabled with {@link
+   * TestSagas}, whose clock is in the past: after a cleanup, the barrier would reject its sagas as
+   * too old.
    */
   @Bean
   @Lazy

@@ -109,7 +109,8 @@ public final class CoordinatorAutoConfiguration {
   }
 
   /**
-   * Creates the Micrometer observations, which are disabled if the application has a {@link TxTelemetry} bean.
+   * Creates the Micrometer observations, which are disabled if the application has a {@link
+   * TxTelemetry} bean.
    */
   @Bean
   TxObservations quorateTxObservations(
@@ -127,7 +128,8 @@ public final class CoordinatorAutoConfiguration {
   }
 
   /**
-   * Adds the observer and listener beans to a configuration, and defers the coordinator's start until the application context starts.
+   * Adds the observer and listener beans to a configuration, and defers the coordinator's start
+   * until the application context starts.
    */
   record Wiring(
       RuntimeConfig base,

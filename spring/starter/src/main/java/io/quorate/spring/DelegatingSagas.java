@@ -55,12 +55,14 @@ abstract class DelegatingSagas implements Sagas {
   }
 
   /**
-   * Returns the coordinator. It is resolved lazily, so that beans used by steps can inject {@link Sagas} without a circular dependency.
+   * Returns the coordinator. It is resolved lazily, so that beans used by steps can inject {@link
+   * Sagas} without a circular dependency.
    */
   abstract SagaCoordinator coordinator();
 
   /**
-   * Rejects a wait that could deadlock with the saga, and releases the caller's open-in-view connection.
+   * Rejects a wait that could deadlock with the saga, and releases the caller's open-in-view
+   * connection.
    */
   void prepareToWait(String id) {
     if (sources.isInTransaction()) {

@@ -25,7 +25,9 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Implements {@link Sagas} for tests, on {@link TestSagas}. A start or signal is validated immediately and applied when the caller's transaction commits. By the time the commit returns, the saga has ended or is waiting.
+ * Implements {@link Sagas} for tests, on {@link TestSagas}. A start or signal is validated
+ * immediately and applied when the caller's transaction commits. By the time the commit returns,
+ * the saga has ended or is waiting.
  */
 final class InMemorySagas extends DelegatingSagas {
   private final Supplier<TestSagas> sagas;
@@ -115,14 +117,16 @@ final class InMemorySagas extends DelegatingSagas {
   }
 
   /**
-   * Runs an operation on another thread and waits for it, so that steps see neither the caller's transaction nor its HTTP request, as in production.
+   * Runs an operation on another thread and waits for it, so that steps see neither the caller's
+   * transaction nor its HTTP request, as in production.
    */
   static <T> T detached(Supplier<T> operation) {
     return await(CompletableFuture.supplyAsync(operation, Thread::startVirtualThread));
   }
 
   /**
-   * Applies a change when its transaction commits, and discards it on a rollback of the transaction or to an earlier savepoint.
+   * Applies a change when its transaction commits, and discards it on a rollback of the transaction
+   * or to an earlier savepoint.
    */
   private static final class Joined implements TransactionSynchronization {
     private final UncommittedChange change;
@@ -162,7 +166,8 @@ final class InMemorySagas extends DelegatingSagas {
     }
 
     /**
-     * Runs first, so that the application's callbacks see the change and cannot prevent it by throwing.
+     * Runs first, so that the application's callbacks see the change and cannot prevent it by
+     * throwing.
      */
     @Override
     public int getOrder() {

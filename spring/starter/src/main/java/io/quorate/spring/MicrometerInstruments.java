@@ -45,7 +45,8 @@ final class MicrometerInstruments {
   }
 
   /**
-   * Converts attributes to tags, with a default error type. Prometheus requires the same tag keys on all meters of one name.
+   * Converts attributes to tags, with a default error type. Prometheus requires the same tag keys
+   * on all meters of one name.
    */
   private static Tags tagsWithError(Attributes attributes) {
     return Tags.of(TxAttributes.ERROR_TYPE.getKey(), "none").and(tags(attributes));

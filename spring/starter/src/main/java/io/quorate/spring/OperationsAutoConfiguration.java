@@ -46,7 +46,8 @@ public final class OperationsAutoConfiguration {
   public OperationsAutoConfiguration() {}
 
   /**
-   * Holds the Micrometer adapter. As a bean of type {@code OpenTelemetry}, the adapter itself would replace the application's.
+   * Holds the Micrometer adapter. As a bean of type {@code OpenTelemetry}, the adapter itself would
+   * replace the application's.
    */
   record Bridge(MicrometerTelemetry telemetry) implements AutoCloseable {
     @Override

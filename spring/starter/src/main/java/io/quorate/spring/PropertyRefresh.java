@@ -12,7 +12,8 @@ record PropertyRefresh(String prefix, Runnable refresh) implements SmartApplicat
   private static final Logger LOG = LoggerFactory.getLogger(PropertyRefresh.class);
 
   /**
-   * The events that trigger a refresh. They are matched by name, because both libraries are optional.
+   * The events that trigger a refresh. They are matched by name, because both libraries are
+   * optional.
    */
   private static final Set<String> EVENTS =
       Set.of(

@@ -18,7 +18,8 @@ import org.springframework.context.annotation.Bean;
 @EnableConfigurationProperties(QuorateProperties.class)
 final class TestSagasConfiguration {
   /**
-   * A placeholder for applications that define no saga, because a coordinator needs at least one definition.
+   * A placeholder for applications that define no saga, because a coordinator needs at least one
+   * definition.
    */
   private static final SagaDefinition<String> NO_SAGA =
       SagaDefinition.named("none", 1, String.class)

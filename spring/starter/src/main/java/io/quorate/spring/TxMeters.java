@@ -13,9 +13,7 @@ import java.util.Set;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 
-/**
- * Reports only the metrics of {@link TxTelemetry}. Tracing is left to {@link TxObservations}.
- */
+/** Reports only the metrics of {@link TxTelemetry}. Tracing is left to {@link TxObservations}. */
 final class TxMeters implements TxObserver {
   private final TxTelemetry telemetry;
   private volatile TxTelemetry.Watch gauges = () -> {};

@@ -50,7 +50,8 @@ class OptionalLibrariesTest {
   @ParameterizedTest
   @ValueSource(
       strings = {RESILIENCE + "|" + WEB + "|" + OPERATIONS, RESILIENCE, WEB + "|" + OPERATIONS})
-  void a_saga_with_a_participant_runs_without_optional_libraries(String libraries) throws IOException {
+  void a_saga_with_a_participant_runs_without_optional_libraries(String libraries)
+      throws IOException {
     Pattern absent = Pattern.compile(String.join("|", TEST_ONLY, MODULES, libraries));
     String root = System.getProperty("quorate.root");
     String classPath =

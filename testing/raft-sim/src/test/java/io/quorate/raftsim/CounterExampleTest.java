@@ -11,14 +11,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Shows how to test an application's state machine in the Raft simulator.
- */
+/** Shows how to test an application's state machine in the Raft simulator. */
 final class CounterExampleTest {
 
-  /**
-   * A replicated counter that each command increments.
-   */
+  /** A replicated counter that each command increments. */
   private static final class Counter implements StateMachine {
     private long value;
 

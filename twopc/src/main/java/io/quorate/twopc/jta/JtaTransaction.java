@@ -216,7 +216,8 @@ final class JtaTransaction implements Transaction {
       // Iterate by index, because a callback may register more synchronizations of either kind.
       int nextOrdinary = 0;
       int nextInterposed = 0;
-      while (!tx.isRollbackOnly() && nextOrdinary + nextInterposed < synchronizations.size() + interposed.size()) {
+      while (!tx.isRollbackOnly()
+          && nextOrdinary + nextInterposed < synchronizations.size() + interposed.size()) {
         Synchronization next =
             nextOrdinary < synchronizations.size()
                 ? synchronizations.get(nextOrdinary++)

@@ -59,7 +59,8 @@ public record CrashCount(int calls, boolean hasBackedOff) {
   }
 
   /**
-   * Returns the count to use if this coordinator made the last recorded call itself. That call did not crash the process, so the count is reset, unless a backoff has already been scheduled.
+   * Returns the count to use if this coordinator made the last recorded call itself. That call did
+   * not crash the process, so the count is reset, unless a backoff has already been scheduled.
    */
   public CrashCount survived() {
     return hasBackedOff ? this : NONE;

@@ -30,6 +30,7 @@ public interface DueScan {
 
   /**
    * One page of due transactions.
+   *
    * @param end the position of the last row that was read; {@code null} if no more follow
    */
   record Page(SortedMap<Position, Membership.Candidate> due, @Nullable Position end) {}

@@ -22,12 +22,14 @@ public interface LogSearch {
   Map<TxHead.Status, Long> countByStatus();
 
   /**
-   * Passes each unfinished transaction to the action, as a {@link VersionUsage} with a count of one. Transactions whose first record is corrupt are skipped.
+   * Passes each unfinished transaction to the action, as a {@link VersionUsage} with a count of
+   * one. Transactions whose first record is corrupt are skipped.
    */
   void forEachUnfinished(Consumer<VersionUsage> action);
 
   /**
-   * Returns a paged scan of due transactions for a coordinator that holds the log exclusively, or empty if the log is not stored in a database.
+   * Returns a paged scan of due transactions for a coordinator that holds the log exclusively, or
+   * empty if the log is not stored in a database.
    */
   default Optional<DueScan> dueScan(Epoch holder) {
     return Optional.empty();

@@ -31,7 +31,9 @@ public interface Membership {
   Epoch epoch();
 
   /**
-   * Returns the largest fencing token seen in this group, under which new transactions begin. A participant's barrier may still store the token of a purged transaction with the same ID, and would reject calls with a lower one.
+   * Returns the largest fencing token seen in this group, under which new transactions begin. A
+   * participant's barrier may still store the token of a purged transaction with the same ID, and
+   * would reject calls with a lower one.
    */
   Epoch newestEpoch();
 
@@ -42,9 +44,7 @@ public interface Membership {
    */
   Poll poll(Filter filter) throws FencedException;
 
-  /**
-   * Returns a paged scan of due transactions, for backlogs that exceed the limit of a poll.
-   */
+  /** Returns a paged scan of due transactions, for backlogs that exceed the limit of a poll. */
   DueScan dueScan();
 
   /** Returns those of these transactions that are unfinished and belong to no other member. */
@@ -102,6 +102,7 @@ public interface Membership {
 
   /**
    * A transaction that this member may try to claim, as it was when the log was polled.
+   *
    * @param protocol its {@link CurrentVersion}, or {@code null} if its first record is damaged
    * @param holder the number of the stored owner; a claim fails if it has changed since
    */

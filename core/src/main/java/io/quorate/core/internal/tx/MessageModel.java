@@ -22,7 +22,8 @@ public interface MessageModel<S> {
   TransactionProtocol<S> protocol();
 
   /**
-   * Returns the branches that have side effects on a participant. Their prerequisites include the ordering that the omitted branches, such as waits, impose.
+   * Returns the branches that have side effects on a participant. Their prerequisites include the
+   * ordering that the omitted branches, such as waits, impose.
    */
   List<Standing.Branch> branchesWithEffect(S state, Standing standing);
 

@@ -4,7 +4,9 @@ import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.TxId;
 
 /**
- * Implemented by a protocol whose calls may run on pooled platform threads, which lowers their latency. The operating system wakes such a thread directly when its socket has data, whereas a virtual thread needs two more hand-offs.
+ * Implemented by a protocol whose calls may run on pooled platform threads, which lowers their
+ * latency. The operating system wakes such a thread directly when its socket has data, whereas a
+ * virtual thread needs two more hand-offs.
  */
 public interface PooledCalls {
 

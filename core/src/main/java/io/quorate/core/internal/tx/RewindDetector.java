@@ -90,7 +90,8 @@ public final class RewindDetector {
       new AtomicReference<>(new Baseline(new Reading("", "", 0, 0, ""), 0));
 
   /**
-   * Describes a detected rewind, or is {@code null} if there is none. It is kept until the repair has succeeded, because the log's counter may catch up in the meantime and hide the rewind.
+   * Describes a detected rewind, or is {@code null} if there is none. It is kept until the repair
+   * has succeeded, because the log's counter may catch up in the meantime and hide the rewind.
    */
   private volatile @Nullable String evidence;
 

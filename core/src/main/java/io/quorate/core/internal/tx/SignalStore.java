@@ -7,7 +7,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Stores messages, such as signals, in the log's database until their transaction receives them. Each message occupies a slot: a named entry of its transaction that can be written only once. Slots are deleted with their transaction. Thread-safe; methods without a connection throw {@link io.quorate.core.tx.log.LogUnavailableException} if the database fails.
+ * Stores messages, such as signals, in the log's database until their transaction receives them.
+ * Each message occupies a slot: a named entry of its transaction that can be written only once.
+ * Slots are deleted with their transaction. Thread-safe; methods without a connection throw {@link
+ * io.quorate.core.tx.log.LogUnavailableException} if the database fails.
  */
 public interface SignalStore {
 

@@ -8,7 +8,9 @@ public final class StoredInputs {
   private StoredInputs() {}
 
   /**
-   * Returns whether a start has the same input as the stored transaction with its ID. If the application can no longer decode the stored input, the inputs are assumed to match, so that a client that retries still gets the outcome.
+   * Returns whether a start has the same input as the stored transaction with its ID. If the
+   * application can no longer decode the stored input, the inputs are assumed to match, so that a
+   * client that retries still gets the outcome.
    */
   public static boolean isRepeated(Codec<?> codec, byte[] stored, byte[] input) {
     if (codec.isSame(stored, input)) {

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A saga start or signal that a test has issued within a local transaction. It has been validated, and takes effect only if that transaction commits.
+ * A saga start or signal that a test has issued within a local transaction. It has been validated,
+ * and takes effect only if that transaction commits.
+ *
  * @param begin the first record of a start; empty for a signal
  * @param slots the content of a signal, by its {@link SignalStore} slot; empty for a start
  * @param commit applies the change

@@ -4,7 +4,8 @@ import io.quorate.core.tx.Verdict;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries a participant's verdict from a client interceptor to the coordinator. It is an exception because it has to pass through application code that does not return a {@link Verdict}.
+ * Carries a participant's verdict from a client interceptor to the coordinator. It is an exception
+ * because it has to pass through application code that does not return a {@link Verdict}.
  */
 public final class VerdictException extends RuntimeException {
   private static final long serialVersionUID = 1;

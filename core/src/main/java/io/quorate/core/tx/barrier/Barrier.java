@@ -429,9 +429,7 @@ public final class Barrier {
     };
   }
 
-  /**
-   * Marks a tried branch as confirmed. Returns empty if this call did so and must run the work.
-   */
+  /** Marks a tried branch as confirmed. Returns empty if this call did so and must run the work. */
   private Optional<BarrierResult<byte[]>> confirm(Connection connection, BranchRef ref)
       throws SQLException {
     if (!dialect.locksGaps() || rows.lockKey(connection, ref)) {
@@ -449,9 +447,7 @@ public final class Barrier {
             : new BarrierResult.Conflict<>("confirm of what was never tried here"));
   }
 
-  /**
-   * Marks a branch as cancelled. Returns empty if this call must run the work to undo a try.
-   */
+  /** Marks a branch as cancelled. Returns empty if this call must run the work to undo a try. */
   private Optional<BarrierResult<byte[]>> cancel(Connection connection, BranchRef ref)
       throws SQLException {
     if (!dialect.locksGaps() && rows.moveFromTried(connection, ref, BranchRow.CANCELLED)) {

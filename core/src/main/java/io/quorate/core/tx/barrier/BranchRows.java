@@ -164,7 +164,9 @@ final class BranchRows {
   }
 
   /**
-   * Locks the branch's key on InnoDB, and returns whether its row exists. It inserts a row and deletes it again if there was none, because a locking read of a missing row would lock the gap around the key and block inserts for other branches.
+   * Locks the branch's key on InnoDB, and returns whether its row exists. It inserts a row and
+   * deletes it again if there was none, because a locking read of a missing row would lock the gap
+   * around the key and block inserts for other branches.
    */
   boolean lockKey(Connection connection, BranchRef ref) throws SQLException {
     boolean wasMissing = insert(connection, ref, BranchRow.TRIED);

@@ -41,7 +41,9 @@ record SpringBinding(Constructor<?> holder, Method isRollbackOnly, Method bind, 
   }
 
   /**
-   * Returns whether the data source supports {@code hashCode}, which Spring needs to look up its current connection. A dynamic proxy that implements only {@code getConnection} does not, so its work runs without the binding and must use plain JDBC.
+   * Returns whether the data source supports {@code hashCode}, which Spring needs to look up its
+   * current connection. A dynamic proxy that implements only {@code getConnection} does not, so its
+   * work runs without the binding and must use plain JDBC.
    */
   private static boolean isHashable(DataSource dataSource) {
     try {

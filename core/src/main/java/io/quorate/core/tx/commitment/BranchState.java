@@ -128,9 +128,7 @@ record BranchState(
     return new BranchState(plan, next, 0, call, result, why, tryInDoubt, false);
   }
 
-  /**
-   * Returns a copy with the given call in flight, or with none, and without a backoff.
-   */
+  /** Returns a copy with the given call in flight, or with none, and without a backoff. */
   BranchState called(@Nullable Call inFlight) {
     return new BranchState(
         plan,
@@ -238,9 +236,7 @@ record BranchState(
     return new BranchState(plan, done, 0, call, result, "", tryInDoubt, !written);
   }
 
-  /**
-   * Returns a copy that notes that the participant's acknowledgement has been logged.
-   */
+  /** Returns a copy that notes that the participant's acknowledgement has been logged. */
   BranchState written() {
     return new BranchState(
         plan,

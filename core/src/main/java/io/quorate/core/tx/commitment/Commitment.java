@@ -41,9 +41,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The coordinator's side of atomic commitment, as a deterministic state machine. Transitions return log records and effects for the runtime to execute. See the package documentation for the states.
- * 
- * <p>A transaction begins with an {@link Opening}, which lists its first branches. Its caller may then send requests ({@link Ask}), and the events that it logs are {@link Fact}s.
+ * The coordinator's side of atomic commitment, as a deterministic state machine. Transitions return
+ * log records and effects for the runtime to execute. See the package documentation for the states.
+ *
+ * <p>A transaction begins with an {@link Opening}, which lists its first branches. Its caller may
+ * then send requests ({@link Ask}), and the events that it logs are {@link Fact}s.
+ *
  * @hidden
  */
 public final class Commitment implements TransactionProtocol<CommitmentState>, PooledCalls {

@@ -141,7 +141,8 @@ final class CommitmentStateBuilder {
   }
 
   /**
-   * Applies the commit or abort decision, which lists the branches to confirm and those to cancel. A branch in neither list holds no reservation or is already finished.
+   * Applies the commit or abort decision, which lists the branches to confirm and those to cancel.
+   * A branch in neither list holds no reservation or is already finished.
    */
   private void decide(Fact.Decided decided) {
     course = decided.confirm() ? Course.CONFIRM : Course.CANCEL;

@@ -69,7 +69,8 @@ final class ResponseHandler {
   }
 
   /**
-   * Schedules the call again without counting an attempt, because it was not sent or found an earlier call in progress. Returns false if the participant's retry window has expired.
+   * Schedules the call again without counting an attempt, because it was not sent or found an
+   * earlier call in progress. Returns false if the participant's retry window has expired.
    */
   private boolean defer(int index, Call call, Verdict.Unknown verdict) {
     BranchState branch = branch(index);
@@ -131,7 +132,9 @@ final class ResponseHandler {
           set(
               index,
               branch.tried(
-                  branch.attempts(), transition.now.plus(pollDelay(pollAfter)), "still in progress"));
+                  branch.attempts(),
+                  transition.now.plus(pollDelay(pollAfter)),
+                  "still in progress"));
     }
   }
 
@@ -164,9 +167,7 @@ final class ResponseHandler {
     }
   }
 
-  /**
-   * Handles the response to a confirm or cancel.
-   */
+  /** Handles the response to a confirm or cancel. */
   private void onDecisionResponse(int index, Call call, Verdict verdict, boolean isInProgress) {
     BranchState branch = branch(index);
     String name = branch.plan().name();

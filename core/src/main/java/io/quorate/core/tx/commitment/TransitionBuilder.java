@@ -259,7 +259,10 @@ final class TransitionBuilder {
   }
 
   /**
-   * Returns whether a confirm or cancel may be sent now. If the call is suspected of crashing coordinators, its {@link CrashCount} may require logging it first, backing off, or parking the branch. Tries need no such protection, because recovery cancels an undecided transaction instead of repeating them, unless it is staged.
+   * Returns whether a confirm or cancel may be sent now. If the call is suspected of crashing
+   * coordinators, its {@link CrashCount} may require logging it first, backing off, or parking the
+   * branch. Tries need no such protection, because recovery cancels an undecided transaction
+   * instead of repeating them, unless it is staged.
    */
   private boolean mayCall(BranchState branch) {
     String name = branch.plan().name();
@@ -360,9 +363,7 @@ final class TransitionBuilder {
         || (draft.course == Course.OPEN && draft.staging == Staging.PLANNED);
   }
 
-  /**
-   * Returns the next deadline or end of a backoff, or {@code null} if there is none.
-   */
+  /** Returns the next deadline or end of a backoff, or {@code null} if there is none. */
   private @Nullable Instant wakeAt() {
     Instant earliest = draft.course == Course.OPEN ? draft.deadline : null;
     for (BranchState branch : draft.branches) {

@@ -7,9 +7,15 @@ import io.quorate.core.tx.TxId;
 import java.util.Optional;
 
 /**
- * Lets a participant ask the coordinator for the outcome of a transaction for which it still holds a branch.
- * 
- * <p>If the log has no record of the transaction, no decision to confirm it has been written, and the participant may cancel its branch (presumed abort). That conclusion is safe only if the responding coordinator's epoch, its fencing token, is at least that of the coordinator that called the participant, because the log then rejects late writes from earlier epochs. Each response therefore includes its epoch, and {@link Finding#isOver} compares the two to decide whether cancelling is safe. No clocks are involved.
+ * Lets a participant ask the coordinator for the outcome of a transaction for which it still holds
+ * a branch.
+ *
+ * <p>If the log has no record of the transaction, no decision to confirm it has been written, and
+ * the participant may cancel its branch (presumed abort). That conclusion is safe only if the
+ * responding coordinator's epoch, its fencing token, is at least that of the coordinator that
+ * called the participant, because the log then rejects late writes from earlier epochs. Each
+ * response therefore includes its epoch, and {@link Finding#isOver} compares the two to decide
+ * whether cancelling is safe. No clocks are involved.
  */
 @FunctionalInterface
 public interface Inquiry {
@@ -53,8 +59,13 @@ public interface Inquiry {
     }
 
     /**
-     * Returns whether the transaction is aborted, so that the participant can safely cancel its branch. That is the case if it was cancelled, or if it is unknown to a coordinator whose epoch is at least {@code asked}. Despite the name, the result is false for a confirmed transaction.
-     * @param asked the highest coordinator epoch that the participant has seen in calls for this branch; it must be read before the inquiry is sent
+     * Returns whether the transaction is aborted, so that the participant can safely cancel its
+     * branch. That is the case if it was cancelled, or if it is unknown to a coordinator whose
+     * epoch is at least {@code asked}. Despite the name, the result is false for a confirmed
+     * transaction.
+     *
+     * @param asked the highest coordinator epoch that the participant has seen in calls for this
+     *     branch; it must be read before the inquiry is sent
      */
     public boolean isOver(long asked) {
       return fate == Fate.UNDONE || (fate == Fate.UNKNOWN && epoch >= asked);

@@ -28,8 +28,9 @@ import java.util.function.Consumer;
  * @param liveMax the maximum number of in-flight transactions in memory. At the limit, new
  *     transactions are rejected and recovery waits. At least 1. Default 100,000; each uses a few
  *     KiB plus its payloads
- * @param putAsideAfter the option {@link #evictAfter()}: the wait before the next attempt above which a transaction is evicted from
- *     memory and reloaded when it is due; 0 or more. Default 2 s
+ * @param putAsideAfter the option {@link #evictAfter()}: the wait before the next attempt above
+ *     which a transaction is evicted from memory and reloaded when it is due; 0 or more. Default 2
+ *     s
  * @param callGrace how long to wait for an interrupted call to return before its result counts as
  *     unknown; 0 or more. Default 1 s
  * @param closeWait how long {@code close} waits for in-flight calls; no new call starts after half

@@ -114,7 +114,10 @@ public final class TransactionRuntime implements AutoCloseable {
   }
 
   /**
-   * Continues a transaction whose first record the caller has already written, and calls its participants inline on the calling thread ("here"), like {@link #startHere}. The record must come from {@link TransactionProtocol#enlist}.
+   * Continues a transaction whose first record the caller has already written, and calls its
+   * participants inline on the calling thread ("here"), like {@link #startHere}. The record must
+   * come from {@link TransactionProtocol#enlist}.
+   *
    * @param at the start time with which that record was created
    */
   public CompletableFuture<Outcome<byte[]>> goOnHere(

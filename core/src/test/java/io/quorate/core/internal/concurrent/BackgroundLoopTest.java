@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Tests that a background loop survives failures and interrupts, and stops only when closed. A nudge is a request to run the next iteration without waiting for the delay.
+ * Tests that a background loop survives failures and interrupts, and stops only when closed. A
+ * nudge is a request to run the next iteration without waiting for the delay.
  */
 @Tag("repeat")
 @Timeout(300)

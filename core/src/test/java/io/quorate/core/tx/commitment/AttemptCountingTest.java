@@ -11,7 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that calls that were not sent, are in progress, or were interrupted by a crash do not count as attempts. In the expected records, {@code END?} is an END record written without an fsync.
+ * Tests that calls that were not sent, are in progress, or were interrupted by a crash do not count
+ * as attempts. In the expected records, {@code END?} is an END record written without an fsync.
  */
 class AttemptCountingTest {
   private static final Verdict NOT_SENT = Verdict.Unknown.notSent("too many calls");

@@ -82,9 +82,7 @@ final class TxDriver {
     apply(begun);
   }
 
-  /**
-   * Begins a transaction whose branches are all known, so that no more can be added.
-   */
+  /** Begins a transaction whose branches are all known, so that no more can be added. */
   static TxDriver closed(String... branches) {
     return new TxDriver(Registration.FORCED, new Opening(null, plans(branches), true));
   }
@@ -98,9 +96,7 @@ final class TxDriver {
     return new TxDriver(Registration.LAZY, Opening.held(plans(branches), held));
   }
 
-  /**
-   * Like {@link #closed}, but writes the BEGIN record without an fsync.
-   */
+  /** Like {@link #closed}, but writes the BEGIN record without an fsync. */
   static TxDriver lazy(String... branches) {
     return new TxDriver(Registration.LAZY, new Opening(null, plans(branches), true));
   }
@@ -110,9 +106,7 @@ final class TxDriver {
     return new TxDriver(Registration.LAZY, Opening.staged(plans(branches)));
   }
 
-  /**
-   * Begins an interactive transaction, to which the test adds branches with {@link #ask}.
-   */
+  /** Begins an interactive transaction, to which the test adds branches with {@link #ask}. */
   static TxDriver open(Duration timeout) {
     return new TxDriver(Registration.FORCED, new Opening(timeout, List.of(), false));
   }
@@ -164,7 +158,8 @@ final class TxDriver {
   }
 
   /**
-   * Delivers an application request: add branches, cancel a scope ({@code LetGo}), or close the transaction to further branches so that it can commit.
+   * Delivers an application request: add branches, cancel a scope ({@code LetGo}), or close the
+   * transaction to further branches so that it can commit.
    */
   TxDriver ask(Ask ask) {
     return process(new Input.Request(ask.encode(), now));

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the coordinator's state and the notifications that its listeners receive. The status {@code LOG_AWAY} means that the log is unavailable.
+ * Tests the coordinator's state and the notifications that its listeners receive. The status {@code
+ * LOG_AWAY} means that the log is unavailable.
  */
 @Timeout(300)
 @Tag("repeat")

@@ -40,7 +40,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests that a failing transaction is quarantined ("set aside" in the operator API) without affecting others, and is retried later.
+ * Tests that a failing transaction is quarantined ("set aside" in the operator API) without
+ * affecting others, and is retried later.
  */
 @Timeout(300)
 @Tag("repeat")

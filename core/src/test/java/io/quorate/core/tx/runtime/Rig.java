@@ -125,7 +125,9 @@ public final class Rig implements AutoCloseable {
 
   public static void await(CountDownLatch latch) {
     try {
-      assertThat(latch.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).as("latch released in time").isTrue();
+      assertThat(latch.await(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+          .as("latch released in time")
+          .isTrue();
     } catch (InterruptedException e) {
       throw new IllegalStateException("interrupted", e);
     }

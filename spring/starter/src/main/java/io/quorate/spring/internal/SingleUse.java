@@ -25,15 +25,14 @@ public final class SingleUse {
   }
 
   /**
-   * Records an HTTP request, and returns whether this attempt has made a modifying request before it.
+   * Records an HTTP request, and returns whether this attempt has made a modifying request before
+   * it.
    */
   public boolean followsChange(String httpMethod) {
     return isChange(httpMethod) ? hasChanged.getAndSet(true) : hasChanged.get();
   }
 
-  /**
-   * Returns the tracker of a step's current attempt, and creates it on first use.
-   */
+  /** Returns the tracker of a step's current attempt, and creates it on first use. */
   public static SingleUse of(CurrentCall step) {
     return (SingleUse) step.attach(new SingleUse());
   }

@@ -141,7 +141,9 @@ public final class SpringTransactions implements BeanPostProcessor, PriorityOrde
   }
 
   /**
-   * Returns the mutable list of callbacks of an open transaction on one of the data sources. Spring's own registration would attach a callback to the innermost transaction, which may be on another database.
+   * Returns the mutable list of callbacks of an open transaction on one of the data sources.
+   * Spring's own registration would attach a callback to the innermost transaction, which may be on
+   * another database.
    */
   static Optional<List<TransactionSynchronization>> callbacks(List<DataSource> candidates) {
     return candidates.stream()

@@ -13,8 +13,8 @@ import java.util.function.LongConsumer;
 
 /**
  * The key-value state machine that the simulation replicates. Each key identifies a register, which
- * holds a number and a version that every write increments. A command with an expected version is
- * a compare-and-set: it writes only if the register has that version.
+ * holds a number and a version that every write increments. A command with an expected version is a
+ * compare-and-set: it writes only if the register has that version.
  *
  * <p>Commands and results are encoded as follows, where u and i denote unsigned and signed integers
  * of the given number of bits:
@@ -32,15 +32,14 @@ public final class RegisterMachine implements StateMachine {
 
   /**
    * Creates a state machine in which every register has version 0 and value 0.
+   *
    * @param applied receives the operation ID of each command that this state machine applies
    */
   public RegisterMachine(LongConsumer applied) {
     this.applied = applied;
   }
 
-  /**
-   * Encodes a write, followed by {@code padding} unused bytes that enlarge its log entry.
-   */
+  /** Encodes a write, followed by {@code padding} unused bytes that enlarge its log entry. */
   static byte[] command(long operationId, int key, long expectedVersion, long value, int padding) {
     return ByteBuffer.allocate(3 * Long.BYTES + Integer.BYTES + padding)
         .putLong(operationId)
@@ -64,9 +63,7 @@ public final class RegisterMachine implements StateMachine {
     return result(next, true);
   }
 
-  /**
-   * Returns the version and value of a register, encoded like the result of a command.
-   */
+  /** Returns the version and value of a register, encoded like the result of a command. */
   byte[] read(int key) {
     return result(registers.getOrDefault(key, new Register(0, 0)), false);
   }

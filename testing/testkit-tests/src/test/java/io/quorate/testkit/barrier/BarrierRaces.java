@@ -214,7 +214,9 @@ public abstract class BarrierRaces extends BarrierStatements {
     assertThat(gc.collect(source, STARTED, 3)).isZero();
     BranchRef late =
         new BranchRef(new TxId("late"), "stock", Phase.TRY, 1, FIRST, STARTED.plusSeconds(4));
-    assertThat(call(late)).as("the watermark does not decrease").isInstanceOf(BarrierResult.TooOld.class);
+    assertThat(call(late))
+        .as("the watermark does not decrease")
+        .isInstanceOf(BarrierResult.TooOld.class);
   }
 
   @Test

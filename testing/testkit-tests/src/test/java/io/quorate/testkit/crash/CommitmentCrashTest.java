@@ -52,7 +52,9 @@ class CommitmentCrashTest {
             .faultsMax(7);
     CrashReport report = points.with(points.settings().detectingCrashLoops()).sample(1_000);
     assertThat(report.ends()).containsKeys("done", "undone");
-    assertThat(report.hash()).as("crash loop detection changes the trace").isNotEqualTo(points.sample(1_000).hash());
+    assertThat(report.hash())
+        .as("crash loop detection changes the trace")
+        .isNotEqualTo(points.sample(1_000).hash());
   }
 
   @Test

@@ -71,7 +71,9 @@ class BrokenOpeningTest {
         world.checkStillWorks();
       }
     }
-    assertThat(thrown).as("errors thrown by open, excluding those during preallocation").isPositive();
+    assertThat(thrown)
+        .as("errors thrown by open, excluding those during preallocation")
+        .isPositive();
   }
 
   @Test

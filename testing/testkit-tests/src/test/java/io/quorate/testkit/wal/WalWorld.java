@@ -204,7 +204,9 @@ final class WalWorld {
     assertThat(log().durablePosition()).isGreaterThanOrEqualTo(acknowledged);
     assertThat(log().nextPosition()).isEqualTo(log().recovery().nextPosition());
     if (kept > 0 && kept < appended.size()) {
-      assertThat(groups.get(kept - 1)).as("an atomic append must not be split").isNotEqualTo(groups.get(kept));
+      assertThat(groups.get(kept - 1))
+          .as("an atomic append must not be split")
+          .isNotEqualTo(groups.get(kept));
     }
     appended.subList(kept, appended.size()).clear();
     groups.subList(kept, groups.size()).clear();
@@ -249,9 +251,7 @@ final class WalWorld {
         assertThat(recovery.lost()).as("missing: %s", each).anyMatch(range -> covers(range, each));
       }
     }
-    assertThat(next)
-        .as("replayed records that match an append: %s", found)
-        .isEqualTo(found.size());
+    assertThat(next).as("replayed records that match an append: %s", found).isEqualTo(found.size());
     assertThat(recovery.records()).isEqualTo(found.size());
     for (LostRange range : recovery.lost()) {
       for (LostRange.Name name : range.named()) {

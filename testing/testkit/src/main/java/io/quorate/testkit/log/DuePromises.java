@@ -27,9 +27,7 @@ import org.junit.jupiter.api.Test;
  */
 interface DuePromises extends LogPromises {
 
-  /**
-   * A transaction becomes due at the due time of its last record.
-   */
+  /** A transaction becomes due at the due time of its last record. */
   @Test
   default void a_transaction_is_due_from_its_time_on() throws Exception {
     Epoch epoch = acquire();
@@ -45,9 +43,7 @@ interface DuePromises extends LogPromises {
     assertThat(log().due(epoch, 10)).as("the last record decides").isEmpty();
   }
 
-  /**
-   * An open transaction without a due time becomes due when a new epoch is acquired.
-   */
+  /** An open transaction without a due time becomes due when a new epoch is acquired. */
   @Test
   default void without_a_time_a_transaction_is_due_when_another_epoch_is_acquired()
       throws Exception {
@@ -66,9 +62,7 @@ interface DuePromises extends LogPromises {
     assertThat(dueIds(acquire(), 10)).containsExactly("in-hand");
   }
 
-  /**
-   * A takeover does not make a transaction due before its due time.
-   */
+  /** A takeover does not make a transaction due before its due time. */
   @Test
   default void a_new_epoch_does_not_make_a_later_time_due() throws Exception {
     log().append(acquire(), List.of(due(begin(tx("later")), log().now().plusSeconds(60))));

@@ -156,9 +156,7 @@ interface DurabilityPromises extends LogPromises {
     assertThat(log().read(tx)).hasSize(4);
   }
 
-  /**
-   * The log's clock advances monotonically.
-   */
+  /** The log's clock advances monotonically. */
   @Test
   default void the_logs_time_goes_on_and_never_back() throws Exception {
     Instant last = log().now();
@@ -172,9 +170,7 @@ interface DurabilityPromises extends LogPromises {
     }
   }
 
-  /**
-   * The log's clock stays monotonic across a restart or a crash.
-   */
+  /** The log's clock stays monotonic across a restart or a crash. */
   @Test
   default void the_logs_time_does_not_go_back_over_close_or_crash() throws Exception {
     Epoch epoch = acquire();
@@ -191,9 +187,7 @@ interface DurabilityPromises extends LogPromises {
     assertThat(log().head(tx("stamped")).orElseThrow().startedAt()).isAfterOrEqualTo(last);
   }
 
-  /**
-   * A closed log rejects calls, and closing it is idempotent.
-   */
+  /** A closed log rejects calls, and closing it is idempotent. */
   @Test
   default void a_closed_log_says_so_and_may_be_closed_again() throws Exception {
     Epoch epoch = acquire();

@@ -85,9 +85,7 @@ interface FencingPromises extends LogPromises {
     log().append(mine, List.of(lazy(step(tx("known"), 1))));
   }
 
-  /**
-   * Epoch numbers keep increasing across restarts and crashes.
-   */
+  /** Epoch numbers keep increasing across restarts and crashes. */
   @Test
   default void epochs_grow_over_close_and_crash() throws Exception {
     Epoch first = acquire();
@@ -105,9 +103,7 @@ interface FencingPromises extends LogPromises {
     log().append(fourth, List.of(begin(tx("late"))));
   }
 
-  /**
-   * If the log uses leases, acquiring it while it is held fails and reports the holder.
-   */
+  /** If the log uses leases, acquiring it while it is held fails and reports the holder. */
   @Test
   default void acquire_while_held_names_the_holder_where_there_are_leases() throws Exception {
     Epoch held = acquire("ann");
@@ -136,9 +132,7 @@ interface FencingPromises extends LogPromises {
     assertFenced(() -> log().append(before, List.of(begin(tx("drained")))));
   }
 
-  /**
-   * Another owner can acquire the log immediately after the lease is released.
-   */
+  /** Another owner can acquire the log immediately after the lease is released. */
   @Test
   default void a_released_lease_makes_nobody_wait() throws Exception {
     Epoch ann = acquire("ann");

@@ -132,9 +132,7 @@ interface SequencePromises extends LogPromises {
     assertThat(log().read(tx)).isEqualTo(all);
   }
 
-  /**
-   * No record can be appended after a transaction's END record.
-   */
+  /** No record can be appended after a transaction's END record. */
   @Test
   default void nothing_follows_an_end() throws Exception {
     Epoch epoch = acquire();
@@ -169,9 +167,7 @@ interface SequencePromises extends LogPromises {
     assertThat(log().read(tx("other"))).isEmpty();
   }
 
-  /**
-   * A transaction's head reflects its last record.
-   */
+  /** A transaction's head reflects its last record. */
   @Test
   default void a_head_tells_where_the_last_record_left_the_transaction() throws Exception {
     Epoch first = acquire();
@@ -208,9 +204,7 @@ interface SequencePromises extends LogPromises {
     assertThat(parked.changedAt()).isBetween(begun.changedAt().plusSeconds(5), log().now());
   }
 
-  /**
-   * The kind of the last record determines the transaction's status.
-   */
+  /** The kind of the last record determines the transaction's status. */
   @Test
   default void kinds_lead_to_the_statuses_they_stand_for() throws Exception {
     Epoch epoch = acquire();

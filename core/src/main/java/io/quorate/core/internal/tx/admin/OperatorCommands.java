@@ -53,7 +53,8 @@ public final class OperatorCommands {
   }
 
   /**
-   * Returns the log, or throws if this instance is a standby. A standby rejects queries as well as commands, so that a load balancer routes both to the active instance.
+   * Returns the log, or throws if this instance is a standby. A standby rejects queries as well as
+   * commands, so that a load balancer routes both to the active instance.
    */
   private TransactionLog log() {
     requireNonNull(engine.get());
@@ -232,7 +233,8 @@ public final class OperatorCommands {
         boolean isRetried = false;
         for (ParkedBranch each : parkedBranches(match.head())) {
           isRetried |=
-              tryResolve(each.tx(), new Resolution(each.branch(), Resolution.Action.RETRY, by, why));
+              tryResolve(
+                  each.tx(), new Resolution(each.branch(), Resolution.Action.RETRY, by, why));
         }
         retried += isRetried ? 1 : 0;
       }

@@ -60,7 +60,8 @@ public final class LiveTransaction<S> {
       Ownership ownership) {}
 
   /**
-   * From this length on, a wait is reported to observers as a handover. That ends the transaction's tracing span, which cannot be exported while it is open.
+   * From this length on, a wait is reported to observers as a handover. That ends the transaction's
+   * tracing span, which cannot be exported while it is open.
    */
   private static final Duration LONG_WAIT = Duration.ofMinutes(1);
 
@@ -79,19 +80,22 @@ public final class LiveTransaction<S> {
   private volatile Epoch epoch;
 
   /**
-   * The first record, against which repeated starts are compared. It is cached because a {@code LAZY} record is written asynchronously and may not be readable from the log yet.
+   * The first record, against which repeated starts are compared. It is cached because a {@code
+   * LAZY} record is written asynchronously and may not be readable from the log yet.
    */
   private volatile @Nullable LogRecord firstRecord;
 
   private volatile @Nullable S state;
 
   /**
-   * The latest state that is known to be durable. It lags behind {@link #state} after {@code LAZY} appends, which a crash can lose.
+   * The latest state that is known to be durable. It lags behind {@link #state} after {@code LAZY}
+   * appends, which a crash can lose.
    */
   private volatile @Nullable S durableState;
 
   /**
-   * Whether eviction has begun. It is set before the status is saved for the waiting callers, so that a caller that arrives later does not wait on this instance.
+   * Whether eviction has begun. It is set before the status is saved for the waiting callers, so
+   * that a caller that arrives later does not wait on this instance.
    */
   private volatile boolean isEvicting;
 
@@ -190,7 +194,8 @@ public final class LiveTransaction<S> {
   }
 
   /**
-   * Saves the transaction's status for its waiting callers, if the decision to commit or roll back is durable. Callers that are released without an outcome then still learn the decision.
+   * Saves the transaction's status for its waiting callers, if the decision to commit or roll back
+   * is durable. Callers that are released without an outcome then still learn the decision.
    */
   void rememberDecision() {
     events.remember(
@@ -428,7 +433,8 @@ public final class LiveTransaction<S> {
   }
 
   /**
-   * Returns whether the history is known to lack no {@code LAZY} records. This is false from a recovery after a crash until the next append.
+   * Returns whether the history is known to lack no {@code LAZY} records. This is false from a
+   * recovery after a crash until the next append.
    */
   public boolean isHistoryComplete() {
     return isHistoryComplete;

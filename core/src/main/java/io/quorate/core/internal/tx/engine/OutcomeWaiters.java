@@ -18,9 +18,7 @@ import org.jspecify.annotations.Nullable;
  * have left memory or run in another process. Thread-safe.
  */
 public final class OutcomeWaiters {
-  /**
-   * The callers of one transaction. Modified only within an atomic operation of the map.
-   */
+  /** The callers of one transaction. Modified only within an atomic operation of the map. */
   private static final class Waiting {
     final Set<OutcomeFuture> callers = LinkedHashSet.newLinkedHashSet(1);
     volatile @Nullable Outcome<byte[]> lastKnown;
@@ -74,7 +72,9 @@ public final class OutcomeWaiters {
 
   /**
    * Completes all callers that are waiting for this transaction.
-   * @param starter the caller that began the transaction; only its future's callbacks inherit the current thread's thread-locals
+   *
+   * @param starter the caller that began the transaction; only its future's callbacks inherit the
+   *     current thread's thread-locals
    */
   @SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
   void complete(TxId tx, Outcome<byte[]> outcome, @Nullable OutcomeFuture starter) {

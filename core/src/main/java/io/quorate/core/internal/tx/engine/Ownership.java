@@ -38,7 +38,8 @@ public interface Ownership {
   boolean isFenced(long epoch);
 
   /**
-   * Returns whether this protocol belongs to another kind of coordinator on the same log, as a TCC transaction does for a saga coordinator.
+   * Returns whether this protocol belongs to another kind of coordinator on the same log, as a TCC
+   * transaction does for a saga coordinator.
    */
   boolean isOfAnotherKind(ProtocolId id);
 
@@ -46,7 +47,8 @@ public interface Ownership {
   @Nullable String quarantineReason(TxId tx);
 
   /**
-   * Forwards a request to the transaction's owner. Returns false if the caller should {@link #load} the transaction and deliver the request itself.
+   * Forwards a request to the transaction's owner. Returns false if the caller should {@link #load}
+   * the transaction and deliver the request itself.
    */
   default boolean forward(
       TxId tx, Function<Instant, Input> input, CompletableFuture<Standing> result) {

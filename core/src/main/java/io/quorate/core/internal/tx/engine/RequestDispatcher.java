@@ -89,7 +89,8 @@ public final class RequestDispatcher {
   }
 
   /**
-   * Returns whether the protocol may reject this input. Such an input is delivered even if the transaction has ended, so that the caller receives the rejection.
+   * Returns whether the protocol may reject this input. Such an input is delivered even if the
+   * transaction has ended, so that the caller receives the rejection.
    */
   private static boolean canBeRefused(Input input) {
     return input instanceof Input.Resolve || input instanceof Input.Request;

@@ -33,7 +33,8 @@ public final class ThreadedPort implements RuntimePort {
   private static final ThreadFactory INHERITING = Thread.ofVirtual().name("quorate-tx").factory();
 
   /**
-   * The size of the platform thread pool. Further tasks run on virtual threads, which are cheaper under such load because their carrier threads rarely sleep.
+   * The size of the platform thread pool. Further tasks run on virtual threads, which are cheaper
+   * under such load because their carrier threads rarely sleep.
    */
   private static final int POOLED_THREADS_MAX = 8;
 

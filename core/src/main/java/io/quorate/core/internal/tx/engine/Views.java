@@ -73,9 +73,7 @@ public final class Views {
     return new Outcome.Pending<>(tx, Outcome.Direction.UNDECIDED, List.of());
   }
 
-  /**
-   * Converts an in-memory status to a {@code Pending} outcome, even if a branch is parked.
-   */
+  /** Converts an in-memory status to a {@code Pending} outcome, even if a branch is parked. */
   static Outcome.Pending<byte[]> pending(Standing inMemory) {
     if (inMemory.outcome() instanceof Outcome.Pending<byte[]> pending) {
       return pending;
@@ -92,7 +90,8 @@ public final class Views {
   }
 
   /**
-   * Updates a pending outcome from the log with the calls that are in flight according to memory. The log can lag behind, because {@code LAZY} records are written asynchronously.
+   * Updates a pending outcome from the log with the calls that are in flight according to memory.
+   * The log can lag behind, because {@code LAZY} records are written asynchronously.
    */
   static Outcome<byte[]> withCallsInFlight(Outcome<byte[]> durable, Optional<Standing> inMemory) {
     List<String> calls = inMemory.map(state -> pending(state).waitingFor()).orElse(List.of());

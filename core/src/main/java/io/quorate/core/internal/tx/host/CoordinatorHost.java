@@ -38,7 +38,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The part of a coordinator that lives until it is closed: its state, listeners, waiting callers and operator API. It runs transactions through a {@link Tenure}, which is one period of holding the right to write to the log. A host created by {@link #join} or {@link #share} acquires a new tenure after it is fenced, and is a standby while it has none. Thread-safe.
+ * The part of a coordinator that lives until it is closed: its state, listeners, waiting callers
+ * and operator API. It runs transactions through a {@link Tenure}, which is one period of holding
+ * the right to write to the log. A host created by {@link #join} or {@link #share} acquires a new
+ * tenure after it is fenced, and is a standby while it has none. Thread-safe.
  */
 public final class CoordinatorHost implements AutoCloseable {
   private static final Duration ACQUIRE_INTERVAL = Duration.ofMillis(250);
@@ -86,7 +89,8 @@ public final class CoordinatorHost implements AutoCloseable {
             epoch -> platform.newPort(epoch, config),
             health);
     acquirer =
-        new BackgroundLoop("quorate-standby", ACQUIRE_INTERVAL, this::ensureTenure, this::onFailure);
+        new BackgroundLoop(
+            "quorate-standby", ACQUIRE_INTERVAL, this::ensureTenure, this::onFailure);
   }
 
   /** Waits until it holds the log alone. The host stops permanently if it is fenced. */
@@ -271,9 +275,7 @@ public final class CoordinatorHost implements AutoCloseable {
     return health.state();
   }
 
-  /**
-   * Closes a tenure. A host that never reacquires the log is closed as well.
-   */
+  /** Closes a tenure. A host that never reacquires the log is closed as well. */
   public void end(Tenure ending) {
     if (reacquires) {
       ending.close();

@@ -14,7 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * Derives a coordinator's state from the successes and failures of its background tasks, and notifies the listeners of each change, once and in order. Thread-safe.
+ * Derives a coordinator's state from the successes and failures of its background tasks, and
+ * notifies the listeners of each change, once and in order. Thread-safe.
  */
 final class Health implements HealthReporter {
   static final String CLOSED = "the coordinator was closed";

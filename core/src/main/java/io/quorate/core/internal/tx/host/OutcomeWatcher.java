@@ -101,7 +101,8 @@ final class OutcomeWatcher {
   }
 
   /**
-   * Reads a batch of transactions, and returns the outcomes of those whose callers can stop waiting.
+   * Reads a batch of transactions, and returns the outcomes of those whose callers can stop
+   * waiting.
    */
   private List<Outcome<byte[]>> poll(List<TxId> batch) {
     Map<TxId, Integer> sequences;

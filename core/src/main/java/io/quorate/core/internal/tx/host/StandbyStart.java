@@ -16,7 +16,8 @@ import java.util.function.Function;
 /** Starts a transaction on a standby, by writing its first record for the log's holder. */
 record StandbyStart(JoinableLog log, Views views, OutcomeWatcher watcher) {
   /**
-   * The amount by which the first record's due time is backdated. This instance's log clock can be ahead of the active coordinator's, which would otherwise delay the start.
+   * The amount by which the first record's due time is backdated. This instance's log clock can be
+   * ahead of the active coordinator's, which would otherwise delay the start.
    */
   private static final Duration SKEW = Duration.ofSeconds(2);
 

@@ -38,7 +38,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The {@link Ownership} of a replica that shares the log with other active replicas. Each iteration releases evicted transactions, exchanges requests with the other replicas, claims due transactions and removes dead members. While the engine drains, the loop continues but claims no due transactions.
+ * The {@link Ownership} of a replica that shares the log with other active replicas. Each iteration
+ * releases evicted transactions, exchanges requests with the other replicas, claims due
+ * transactions and removes dead members. While the engine drains, the loop continues but claims no
+ * due transactions.
  */
 final class ClaimLoop implements Ownership {
 
@@ -62,13 +65,16 @@ final class ClaimLoop implements Ownership {
   private final BackgroundLoop loop;
 
   /**
-   * The pending {@link #whileOwning} actions. Each is chained to its future, so the loop runs it on its own thread by completing that future.
+   * The pending {@link #whileOwning} actions. Each is chained to its future, so the loop runs it on
+   * its own thread by completing that future.
    */
   private final Queue<Map.Entry<TxId, CompletableFuture<TxId>>> tasks =
       new ConcurrentLinkedQueue<>();
 
   /**
-   * When to look next for stranded transactions, which this replica owns in the log but does not have in memory. The check runs after each failure, and also once per lease, because a write that seemed to fail can still commit later.
+   * When to look next for stranded transactions, which this replica owns in the log but does not
+   * have in memory. The check runs after each failure, and also once per lease, because a write
+   * that seemed to fail can still commit later.
    */
   private volatile long auditAtNanos;
 

@@ -49,7 +49,8 @@ import org.slf4j.Logger;
 final class Claims {
 
   /**
-   * The maximum number of transactions in a batch of claims. It keeps the result small enough for the database to send without waiting for the client to read.
+   * The maximum number of transactions in a batch of claims. It keeps the result small enough for
+   * the database to send without waiting for the client to read.
    */
   static final int BATCH_MAX = 256;
 
@@ -75,7 +76,8 @@ final class Claims {
   private final Set<TxId> retries = ConcurrentHashMap.newKeySet();
 
   /**
-   * Pinned transactions that must be loaded again. A pinned transaction depends on resources of this process and is not released on eviction, so this member claims it from itself.
+   * Pinned transactions that must be loaded again. A pinned transaction depends on resources of
+   * this process and is not released on eviction, so this member claims it from itself.
    */
   private final Map<TxId, Candidate> reclaims = new HashMap<>();
 
@@ -128,7 +130,8 @@ final class Claims {
   }
 
   /**
-   * Wakes the claim loop if there is a backlog and at least half a batch fits into memory. Claims commit one after another, so smaller batches would lower the throughput.
+   * Wakes the claim loop if there is a backlog and at least half a batch fits into memory. Claims
+   * commit one after another, so smaller batches would lower the throughput.
    */
   private void nudgeIfWorthwhile() {
     if (hasBacklog
@@ -169,7 +172,8 @@ final class Claims {
   }
 
   /**
-   * Stores the pending responses, and then releases the evicted transactions. In this order, the next owner does not receive requests that were already applied.
+   * Stores the pending responses, and then releases the evicted transactions. In this order, the
+   * next owner does not receive requests that were already applied.
    */
   void respondAndRelease() {
     List<Held> evicted = List.copyOf(releases.values());
@@ -290,7 +294,8 @@ final class Claims {
   }
 
   /**
-   * Handles a request whose transaction has ended or belongs to this replica. Returns false if the transaction has to be claimed first.
+   * Handles a request whose transaction has ended or belongs to this replica. Returns false if the
+   * transaction has to be claimed first.
    */
   private boolean deliverWithoutClaim(Message message) {
     Candidate target = message.target();
@@ -353,7 +358,8 @@ final class Claims {
   }
 
   /**
-   * Adds a loaded transaction to memory and runs it. An existing instance with the same ID is evicted first; it comes from a repeated start or has an older fencing token.
+   * Adds a loaded transaction to memory and runs it. An existing instance with the same ID is
+   * evicted first; it comes from a repeated start or has an older fencing token.
    */
   private void admit(LiveTransaction<?> loaded, Consumer<LiveTransaction<?>> onLoaded) {
     LiveTransaction<?> stale = table.putIfAbsent(loaded);

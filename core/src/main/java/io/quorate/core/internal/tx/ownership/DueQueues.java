@@ -22,15 +22,21 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules due transactions fairly: round-robin across definitions, and oldest first within a definition. Not thread-safe.
- * 
- * <p>A log orders its due transactions by time alone. Filtering a backlog by definition would read all of it in every poll, so this class reads it once, in pages, and queues the oldest transactions of each definition. A queued entry is only a hint, which a claim or a load verifies.
- * 
- * <p>A row can appear in a range that was already read: a start is committed some time after it is due, and a dead replica leaves overdue work. Each poll therefore rereads the oldest and the newest rows, and one page of a sweep that cycles through the whole backlog.
+ * Schedules due transactions fairly: round-robin across definitions, and oldest first within a
+ * definition. Not thread-safe.
+ *
+ * <p>A log orders its due transactions by time alone. Filtering a backlog by definition would read
+ * all of it in every poll, so this class reads it once, in pages, and queues the oldest
+ * transactions of each definition. A queued entry is only a hint, which a claim or a load verifies.
+ *
+ * <p>A row can appear in a range that was already read: a start is committed some time after it is
+ * due, and a dead replica leaves overdue work. Each poll therefore rereads the oldest and the
+ * newest rows, and one page of a sweep that cycles through the whole backlog.
  */
 final class DueQueues {
   /**
-   * The number of due transactions from which they are read in pages. Below it, the caller fetches all of them with one query.
+   * The number of due transactions from which they are read in pages. Below it, the caller fetches
+   * all of them with one query.
    */
   static final int PAGING_THRESHOLD = 64;
 
@@ -44,7 +50,8 @@ final class DueQueues {
     final TreeMap<Position, Candidate> entries = new TreeMap<>();
 
     /**
-     * The position from which to refill this queue after it was full and dropped rows; {@code null} if it has dropped none.
+     * The position from which to refill this queue after it was full and dropped rows; {@code null}
+     * if it has dropped none.
      */
     @Nullable Position overflow;
   }
@@ -54,7 +61,8 @@ final class DueQueues {
   private final Predicate<Candidate> isWanted;
 
   /**
-   * One queue per definition, in round-robin order. Transactions with a corrupt first record share one queue.
+   * One queue per definition, in round-robin order. Transactions with a corrupt first record share
+   * one queue.
    */
   private final LinkedHashMap<Optional<ProtocolId>, DefinitionQueue> queues = new LinkedHashMap<>();
 

@@ -21,7 +21,8 @@ import java.util.TreeMap;
 import java.util.function.IntSupplier;
 
 /**
- * Implements {@link DueScan} for a log without paged queries, by caching a list of its most overdue transactions and paging through that list. Not thread-safe.
+ * Implements {@link DueScan} for a log without paged queries, by caching a list of its most overdue
+ * transactions and paging through that list. Not thread-safe.
  */
 final class ListedDueScan implements DueScan {
   /** Bounds the memory of the list. Later transactions move up as earlier ones finish. */
@@ -42,7 +43,9 @@ final class ListedDueScan implements DueScan {
 
   /**
    * Creates a scan.
-   * @param skipped returns how many due transactions the caller may ignore, for example because they are already running; the list is extended by that number
+   *
+   * @param skipped returns how many due transactions the caller may ignore, for example because
+   *     they are already running; the list is extended by that number
    */
   ListedDueScan(TransactionLog log, Epoch epoch, Ticker ticker, IntSupplier skipped) {
     this.log = log;

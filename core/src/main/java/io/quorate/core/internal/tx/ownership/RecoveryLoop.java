@@ -65,8 +65,11 @@ public final class RecoveryLoop implements Ownership {
 
   /**
    * Whether the next poll must look for orphaned transactions.
-   * 
-   * <p>Coordinators of one JVM that use the same log share an epoch. If one of them is closed and reopened while another keeps the epoch alive, the transactions that it left running still carry the current epoch. The log therefore does not report them as due, and they have to be found by listing all open transactions.
+   *
+   * <p>Coordinators of one JVM that use the same log share an epoch. If one of them is closed and
+   * reopened while another keeps the epoch alive, the transactions that it left running still carry
+   * the current epoch. The log therefore does not report them as due, and they have to be found by
+   * listing all open transactions.
    */
   private volatile boolean needsOrphanScan;
 
@@ -253,9 +256,7 @@ public final class RecoveryLoop implements Ownership {
                 .sum());
   }
 
-  /**
-   * Resumes the open transactions that have no due time and that no engine is tracking.
-   */
+  /** Resumes the open transactions that have no due time and that no engine is tracking. */
   private void resumeOrphans() throws FencedException {
     Set<TxHead.Status> open = Set.of(TxHead.Status.OPEN);
     List<TxHead> page = log.list(open, null, PAGE_SIZE);
@@ -266,7 +267,8 @@ public final class RecoveryLoop implements Ownership {
   }
 
   /**
-   * Returns whether any engine of this epoch is running, has quarantined or will retry a transaction.
+   * Returns whether any engine of this epoch is running, has quarantined or will retry a
+   * transaction.
    */
   private boolean isTracked(TxId tx) {
     return shared.members().stream()
@@ -297,7 +299,8 @@ public final class RecoveryLoop implements Ownership {
   }
 
   /**
-   * Loads and resumes a transaction. If that fails, the transaction is quarantined, so that the poll can continue with the next one.
+   * Loads and resumes a transaction. If that fails, the transaction is quarantined, so that the
+   * poll can continue with the next one.
    */
   public void resume(TxId tx, @Nullable TxHead head) throws FencedException {
     Runnable release = slots.acquire();

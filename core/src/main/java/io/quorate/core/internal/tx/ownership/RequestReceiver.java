@@ -114,7 +114,8 @@ final class RequestReceiver {
   }
 
   /**
-   * Stores the pending responses. The log is flushed first, so that no response acknowledges a request whose records could still be lost.
+   * Stores the pending responses. The log is flushed first, so that no response acknowledges a
+   * request whose records could still be lost.
    */
   void write() {
     if (responses.isEmpty()) {

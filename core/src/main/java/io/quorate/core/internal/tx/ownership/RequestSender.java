@@ -101,7 +101,8 @@ final class RequestSender {
   }
 
   /**
-   * Returns the oldest requests that have not been routed yet. They stay queued until they are delivered or forwarded, so none is lost if this iteration of the claim loop fails.
+   * Returns the oldest requests that have not been routed yet. They stay queued until they are
+   * delivered or forwarded, so none is lost if this iteration of the claim loop fails.
    */
   Batch nextBatch() {
     return new Batch(unrouted.stream().limit(Claims.BATCH_MAX).toList());

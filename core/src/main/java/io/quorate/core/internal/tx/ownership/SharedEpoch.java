@@ -24,7 +24,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An epoch (the fencing token of a log) that the coordinators of one JVM share. It has one engine for each kind of coordinator, or protocol family: saga, TCC or two-phase commit. The last engine to leave releases the log. Thread-safe.
+ * An epoch (the fencing token of a log) that the coordinators of one JVM share. It has one engine
+ * for each kind of coordinator, or protocol family: saga, TCC or two-phase commit. The last engine
+ * to leave releases the log. Thread-safe.
  */
 public final class SharedEpoch {
   private final TransactionLog storage;
@@ -39,9 +41,7 @@ public final class SharedEpoch {
   private volatile Duration lease = Duration.ZERO;
   private volatile boolean isSuperseded;
 
-  /**
-   * Thrown when this JVM already has a coordinator of the same protocol family on the log.
-   */
+  /** Thrown when this JVM already has a coordinator of the same protocol family on the log. */
   public static final class InUseException extends IllegalStateException {
     private static final long serialVersionUID = 1;
 
@@ -120,7 +120,8 @@ public final class SharedEpoch {
   }
 
   /**
-   * Returns whether this log object is held exclusively by coordinators of this JVM, none of which runs one of the given families.
+   * Returns whether this log object is held exclusively by coordinators of this JVM, none of which
+   * runs one of the given families.
    */
   public static boolean isHeldByOtherKinds(TransactionLog log, Set<String> families) {
     return EpochRegistry.open()

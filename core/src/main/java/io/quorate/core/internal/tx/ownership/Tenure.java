@@ -157,7 +157,8 @@ public final class Tenure implements AutoCloseable {
   }
 
   /**
-   * Closes the engine, and releases the log unless another coordinator of this JVM shares the epoch. Idempotent.
+   * Closes the engine, and releases the log unless another coordinator of this JVM shares the
+   * epoch. Idempotent.
    */
   @Override
   public void close() {

@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 /** Loads transactions from a log that this process owns into the engine that has their protocol. */
 final class TransactionLoader {
   /**
-   * The number of epochs without progress after which a transaction is suspected of crashing the process, so that its calls are recorded before they are made. With a value of two, recovery after a single crash needs no such writes.
+   * The number of epochs without progress after which a transaction is suspected of crashing the
+   * process, so that its calls are recorded before they are made. With a value of two, recovery
+   * after a single crash needs no such writes.
    */
   private static final int SUSPECT_AFTER_EPOCHS = 2;
 

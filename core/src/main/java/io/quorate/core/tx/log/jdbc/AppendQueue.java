@@ -129,7 +129,10 @@ final class AppendQueue {
   }
 
   /**
-   * Lets the caller commit the batch on its own thread if no other caller is waiting, which saves two thread switches; otherwise wakes the writer. A caller that receives a batch has borrowed the {@link WriterSession}, and must commit the batch and call {@link #returnSession}.
+   * Lets the caller commit the batch on its own thread if no other caller is waiting, which saves
+   * two thread switches; otherwise wakes the writer. A caller that receives a batch has borrowed
+   * the {@link WriterSession}, and must commit the batch and call {@link #returnSession}.
+   *
    * @return {@code null} if another thread writes the append
    */
   @Nullable Batch takeOrWakeWriter(PendingAppend append, boolean canWrite) {

@@ -32,17 +32,20 @@ import org.jspecify.annotations.Nullable;
 final class AppendStatement {
 
   /**
-   * The maximum wait for a row lock. It is short, so that a {@code BEGIN} record in an application's uncommitted transaction cannot stall the whole shard.
+   * The maximum wait for a row lock. It is short, so that a {@code BEGIN} record in an
+   * application's uncommitted transaction cannot stall the whole shard.
    */
   static final String LOCK_TIMEOUT = "50ms";
 
   /**
-   * The maximum number of records that are bound as scalar parameters, which is cheaper than arrays.
+   * The maximum number of records that are bound as scalar parameters, which is cheaper than
+   * arrays.
    */
   private static final int SCALAR_RECORDS_MAX = 4;
 
   /**
-   * The maximum number of heads that are bound as scalar parameters. It is two because even a single caller's batch often includes the {@code LAZY} last record of its previous transaction.
+   * The maximum number of heads that are bound as scalar parameters. It is two because even a
+   * single caller's batch often includes the {@code LAZY} last record of its previous transaction.
    */
   private static final int SCALAR_HEADS_MAX = 2;
 
@@ -105,7 +108,8 @@ final class AppendStatement {
       """;
 
   /**
-   * Verifies and writes any number of heads. It uses scalar subqueries instead of a join, because those remain index lookups whatever the planner estimates.
+   * Verifies and writes any number of heads. It uses scalar subqueries instead of a join, because
+   * those remain index lookups whatever the planner estimates.
    */
   private static final String ANY_HEADS =
       """
@@ -152,7 +156,10 @@ final class AppendStatement {
   private static final String ENDED = "array(select tx from heads where status = 2)";
 
   /**
-   * Checks that no other transaction holds the requested semantic locks. Each name is looked up as an ordered range, which makes the planner use the primary key. For an equality on a small table, it prefers the index by transaction, and that cached plan reads all locks of the shard for each name.
+   * Checks that no other transaction holds the requested semantic locks. Each name is looked up as
+   * an ordered range, which makes the planner use the primary key. For an equality on a small
+   * table, it prefers the index by transaction, and that cached plan reads all locks of the shard
+   * for each name.
    */
   private static final String LOCKS_ARE_FREE =
       """
@@ -163,7 +170,8 @@ final class AppendStatement {
       """;
 
   /**
-   * Inserts the semantic locks. If another transaction has taken one since the snapshot, the upsert sets its holder to null, so that the NOT NULL constraint rolls the statement back.
+   * Inserts the semantic locks. If another transaction has taken one since the snapshot, the upsert
+   * sets its holder to null, so that the NOT NULL constraint rolls the statement back.
    */
   private static final String TAKE_LOCKS =
       """
@@ -181,7 +189,8 @@ final class AppendStatement {
       """;
 
   /**
-   * The main query, which returns a row if the batch was written. Reading {@code moved} makes PostgreSQL write the heads before it runs the other data-modifying CTEs.
+   * The main query, which returns a row if the batch was written. Reading {@code moved} makes
+   * PostgreSQL write the heads before it runs the other data-modifying CTEs.
    */
   private static final String RESULT = "select from moved having count(*) > 0";
 
@@ -258,7 +267,8 @@ final class AppendStatement {
   }
 
   /**
-   * Formats a time as decimal seconds. Text is used because the driver's binary encoding of a numeric is slow.
+   * Formats a time as decimal seconds. Text is used because the driver's binary encoding of a
+   * numeric is slow.
    */
   private static @Nullable String seconds(@Nullable Instant time) {
     return time == null ? null : Columns.seconds(time).toPlainString();

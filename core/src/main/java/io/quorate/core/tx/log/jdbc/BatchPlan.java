@@ -108,7 +108,8 @@ final class BatchPlan {
   }
 
   /**
-   * Returns false if a transaction both takes a semantic lock and ends within the batch. Such a lock is never written, so an optimistic statement would not verify that it was free.
+   * Returns false if a transaction both takes a semantic lock and ends within the batch. Such a
+   * lock is never written, so an optimistic statement would not verify that it was free.
    */
   private boolean keepsAllLocks() {
     for (Row row : rows) {

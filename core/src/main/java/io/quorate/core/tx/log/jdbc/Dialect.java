@@ -65,14 +65,16 @@ interface Dialect {
   }
 
   /**
-   * Rewrites a query so that it sees the latest committed rows. After an insert has hit a duplicate key, the conflicting row may be missing from the transaction's snapshot.
+   * Rewrites a query so that it sees the latest committed rows. After an insert has hit a duplicate
+   * key, the conflicting row may be missing from the transaction's snapshot.
    */
   default String latest(String query) {
     return query;
   }
 
   /**
-   * Returns whether the row of a query is locked, so that an update would wait. This matters only for databases on which an application's failed insert keeps the existing row locked.
+   * Returns whether the row of a query is locked, so that an update would wait. This matters only
+   * for databases on which an application's failed insert keeps the existing row locked.
    */
   default boolean isLocked(Connection connection, String query, Object... parameters)
       throws SQLException {
@@ -80,7 +82,8 @@ interface Dialect {
   }
 
   /**
-   * Returns a table reference with an index hint, where supported. Without the hint, the planner could scan, or wait for, unrelated rows.
+   * Returns a table reference with an index hint, where supported. Without the hint, the planner
+   * could scan, or wait for, unrelated rows.
    */
   default String indexed(String table, String index) {
     return table;
@@ -171,7 +174,8 @@ interface Dialect {
   default void beginSearch(Connection connection, long timeoutMillis) throws SQLException {}
 
   /**
-   * Returns the ORDER BY list for reading an index in the order of {@code column}. The query fixes the leading columns of the index, {@code constants}, but H2 needs them in the list too.
+   * Returns the ORDER BY list for reading an index in the order of {@code column}. The query fixes
+   * the leading columns of the index, {@code constants}, but H2 needs them in the list too.
    */
   default String indexOrder(String constants, String column) {
     return constants + ", " + column;

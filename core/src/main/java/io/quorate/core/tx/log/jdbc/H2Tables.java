@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Commits a batch on H2. {@link #read} locks the shard's epoch row, which blocks a takeover until the database transaction ends. {@link #commit} then writes the heads (one status row per transaction), the records and the semantic locks. These are separate statements, because H2 is usually embedded and round trips are cheap.
+ * Commits a batch on H2. {@link #read} locks the shard's epoch row, which blocks a takeover until
+ * the database transaction ends. {@link #commit} then writes the heads (one status row per
+ * transaction), the records and the semantic locks. These are separate statements, because H2 is
+ * usually embedded and round trips are cheap.
  */
 final class H2Tables implements LogTables {
   private final String shard;
@@ -136,7 +139,9 @@ final class H2Tables implements LogTables {
   }
 
   /**
-   * Returns work that waits until a batch whose COMMIT got no response has committed or rolled back. The batch holds the lock on the epoch row until then, so the work acquires and releases that lock.
+   * Returns work that waits until a batch whose COMMIT got no response has committed or rolled
+   * back. The batch holds the lock on the epoch row until then, so the work acquires and releases
+   * that lock.
    */
   @Override
   public Database.Work<?> settlement(BatchPlan unanswered) {
@@ -157,7 +162,8 @@ final class H2Tables implements LogTables {
   }
 
   /**
-   * Fsyncs committed changes with a checkpoint. H2's COMMIT alone leaves them in memory for up to half a second.
+   * Fsyncs committed changes with a checkpoint. H2's COMMIT alone leaves them in memory for up to
+   * half a second.
    */
   @Override
   public void force(Connection connection) throws SQLException {

@@ -188,7 +188,8 @@ final class JdbcMembership implements Membership {
   }
 
   /**
-   * Runs a statement on the inbox, on the condition that this replica is still a member. After its removal, its member number may have been issued to another replica.
+   * Runs a statement on the inbox, on the condition that this replica is still a member. After its
+   * removal, its member number may have been issued to another replica.
    */
   private void update(String sql, Object... parameters) {
     Object[] all =

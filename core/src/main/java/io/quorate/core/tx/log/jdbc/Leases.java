@@ -125,7 +125,8 @@ final class Leases {
   }
 
   /**
-   * Fences all writers, including the epoch that was just acquired. A replica group calls this, because only its members may write, and not the epoch with which it acquired the log.
+   * Fences all writers, including the epoch that was just acquired. A replica group calls this,
+   * because only its members may write, and not the epoch with which it acquired the log.
    */
   void fenceAll(Connection connection) throws SQLException {
     tables.fenceAllBut(connection, Epoch.NONE);

@@ -48,7 +48,8 @@ final class LogClock {
   private static final int SLEW_DIVISOR = 10;
 
   /**
-   * The maximum size of one correction. Without it, the clock would jump after a long time without a reading.
+   * The maximum size of one correction. Without it, the clock would jump after a long time without
+   * a reading.
    */
   private static final long SLEW_NANOS_MAX = Duration.ofMillis(400).toNanos();
 
@@ -144,7 +145,8 @@ final class LogClock {
   }
 
   /**
-   * Switches to the role of the epoch's holder: continues from the previous holder's ceiling, and from now on returns no time beyond the stored ceiling.
+   * Switches to the role of the epoch's holder: continues from the previous holder's ceiling, and
+   * from now on returns no time beyond the stored ceiling.
    */
   void hold(Reading reading) {
     lock.lock();
@@ -205,7 +207,9 @@ final class LogClock {
   }
 
   /**
-   * Steps this clock forward if the stored ceiling shows that another replica is far ahead, for example after a wrong reading of the database's clock. That replica keeps the ceiling at most {@link #SLACK} above its own time.
+   * Steps this clock forward if the stored ceiling shows that another replica is far ahead, for
+   * example after a wrong reading of the database's clock. That replica keeps the ceiling at most
+   * {@link #SLACK} above its own time.
    */
   void followCeiling(Instant durable) {
     lock.lock();

@@ -34,7 +34,8 @@ interface LogTables {
   boolean commit(Connection connection, BatchPlan plan) throws SQLException;
 
   /**
-   * Returns idempotent work that settles a COMMIT whose response was lost. Once the work has run, that commit has either happened or never will, so reading the tables gives a final result.
+   * Returns idempotent work that settles a COMMIT whose response was lost. Once the work has run,
+   * that commit has either happened or never will, so reading the tables gives a final result.
    */
   Database.Work<?> settlement(BatchPlan unanswered);
 
@@ -45,7 +46,8 @@ interface LogTables {
   default void exit(Connection connection) throws SQLException {}
 
   /**
-   * Fences all writers except the given epoch, or all of them for {@link Epoch#NONE}. The default does nothing, because on most databases the caller's lock on the epoch row is sufficient.
+   * Fences all writers except the given epoch, or all of them for {@link Epoch#NONE}. The default
+   * does nothing, because on most databases the caller's lock on the epoch row is sufficient.
    */
   default void fenceAllBut(Connection connection, Epoch epoch) throws SQLException {}
 

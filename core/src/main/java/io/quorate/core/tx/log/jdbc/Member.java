@@ -5,13 +5,17 @@ import java.util.UUID;
 
 /**
  * Identifies a member of a group of replicas in the tables.
+ *
  * @param group the number of the epoch with which the group acquired the log
- * @param number the key of the member's row, which is also stored in the {@code held} column of the transactions that it owns
- * @param identity the unique value in the {@code owner} column of its row. It distinguishes two members that were given the same number because the log had lost commits
+ * @param number the key of the member's row, which is also stored in the {@code held} column of the
+ *     transactions that it owns
+ * @param identity the unique value in the {@code owner} column of its row. It distinguishes two
+ *     members that were given the same number because the log had lost commits
  */
 record Member(long group, long number, String identity) {
   /**
-   * The prefix of a group's owner name. It contains a space, so it cannot collide with the name of a single coordinator.
+   * The prefix of a group's owner name. It contains a space, so it cannot collide with the name of
+   * a single coordinator.
    */
   static final String GROUP_PREFIX = "replica group ";
 
@@ -33,7 +37,9 @@ record Member(long group, long number, String identity) {
   }
 
   /**
-   * Returns the value of the {@code held} column that marks a transaction as released cleanly, with no records lost. The value is specific to the group: a later group must not trust the mark, because a single coordinator may have held the log in between and lost records.
+   * Returns the value of the {@code held} column that marks a transaction as released cleanly, with
+   * no records lost. The value is specific to the group: a later group must not trust the mark,
+   * because a single coordinator may have held the log in between and lost records.
    */
   long released() {
     return -group;

@@ -48,7 +48,8 @@ record MySqlDialect(boolean isMariaDb, long packetBytes, boolean checksSnapshots
   }
 
   /**
-   * Checks that the server fsyncs each commit, which MySQL does not let a session choose. Also rejects statement-based binary logging, which fails at READ COMMITTED.
+   * Checks that the server fsyncs each commit, which MySQL does not let a session choose. Also
+   * rejects statement-based binary logging, which fails at READ COMMITTED.
    */
   @Override
   public void requireDurable(Connection connection) throws SQLException {
@@ -63,7 +64,8 @@ record MySqlDialect(boolean isMariaDb, long packetBytes, boolean checksSnapshots
   }
 
   /**
-   * Rejects a body that might exceed {@code max_allowed_packet}, which would make the server drop the connection. The limit is halved because a driver may escape each byte as two.
+   * Rejects a body that might exceed {@code max_allowed_packet}, which would make the server drop
+   * the connection. The limit is halved because a driver may escape each byte as two.
    */
   @Override
   public void requireStorable(byte[] body) {
@@ -214,9 +216,7 @@ record MySqlDialect(boolean isMariaDb, long packetBytes, boolean checksSnapshots
     return isMariaDb ? "max_statement_time" : "max_execution_time";
   }
 
-  /**
-   * Sets the session's statement timeout, which {@link MySqlSession} restores afterwards.
-   */
+  /** Sets the session's statement timeout, which {@link MySqlSession} restores afterwards. */
   @Override
   public void beginSearch(Connection connection, long timeoutMillis) throws SQLException {
     Statements.update(

@@ -25,7 +25,8 @@ record MySqlReplicas(String shard, TableNames names) implements ReplicaTables {
   private static final String OF_MEMBER = " where shard = ? and number = ?";
 
   /**
-   * Runs work in one transaction. After a failure, closing the {@link BorrowedConnection} rolls it back.
+   * Runs work in one transaction. After a failure, closing the {@link BorrowedConnection} rolls it
+   * back.
    */
   private static <T> T transact(Connection connection, Database.Work<T> work) throws SQLException {
     connection.setAutoCommit(false);
@@ -165,7 +166,10 @@ record MySqlReplicas(String shard, TableNames names) implements ReplicaTables {
       throws SQLException {
     return transact(
         connection,
-        on -> isMember(on, member) ? assignToMember(on, member, lockUnchanged(on, candidates)) : List.of());
+        on ->
+            isMember(on, member)
+                ? assignToMember(on, member, lockUnchanged(on, candidates))
+                : List.of());
   }
 
   private boolean isMember(Connection connection, Member member) throws SQLException {
@@ -174,7 +178,8 @@ record MySqlReplicas(String shard, TableNames names) implements ReplicaTables {
   }
 
   /**
-   * Locks the candidates, and returns those whose owner and token have not changed since the poll, in their original order and with their old tokens.
+   * Locks the candidates, and returns those whose owner and token have not changed since the poll,
+   * in their original order and with their old tokens.
    */
   private List<Claimed> lockUnchanged(
       Connection connection, Collection<Membership.Candidate> candidates) throws SQLException {

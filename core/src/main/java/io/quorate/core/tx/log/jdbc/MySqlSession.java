@@ -51,7 +51,8 @@ final class MySqlSession {
   void enter(Connection connection) throws SQLException {
     run(
         connection,
-        enter.replace(IDLE_TIMEOUT_PLACEHOLDER, Long.toString(Math.max(1, timeouts.idleMillis() / 1_000))));
+        enter.replace(
+            IDLE_TIMEOUT_PLACEHOLDER, Long.toString(Math.max(1, timeouts.idleMillis() / 1_000))));
   }
 
   void exit(Connection connection) throws SQLException {

@@ -21,9 +21,12 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Commits a batch on MySQL as an interactive transaction: one locking read, the inserts of records and heads, and COMMIT. All checks rely on locked rows or unique keys, never on update counts.
- * 
- * <p>While a batch is in flight, it must block a takeover but not a lease renewal. Both update the epoch row, and InnoDB has no lock mode that distinguishes them. Each writer therefore has a row in a separate fence table, which its batches lock and a takeover deletes.
+ * Commits a batch on MySQL as an interactive transaction: one locking read, the inserts of records
+ * and heads, and COMMIT. All checks rely on locked rows or unique keys, never on update counts.
+ *
+ * <p>While a batch is in flight, it must block a takeover but not a lease renewal. Both update the
+ * epoch row, and InnoDB has no lock mode that distinguishes them. Each writer therefore has a row
+ * in a separate fence table, which its batches lock and a takeover deletes.
  */
 final class MySqlTables implements LogTables {
   /**
@@ -146,7 +149,8 @@ final class MySqlTables implements LogTables {
   }
 
   /**
-   * Returns the current epoch for the message of a {@code FencedException}. Returns -1 if it equals a rejected writer's number, so that the plan still rejects that writer.
+   * Returns the current epoch for the message of a {@code FencedException}. Returns -1 if it equals
+   * a rejected writer's number, so that the plan still rejects that writer.
    */
   private long successor(Connection connection, Object[] rejected) throws SQLException {
     requirePrimary(connection);
@@ -162,7 +166,8 @@ final class MySqlTables implements LogTables {
   }
 
   /**
-   * Returns the holders of semantic locks. The read takes no row locks: if another writer takes a semantic lock afterwards, this batch's insert violates the primary key.
+   * Returns the holders of semantic locks. The read takes no row locks: if another writer takes a
+   * semantic lock afterwards, this batch's insert violates the primary key.
    */
   private Map<String, String> holders(Connection connection, Set<String> locks)
       throws SQLException {
@@ -240,7 +245,8 @@ final class MySqlTables implements LogTables {
   }
 
   /**
-   * Releases the semantic locks of ended transactions and inserts the new ones. Locks are deleted by primary key, because a range delete could wait for a neighbouring row of another writer.
+   * Releases the semantic locks of ended transactions and inserts the new ones. Locks are deleted
+   * by primary key, because a range delete could wait for a neighbouring row of another writer.
    */
   private void writeLocks(Connection connection, BatchPlan plan) throws SQLException {
     Set<TxId> owners = new HashSet<>(plan.ended());
@@ -278,7 +284,9 @@ final class MySqlTables implements LogTables {
   }
 
   /**
-   * Returns work that waits until a batch whose COMMIT got no response has committed or rolled back. The batch locks the fence rows of all its writers until then, so waiting for one row is enough.
+   * Returns work that waits until a batch whose COMMIT got no response has committed or rolled
+   * back. The batch locks the fence rows of all its writers until then, so waiting for one row is
+   * enough.
    */
   @Override
   public Database.Work<?> settlement(BatchPlan unanswered) {
@@ -305,7 +313,9 @@ final class MySqlTables implements LogTables {
   }
 
   /**
-   * Returns false if the last batch was blocked by an application's uncommitted start of the same transaction. A dirty read detects that case, because only an application writes a head with epoch 0.
+   * Returns false if the last batch was blocked by an application's uncommitted start of the same
+   * transaction. A dirty read detects that case, because only an application writes a head with
+   * epoch 0.
    */
   @Override
   public boolean isAnotherCommitting(Connection connection) throws SQLException {

@@ -100,7 +100,8 @@ final class PipelinedTransaction {
   }
 
   /**
-   * Rolls back after an error. The server has skipped the COMMIT, and the pool would not clean up, because the connection appears to be in autocommit mode.
+   * Rolls back after an error. The server has skipped the COMMIT, and the pool would not clean up,
+   * because the connection appears to be in autocommit mode.
    */
   private static void rollBack(Connection connection, Throwable failure) {
     try {

@@ -65,7 +65,8 @@ final class PoolWait implements AutoCloseable {
     private boolean isInterrupted;
 
     /**
-     * Interrupts the thread, but only if it is waiting. Interrupting it while it runs driver code could make H2 close its files.
+     * Interrupts the thread, but only if it is waiting. Interrupting it while it runs driver code
+     * could make H2 close its files.
      */
     void interrupt() {
       lock.lock();

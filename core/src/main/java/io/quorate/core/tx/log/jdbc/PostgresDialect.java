@@ -18,12 +18,15 @@ final class PostgresDialect implements Dialect {
   static final String SERVER = "extract(epoch from pg_postmaster_start_time()) || '/' || tableoid";
 
   /**
-   * Limits how long DDL waits for a lock. A new foreign key or index waits for open transactions that have written to its table, and all other writers would queue behind it.
+   * Limits how long DDL waits for a lock. A new foreign key or index waits for open transactions
+   * that have written to its table, and all other writers would queue behind it.
    */
   private static final String LOCK_TIMEOUT = "select set_config('lock_timeout', '200ms', true); ";
 
   /**
-   * The planner settings and timeout of a search. Custom plans are forced because partial indexes match only if parameters are known when planning. The timeout stops a scan on the server before the client would drop the connection and repeat it.
+   * The planner settings and timeout of a search. Custom plans are forced because partial indexes
+   * match only if parameters are known when planning. The timeout stops a scan on the server before
+   * the client would drop the connection and repeat it.
    */
   private static final String SEARCH_SETTINGS =
       """
@@ -33,7 +36,8 @@ final class PostgresDialect implements Dialect {
       """;
 
   /**
-   * Extracts the protocol family and definition name from a first record. It must equal the indexed expression in postgresql-indexes.sql.
+   * Extracts the protocol family and definition name from a first record. It must equal the indexed
+   * expression in postgresql-indexes.sql.
    */
   private static final String DEFINITION =
       """

@@ -13,11 +13,15 @@ final class PostgresPoll {
   private PostgresPoll() {}
 
   /**
-   * Returns the statement, which reads the group, its members, the due transactions, and the inbox's requests and responses from one snapshot.
-   * 
-   * <p>The head table has no column for a transaction's definition. It is extracted from the first record, and its {@link CurrentVersion} from the latest migration record, which also works for transactions that earlier releases have started.
-   * 
-   * <p>The filter for unknown definitions uses {@code coalesce}. With {@code is null}, the planner expects so few matches that it JIT-compiles every poll.
+   * Returns the statement, which reads the group, its members, the due transactions, and the
+   * inbox's requests and responses from one snapshot.
+   *
+   * <p>The head table has no column for a transaction's definition. It is extracted from the first
+   * record, and its {@link CurrentVersion} from the latest migration record, which also works for
+   * transactions that earlier releases have started.
+   *
+   * <p>The filter for unknown definitions uses {@code coalesce}. With {@code is null}, the planner
+   * expects so few matches that it JIT-compiles every poll.
    */
   static String sql(TableNames names) {
     return """

@@ -20,7 +20,8 @@ final class PostgresReplicas implements ReplicaTables {
   private static final String NOW = "extract(epoch from clock_timestamp())::numeric";
 
   /**
-   * Enables synchronous commit and sets a lock timeout. Another session can hold a lock indefinitely if the network has delivered its statement but not its COMMIT.
+   * Enables synchronous commit and sets a lock timeout. Another session can hold a lock
+   * indefinitely if the network has delivered its statement but not its COMMIT.
    */
   static final String SETTINGS =
       PostgresTables.SYNCHRONOUS + " || set_config('lock_timeout', '500ms', true)";

@@ -24,13 +24,12 @@ final class PostgresTables implements LogTables {
         then set_config('synchronous_commit', 'on', true) else '' end\
       """;
 
-  /**
-   * Sets the idle timeout of the current transaction. Its parameter is in milliseconds.
-   */
+  /** Sets the idle timeout of the current transaction. Its parameter is in milliseconds. */
   static final String IDLE_TIMEOUT = "set_config('idle_in_transaction_session_timeout', ?, true)";
 
   /**
-   * Sets the isolation level for one transaction. Behind a connection pooler, a session setting would leak to other clients.
+   * Sets the isolation level for one transaction. Behind a connection pooler, a session setting
+   * would leak to other clients.
    */
   private static final String READ_COMMITTED = "set transaction isolation level read committed;";
 
@@ -111,9 +110,14 @@ final class PostgresTables implements LogTables {
   }
 
   /**
-   * Terminates this role's sessions that hold one of the log's locks and whose client is unresponsive. The server's idle timeout does not cover a session that has received half a statement, cannot send its result, or belongs to an older release. No privilege is needed, because a role may terminate its own sessions.
-   * 
-   * <p>The last condition excludes a session that has locked the epoch row of another shard, whose lease may be longer. If several sessions have locked that row, its {@code xmax} is a multixact ID. The query checks the range first, because looking up an invalid multixact ID is an error.
+   * Terminates this role's sessions that hold one of the log's locks and whose client is
+   * unresponsive. The server's idle timeout does not cover a session that has received half a
+   * statement, cannot send its result, or belongs to an older release. No privilege is needed,
+   * because a role may terminate its own sessions.
+   *
+   * <p>The last condition excludes a session that has locked the epoch row of another shard, whose
+   * lease may be longer. If several sessions have locked that row, its {@code xmax} is a multixact
+   * ID. The query checks the range first, because looking up an invalid multixact ID is an error.
    */
   @Override
   public int terminateSilentSessions(Connection connection) throws SQLException {
@@ -252,7 +256,9 @@ final class PostgresTables implements LogTables {
   }
 
   /**
-   * Checks the epoch and locks its row with {@code FOR KEY SHARE}. That mode blocks a takeover, which locks the row {@code FOR UPDATE}, but not a lease renewal. At REPEATABLE READ, a stronger lock would fail if the lease had been renewed since the caller's snapshot.
+   * Checks the epoch and locks its row with {@code FOR KEY SHARE}. That mode blocks a takeover,
+   * which locks the row {@code FOR UPDATE}, but not a lease renewal. At REPEATABLE READ, a stronger
+   * lock would fail if the lease had been renewed since the caller's snapshot.
    */
   @Override
   public boolean holds(Connection callers, Epoch epoch) throws SQLException {

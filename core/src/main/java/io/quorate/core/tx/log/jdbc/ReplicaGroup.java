@@ -32,7 +32,8 @@ final class ReplicaGroup {
   private final RewindGuard guard;
 
   /**
-   * The members by the owner name in their epochs. Former members are kept, so that their late appends are not mistaken for those of a single coordinator.
+   * The members by the owner name in their epochs. Former members are kept, so that their late
+   * appends are not mistaken for those of a single coordinator.
    */
   private final Map<String, Member> byOwner = new ConcurrentHashMap<>();
 

@@ -45,7 +45,8 @@ interface ReplicaTables {
   boolean renew(Connection connection, Member member, Instant logTime) throws SQLException;
 
   /**
-   * Removes a peer whose lease has expired. Returns false if it has renewed the lease since, or one of its database transactions still locks its row.
+   * Removes a peer whose lease has expired. Returns false if it has renewed the lease since, or one
+   * of its database transactions still locks its row.
    */
   boolean remove(Connection connection, Membership.Peer peer) throws SQLException;
 
@@ -53,7 +54,10 @@ interface ReplicaTables {
   boolean leave(Connection connection, Member member) throws SQLException;
 
   /**
-   * Claims transactions with a compare-and-set on their owner and fencing token, and returns those that succeeded. An owner that was not a member at the time of the poll never becomes one, so the members need not be read again. The new token is generated after the heads are locked, and is larger than their previous tokens even if lost commits have set the counter back.
+   * Claims transactions with a compare-and-set on their owner and fencing token, and returns those
+   * that succeeded. An owner that was not a member at the time of the poll never becomes one, so
+   * the members need not be read again. The new token is generated after the heads are locked, and
+   * is larger than their previous tokens even if lost commits have set the counter back.
    */
   List<Claimed> claim(
       Connection connection, Member member, Collection<Membership.Candidate> candidates)
@@ -64,7 +68,8 @@ interface ReplicaTables {
       throws SQLException;
 
   /**
-   * Reads the rows of {@link PollQuery} from one snapshot. A read-only server omits the group's row.
+   * Reads the rows of {@link PollQuery} from one snapshot. A read-only server omits the group's
+   * row.
    */
   void poll(Connection connection, Wanted wanted, Statements.RowHandler rows) throws SQLException;
 

@@ -89,7 +89,9 @@ final class RewindGuard implements RewindDetector.Storage {
   }
 
   /**
-   * Inserts the missing epoch row with a counter of zero, so that the next reading detects the loss of the shard. On PostgreSQL, the explicit conflict target makes the insert fail while a dump is being restored, because the restore creates the primary key after the rows.
+   * Inserts the missing epoch row with a counter of zero, so that the next reading detects the loss
+   * of the shard. On PostgreSQL, the explicit conflict target makes the insert fail while a dump is
+   * being restored, because the restore creates the primary key after the rows.
    */
   private void recreateRow() {
     String insert = names.dialect().insertIfAbsent(Leases.insertSql(names), "shard");
@@ -112,7 +114,8 @@ final class RewindGuard implements RewindDetector.Storage {
   }
 
   /**
-   * Repairs the log under an exclusive lock on the epoch row. As in a takeover, the repair waits for the appends in flight.
+   * Repairs the log under an exclusive lock on the epoch row. As in a takeover, the repair waits
+   * for the appends in flight.
    */
   @Override
   public void repair(Reading highest) {

@@ -92,7 +92,8 @@ final class Schema {
   }
 
   /**
-   * Creates the tables of an optional feature, unless a lock or a missing privilege prevents it. The log still opens in that case, and the feature reports the missing tables when it is used.
+   * Creates the tables of an optional feature, unless a lock or a missing privilege prevents it.
+   * The log still opens in that case, and the feature reports the missing tables when it is used.
    */
   private static void runIfPossible(
       Connection connection, Dialect dialect, String feature, String tablePrefix)

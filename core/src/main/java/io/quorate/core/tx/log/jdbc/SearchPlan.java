@@ -26,7 +26,8 @@ final class SearchPlan {
   private static final int SORTED_MAX = 4_000;
 
   /**
-   * The number of oldest transactions that a search by start time tests first. For unselective filters, they usually fill the page, which avoids sorting the whole log.
+   * The number of oldest transactions that a search by start time tests first. For unselective
+   * filters, they usually fill the page, which avoids sorting the whole log.
    */
   private static final int OLDEST_FIRST = 20_000;
 
@@ -84,7 +85,8 @@ final class SearchPlan {
   private record Block(SearchFilter filter, List<String> ids) {}
 
   /**
-   * Reads a block of IDs for each filter, and returns that of the most selective one: the first block that is not full, or else the one that reaches the largest ID.
+   * Reads a block of IDs for each filter, and returns that of the most selective one: the first
+   * block that is not full, or else the one that reaches the largest ID.
    */
   private Block sparsest(String after, int size) throws SQLException {
     List<Block> full = new ArrayList<>();

@@ -23,9 +23,7 @@ import java.util.stream.Collectors;
 /** The {@link SignalStore} of a JDBC log. */
 final class SignalTable implements SignalStore {
 
-  /**
-   * The number of oldest and of newest messages that {@link #selectFairly} considers.
-   */
+  /** The number of oldest and of newest messages that {@link #selectFairly} considers. */
   private static final int WINDOW = 200;
 
   private record Key(String tx, String slot) {}
@@ -73,7 +71,8 @@ final class SignalTable implements SignalStore {
   }
 
   /**
-   * Fills a slot, or returns empty if an application's open transaction has locked it. The wait is short and is not retried like an outage, so that it does not tie up a pooled connection.
+   * Fills a slot, or returns empty if an application's open transaction has locked it. The wait is
+   * short and is not retried like an outage, so that it does not tie up a pooled connection.
    */
   private Optional<byte[]> putUnlessLocked(
       Connection connection, TxId tx, String slot, byte[] body, Instant due) throws SQLException {
@@ -232,7 +231,8 @@ final class SignalTable implements SignalStore {
   }
 
   /**
-   * Returns whether another transaction has locked a signal's row. Callers skip such a signal, which stays pending until a later poll.
+   * Returns whether another transaction has locked a signal's row. Callers skip such a signal,
+   * which stays pending until a later poll.
    */
   private boolean isLocked(Connection connection, Key key) throws SQLException {
     return dialect.isLocked(

@@ -20,7 +20,8 @@ import java.util.concurrent.ThreadLocalRandom;
 final class WriteGeneration {
 
   /**
-   * The SQL with which a batch takes its generation's shared lock. Its parameter is {@link #lockKey}.
+   * The SQL with which a batch takes its generation's shared lock. Its parameter is {@link
+   * #lockKey}.
    */
   static final String ENTER = "pg_advisory_xact_lock_shared(?)::text";
 

@@ -117,7 +117,8 @@ final class WriterSession implements AutoCloseable {
   }
 
   /**
-   * Reads back whether a plan whose COMMIT got no response was written. The result is final, because {@link Database#borrow} has made sure that the commit can no longer take effect later.
+   * Reads back whether a plan whose COMMIT got no response was written. The result is final,
+   * because {@link Database#borrow} has made sure that the commit can no longer take effect later.
    */
   private boolean wasCommitted(Connection connection, BatchPlan plan) throws SQLException {
     tables.requirePrimary(connection);
@@ -136,7 +137,8 @@ final class WriterSession implements AutoCloseable {
   }
 
   /**
-   * Runs the update of the clock's ceiling. A failure is rolled back, so that the next batch does not commit a part of the update.
+   * Runs the update of the clock's ceiling. A failure is rolled back, so that the next batch does
+   * not commit a part of the update.
    */
   private void raiseCeiling(Connection connection, Database.Work<?> update) throws SQLException {
     try {
@@ -148,7 +150,8 @@ final class WriterSession implements AutoCloseable {
   }
 
   /**
-   * Returns whether a lock timeout is worth retrying. It is if the lock belongs to a slow commit, and not if it belongs to an application's open transaction.
+   * Returns whether a lock timeout is worth retrying. It is if the lock belongs to a slow commit,
+   * and not if it belongs to an application's open transaction.
    */
   boolean isLockWaitTransient() {
     if (borrowed == null) {

@@ -187,7 +187,8 @@ record OperatorHandler(Operator operator, HttpHandler console) implements HttpHa
     TxId tx = new TxId(id);
     Command command = parser.apply(body(exchange, codec), tx);
     LOG.info("operator {} {}", verb, command);
-    return OperatorJson.TRANSACTION_STATE.encode(OperatorJson.TransactionState.of(command.run(operator)));
+    return OperatorJson.TRANSACTION_STATE.encode(
+        OperatorJson.TransactionState.of(command.run(operator)));
   }
 
   private byte[] retryAll(HttpExchange exchange, String id, OperatorJson.Audit asked) {

@@ -20,7 +20,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests fair scheduling of due transactions: a backlog of one definition must not starve the others. The definition named "unknown" is not registered, so its transactions cannot run.
+ * Tests fair scheduling of due transactions: a backlog of one definition must not starve the
+ * others. The definition named "unknown" is not registered, so its transactions cannot run.
  */
 class DueQueuesTest {
   private static final Duration INTERVAL = Duration.ofMillis(200);
@@ -65,9 +66,7 @@ class DueQueuesTest {
     }
   }
 
-  /**
-   * Reads and takes one batch of due transactions, and returns their definition names.
-   */
+  /** Reads and takes one batch of due transactions, and returns their definition names. */
   private List<String> takeBatch() throws FencedException {
     queues.read(scan);
     List<Candidate> taken = queues.take(64, false);

@@ -116,7 +116,8 @@ final class BranchExchange {
   }
 
   /**
-   * Responds to a duplicate call with the original result. If decoding and re-encoding has changed that result, the stored bytes are substituted in the body, which may wrap them in an envelope.
+   * Responds to a duplicate call with the original result. If decoding and re-encoding has changed
+   * that result, the stored bytes are substituted in the body, which may wrap them in an envelope.
    */
   private void replay(HeldResponse response, BranchCall duplicate) throws IOException {
     StoredResults.Drift drift = requireNonNull(duplicate.drift);

@@ -16,7 +16,8 @@ import org.springframework.web.util.WebUtils;
 /** Applies the check of {@link BranchExchange} after all other filters have had the response. */
 record BranchFilter(BranchRoutes routes) implements Filter {
   /**
-   * Registers the filter ahead of all others, even an application's filter with the highest precedence. That is safe because it reads only the request's headers.
+   * Registers the filter ahead of all others, even an application's filter with the highest
+   * precedence. That is safe because it reads only the request's headers.
    */
   static final class Registration extends FilterRegistrationBean<BranchFilter>
       implements PriorityOrdered {

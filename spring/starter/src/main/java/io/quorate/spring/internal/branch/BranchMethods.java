@@ -38,7 +38,8 @@ public final class BranchMethods
   }
 
   /**
-   * Returns the advisor that applies the barrier. It runs inside method security, so that a duplicate call is authorized before it receives the stored result.
+   * Returns the advisor that applies the barrier. It runs inside method security, so that a
+   * duplicate call is authorized before it receives the stored result.
    */
   public Advisor advisor(BeanFactory beans) {
     var advisor =

@@ -120,7 +120,8 @@ final class BranchRoutes {
   }
 
   /**
-   * Returns the names of the beans that a bean depends on. Its fields are inspected too, because Spring records no dependency for lazy injection or a provider.
+   * Returns the names of the beans that a bean depends on. Its fields are inspected too, because
+   * Spring records no dependency for lazy injection or a provider.
    */
   private List<String> dependencies(String bean) {
     List<String> names = new ArrayList<>(List.of(beans.getDependenciesForBean(bean)));

@@ -107,7 +107,9 @@ record BranchRunner(
   }
 
   /**
-   * Stores the refusal of a try in a second transaction, after the method's own has rolled back. A rollback to a savepoint would leave JPA's pending changes and the after-commit callbacks in place. If a concurrent duplicate has committed in between, its result is returned instead.
+   * Stores the refusal of a try in a second transaction, after the method's own has rolled back. A
+   * rollback to a savepoint would leave JPA's pending changes and the after-commit callbacks in
+   * place. If a concurrent duplicate has committed in between, its result is returned instead.
    */
   private BarrierResult<Optional<Object>> refuse(BranchCall call, Refusal refusal) {
     if (call.ref.phase() != Phase.TRY) {

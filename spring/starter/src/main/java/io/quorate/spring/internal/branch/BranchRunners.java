@@ -74,7 +74,8 @@ public final class BranchRunners implements AutoCloseable {
   }
 
   /**
-   * Returns a manager's data source by reflection. The managers for JDBC, JPA and Hibernate all have this getter, but share no type that declares it.
+   * Returns a manager's data source by reflection. The managers for JDBC, JPA and Hibernate all
+   * have this getter, but share no type that declares it.
    */
   private static DataSource dataSourceOf(PlatformTransactionManager manager, String name) {
     Method getter = ReflectionUtils.findMethod(manager.getClass(), "getDataSource");

@@ -67,7 +67,8 @@ final class InvalidArguments {
   }
 
   /**
-   * Returns whether a conversion failed because of the value itself. A converter can also fail for a transient reason, such as a timeout when it loads an entity.
+   * Returns whether a conversion failed because of the value itself. A converter can also fail for
+   * a transient reason, such as a timeout when it loads an entity.
    */
   private static boolean isMalformed(Throwable cause) {
     return cause instanceof IllegalArgumentException || cause instanceof DateTimeException;
@@ -119,7 +120,9 @@ final class InvalidArguments {
   }
 
   /**
-   * Returns a stand-in for an argument that cannot be bound: the object that failed validation, or else the type's default value. The request body cannot be read again, but a method security rule may refer to that object.
+   * Returns a stand-in for an argument that cannot be bound: the object that failed validation, or
+   * else the type's default value. The request body cannot be read again, but a method security
+   * rule may refer to that object.
    */
   private static @Nullable Object substitute(Class<?> type, Exception thrown) {
     if (thrown instanceof BindException invalid && type.isInstance(invalid.getTarget())) {

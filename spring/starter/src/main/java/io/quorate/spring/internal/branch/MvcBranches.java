@@ -45,7 +45,10 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
 import org.springframework.web.util.WebUtils;
 
 /**
- * Implements the participant's HTTP protocol in Spring MVC: it reads the branch from the request headers, and converts the barrier's decisions to responses. It precedes the application's exception handlers, but handles only exceptions that the barrier has raised. A {@link Refusal} from other code may follow a committed change, and must not be reported as having had no effect.
+ * Implements the participant's HTTP protocol in Spring MVC: it reads the branch from the request
+ * headers, and converts the barrier's decisions to responses. It precedes the application's
+ * exception handlers, but handles only exceptions that the barrier has raised. A {@link Refusal}
+ * from other code may follow a committed change, and must not be reported as having had no effect.
  */
 public final class MvcBranches
     implements BranchInterceptor.Request,
@@ -106,7 +109,8 @@ public final class MvcBranches
   }
 
   /**
-   * Registers this interceptor last, so that it runs after those that authorize the request or select its tenant.
+   * Registers this interceptor last, so that it runs after those that authorize the request or
+   * select its tenant.
    */
   @Override
   public void addInterceptors(InterceptorRegistry registry) {

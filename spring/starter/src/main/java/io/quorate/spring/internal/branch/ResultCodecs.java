@@ -33,7 +33,9 @@ final class ResultCodecs {
   }
 
   /**
-   * Returns codecs that also deserialize Jackson's read-only properties. The application's mapper ignores those to protect them from client input, but a stored result must be restored completely.
+   * Returns codecs that also deserialize Jackson's read-only properties. The application's mapper
+   * ignores those to protect them from client input, but a stored result must be restored
+   * completely.
    */
   private static <M> Function<ResolvableType, Codec<Object>> restoringReadOnly(
       M mapper, UnaryOperator<M> unprotect, BiFunction<M, Type, Codec<Object>> codecs) {

@@ -80,7 +80,8 @@ public final class RegistryLocator implements ServiceInterceptor.Locator, AutoCl
   }
 
   /**
-   * Returns {@code https} if the instance offers it, or else the URL's scheme if it offers that. HTTPS is never downgraded.
+   * Returns {@code https} if the instance offers it, or else the URL's scheme if it offers that.
+   * HTTPS is never downgraded.
    */
   private static Optional<String> scheme(Instance instance, URI url) {
     return Stream.of("https", url.getScheme()).filter(instance.ports()::containsKey).findFirst();

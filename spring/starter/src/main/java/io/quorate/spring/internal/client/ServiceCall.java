@@ -20,14 +20,16 @@ public final class ServiceCall implements Callable<ClientHttpResponse> {
   private static final int CAUSES_MAX = 10;
 
   /**
-   * Whether Spring runs the later interceptors again for each send. Spring 6 runs them only once, so the headers that they add must be kept for retries.
+   * Whether Spring runs the later interceptors again for each send. Spring 6 runs them only once,
+   * so the headers that they add must be kept for retries.
    */
   private static final boolean REPEATS_INTERCEPTORS =
       ClassUtils.hasMethod(
           ClientHttpRequestInterceptor.class, "andThen", ClientHttpRequestInterceptor.class);
 
   /**
-   * Whether this thread is sending a step's request, which must not follow redirects. It is a thread-local because the request factory has no parameter for this.
+   * Whether this thread is sending a step's request, which must not follow redirects. It is a
+   * thread-local because the request factory has no parameter for this.
    */
   private static final ThreadLocal<Boolean> FOR_STEP = ThreadLocal.withInitial(() -> false);
 
@@ -61,7 +63,8 @@ public final class ServiceCall implements Callable<ClientHttpResponse> {
   }
 
   /**
-   * Makes one attempt. If an instance cannot be connected to, the next one is tried, because a crashed instance stays registered for a while.
+   * Makes one attempt. If an instance cannot be connected to, the next one is tried, because a
+   * crashed instance stays registered for a while.
    */
   @Override
   public ClientHttpResponse call() throws IOException {

@@ -38,7 +38,9 @@ record StepRequest(String service, Map<String, String> headers, boolean isFirst)
 
   /**
    * Prepares a request with the step's headers and idempotency key, unless it has a key of its own.
-   * @throws IllegalStateException if the step has already sent a different modifying request to the same host, which would discard this one as a duplicate
+   *
+   * @throws IllegalStateException if the step has already sent a different modifying request to the
+   *     same host, which would discard this one as a duplicate
    */
   static StepRequest claim(
       CurrentCall step, String method, URI url, @Nullable Object body, boolean hasOwnKey) {
@@ -58,7 +60,10 @@ record StepRequest(String service, Map<String, String> headers, boolean isFirst)
   }
 
   /**
-   * Works like {@link #claim}, but prepares a second modifying request without the step's headers instead of throwing. A participant with a barrier then rejects it, while a step that makes several calls to an ordinary API keeps working. After any earlier modifying request, a plain 409 does not count as a refusal, because the earlier request may need to be compensated.
+   * Works like {@link #claim}, but prepares a second modifying request without the step's headers
+   * instead of throwing. A participant with a barrier then rejects it, while a step that makes
+   * several calls to an ordinary API keeps working. After any earlier modifying request, a plain
+   * 409 does not count as a refusal, because the earlier request may need to be compensated.
    */
   static StepRequest claimIfFree(
       CurrentCall step, String method, URI url, @Nullable Object body, boolean hasOwnKey) {
@@ -87,7 +92,9 @@ record StepRequest(String service, Map<String, String> headers, boolean isFirst)
   }
 
   /**
-   * Returns the exception that reports an unavailable service. Its verdict is "in progress", which uses up no attempt during the step's retry window. It is never "not sent", because the step may have had other effects.
+   * Returns the exception that reports an unavailable service. Its verdict is "in progress", which
+   * uses up no attempt during the step's retry window. It is never "not sent", because the step may
+   * have had other effects.
    */
   RuntimeException unavailable(Throwable failure) {
     return new VerdictException(
@@ -95,7 +102,8 @@ record StepRequest(String service, Map<String, String> headers, boolean isFirst)
   }
 
   /**
-   * Converts a response that is not {@linkplain #isForCaller passed to the step's code} to an exception that carries the verdict.
+   * Converts a response that is not {@linkplain #isForCaller passed to the step's code} to an
+   * exception that carries the verdict.
    */
   RuntimeException toException(
       int status, Function<String, @Nullable String> responseHeaders, Callable<InputStream> body) {
