@@ -237,7 +237,7 @@ final class SagaPlan<I> {
     for (Step<I, ?> step : steps.reversed()) {
       boolean wasBusy = isBusy(step);
       hasWorkLeft |=
-          wasBusy || lists.admits(step)
+          (wasBusy || lists.admits(step))
               ? undo(step)
               : !builder.state().step(step.name()).hasNoEffect();
       if (!wasBusy && isBusy(step)) {

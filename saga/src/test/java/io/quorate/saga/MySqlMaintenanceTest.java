@@ -4,7 +4,7 @@ import io.quorate.harness.MySql;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Tag;
 
-@Tag("integration")
+@Tag("long")
 final class MySqlMaintenanceTest extends SagaMaintenanceTest {
   @Override
   String newDatabase() throws SQLException {
