@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  *   magic "TCC1" | length, participant | length, input | length or -1, response
  * </pre>
  *
+ * <p>The row is in the participant's barrier (idempotency) table. "Held" refers to a reservation
+ * that is neither confirmed nor cancelled yet.
+ *
  * @param participant the name of the participant that wrote the row
  * @param response the response of the try, or {@code null} for {@link TryMode#EXTERNAL}
  */

@@ -7,6 +7,9 @@ import javax.transaction.xa.XAResource;
 /**
  * The owner of an XA resource that the application enlisted itself. The application closes the
  * connection, so the methods that release it do nothing.
+ *
+ * <p>If the resource fails, its branch is looked up and finished through the XA participants that
+ * are registered with the coordinator.
  */
 record ApplicationResource(XAResource resource, Branches branches)
     implements XaBranch.ConnectionOwner {

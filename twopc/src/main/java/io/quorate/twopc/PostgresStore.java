@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>After a failure, it queries the server for the state of a branch: {@code pg_prepared_xacts}
  * shows whether it is still prepared, and {@code pg_xact_status} whether it has committed.
+ *
+ * <p>The arguments {@code held} and {@code evidence} are an encoded {@link XactId}. The server's
+ * <em>incarnation</em> is a value that reveals a crash, after which a transaction ID may have been
+ * reused.
  */
 final class PostgresStore implements ResourceManager {
   /** The SQLSTATE of {@code pg_xact_status} for a transaction ID that has not been assigned yet. */

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Inspects a transaction before its commit: whether it may commit, which branches have written, and
  * whether the commit may block on a database.
+ *
+ * <p>The <em>last resource</em> is a branch in the database that holds the coordinator's log; it is
+ * not prepared, and its local commit also stores the decision.
  */
 final class PreCommitChecks {
   private final Branches branches;

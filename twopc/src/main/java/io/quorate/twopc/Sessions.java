@@ -78,7 +78,9 @@ final class Sessions {
         new TransactionCompletion(runtime, log, branches, config, last));
   }
 
-  /** See {@link OutcomeHandler#handOverEarlyCommits}. */
+  /**
+   * Closes the connections of transactions that were reported as committed before their second phase finished, so that the next coordinator can finish them.
+   */
   void handOverEarlyCommits() {
     Session session = latest;
     if (session != null) {

@@ -8,7 +8,11 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.jspecify.annotations.Nullable;
 
-/** Interprets the error codes of XA resources, as far as they are reliable. */
+/**
+ * Interprets the error codes of XA resources, as far as they are reliable.
+ *
+ * <p>The verdict {@code NOTHING} means success with an empty result.
+ */
 final class XaErrors {
   private static final String STILL_PREPARED = "still prepared: ";
 

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  *       acknowledged.
  * </ul>
  *
+ * <p>A <em>seal</em> is an empty frame that proves to recovery that the preceding records were
+ * durable.
+ *
  * @param segments the segments in order; one with an unreadable header lies entirely in a lost
  *     range, so its salt is never used
  * @param recovery the result of the classification
@@ -36,14 +39,15 @@ import org.jspecify.annotations.Nullable;
 record LogScan(
     List<Segment> segments, Recovery recovery, long dirtyEnd, boolean sealed, boolean appendable) {
 
-  /** A unit that cannot be read, and how many records come before it. */
+  /**
+   * A damaged append or unreadable range, with the number of intact records before it.
+   */
   private record Damage(SegmentWalk.Unit unit, long recordsBefore, boolean afterSeal) {}
 
   /**
    * Reads the log in {@code disk}.
-   *
-   * @return null when there is none
-   * @throws WalFormatException when a newer release wrote it
+   * @return null if the directory contains no log
+   * @throws WalFormatException if a newer release wrote the log
    */
   static @Nullable LogScan read(Disk disk) throws IOException {
     List<String> names = disk.list().stream().filter(Segment::isName).sorted().toList();

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
  * without the salt no record of the segment can be read. A file gets its {@code .wal} name only
  * after its header is durable, so a damaged copy is always corruption and never an interrupted
  * write.
+ *
+ * <p>The <em>salt</em> is a random value per segment that seeds the checksums of its record
+ * headers.
  */
 final class SegmentHeader {
   /** The size of the block that holds both copies. Records follow it. */

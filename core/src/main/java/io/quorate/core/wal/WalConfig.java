@@ -71,7 +71,7 @@ public record WalConfig(
     int payloadMax = segmentBytes - SegmentHeader.BYTES - 2 * Frame.HEADER_BYTES - Frame.ALIGN;
     if (recordBytesMax < 1 || recordBytesMax > payloadMax) {
       throw new IllegalArgumentException(
-          "recordBytesMax: %d (expected: 1..%d, what fits a segment)"
+          "recordBytesMax: %d (expected: 1..%d, to fit in a segment)"
               .formatted(recordBytesMax, payloadMax));
     }
     if (queueBytesMax < Frame.bytes(recordBytesMax) || queueBytesMax > segmentBytes) {

@@ -12,7 +12,13 @@ import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Executes the SQL statements on the barrier's tables. */
+/**
+ * Executes the SQL statements on the barrier's tables.
+ *
+ * <p>The barrier makes calls idempotent by keeping one row per transaction branch. Its
+ * <em>watermark</em> (the column {@code mark}) is the transaction start time below which rows may
+ * have been garbage-collected.
+ */
 final class BranchRows {
   private static final long MICROS = 1_000_000;
 

@@ -34,7 +34,7 @@ final class JsonForm<T> {
   T decode(byte[] bytes) {
     JsonPath path = new JsonPath(type.getSimpleName());
     JsonReader in = new JsonReader(Codec.text(bytes, path.toString()), path);
-    Object value = requireNonNull(Shape.readElement(shape, in), "no root takes null");
+    Object value = requireNonNull(Shape.readElement(shape, in), "top-level value");
     in.end();
     return (T) value;
   }

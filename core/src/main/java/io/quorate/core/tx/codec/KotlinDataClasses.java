@@ -40,7 +40,9 @@ final class KotlinDataClasses {
     return isCopied && !hasOtherState(type, fields) ? fields : List.of();
   }
 
-  /** A {@code var} in the body or in a superclass would not be stored. */
+  /**
+   * Returns whether the class or a superclass has a mutable field outside the primary constructor, whose value would be lost in serialization.
+   */
   private static boolean hasOtherState(Class<?> type, List<Field> stored) {
     return Arrays.stream(type.getDeclaredFields())
             .anyMatch(

@@ -24,7 +24,9 @@ final class RecordShape implements Shape {
 
   private final Class<?> type;
 
-  /** {@code (Object[]) -> Object}. */
+  /**
+   * The record's constructor, adapted to take its arguments as an {@code Object[]}.
+   */
   private final MethodHandle constructor;
 
   private List<Component> components = List.of();

@@ -21,7 +21,7 @@ interface Shape {
 
   /** Returns the value for JSON {@code null}. Called only if {@link #takesNull()}. */
   default @Nullable Object ofNull() {
-    throw new IllegalStateException("null stands for nothing here");
+    throw new IllegalStateException("this type does not accept null");
   }
 
   /**

@@ -7,7 +7,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The shapes whose values are named by a string: an enum, and a sealed interface. */
+/**
+ * The JSON mappings ({@link Shape}) of enums and sealed interfaces, which both identify one of several alternatives by its name.
+ */
 final class Variants {
   private Variants() {}
 

@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The coordinator's view of one branch. Immutable.
  *
+ * <p>A branch is one participant's part of a transaction. A call is <em>deferred</em>, or repeated
+ * without using up an attempt, if it was never sent or found an earlier call in progress. Crashes
+ * are counted to detect a call that repeatedly kills the coordinator process.
+ *
  * @param status the branch's position in the protocol
  * @param attempts the number of attempts in the current phase that had an unknown outcome
  * @param notBefore the end of the current backoff, or {@code null} if there is none
@@ -196,8 +200,7 @@ record BranchState(
   }
 
   /**
-   * Returns a copy in which the last logged call does not count as a crash, because the coordinator
-   * that made it is still running.
+   * Returns a copy in which the last logged call is not counted as having crashed the coordinator, because the coordinator that made the call is still running.
    */
   BranchState survived() {
     return new BranchState(

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * The input that a transaction begins with: its first branches, its timeout, and whether more
  * branches may be added.
  *
+ * <p>A branch (one participant's part of the transaction) is <em>held</em> once its try or prepare
+ * has succeeded and it awaits the decision.
+ *
  * @param timeout the time after which an undecided transaction is cancelled, or {@code null} for no
  *     limit
  * @param branches the initial branches, which are called immediately
@@ -46,7 +49,7 @@ public record Opening(
       throw new IllegalArgumentException("branches: none (expected: at least one)");
     }
     if (!closed && timeout == null) {
-      throw new IllegalArgumentException("timeout: none (expected: one while branches may come)");
+      throw new IllegalArgumentException("timeout: none (expected: set if more branches can follow)");
     }
     if (!held.isEmpty() && (!closed || held.size() != branches.size())) {
       throw new IllegalArgumentException(
@@ -59,7 +62,7 @@ public record Opening(
             || timeout != null
             || branches.stream().anyMatch(branch -> !branch.scope().isEmpty()))) {
       throw new IllegalArgumentException(
-          "staged: true (expected: false, unless all branches are known, to be asked, outside of"
+          "staged: true (expected: false, unless all branches are known, untried, outside of"
               + " scopes, and there is no timeout)");
     }
   }

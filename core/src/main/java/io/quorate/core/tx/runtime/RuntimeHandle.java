@@ -17,16 +17,16 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * A coordinator's access to its runtime. A coordinator that has joined or shares its log has none
- * while it stands by, and gets a new one after it was fenced. Thread-safe.
- *
+ * A coordinator's access to its current runtime. In active-standby mode ({@link #join}) and active-active mode ({@code share}), there is no runtime while the coordinator is a standby, and a new runtime is created when it becomes active again after losing the log. Thread-safe.
  * @hidden
  */
 @Internal
 public sealed interface RuntimeHandle extends AutoCloseable
     permits RuntimeHandle.Fixed, ReopeningRuntime {
 
-  /** Runs transactions whenever this instance holds the log alone. Returns immediately. */
+  /**
+   * Starts in active-standby mode, in which this instance runs transactions only while it owns the log exclusively. Returns immediately.
+   */
   static RuntimeHandle join(
       JoinableLog log, List<? extends TransactionProtocol<?>> protocols, RuntimeConfig config) {
     return new ReopeningRuntime(CoordinatorHost.join(log, protocols, config), false);
@@ -39,8 +39,7 @@ public sealed interface RuntimeHandle extends AutoCloseable
   }
 
   /**
-   * Runs transactions as an equal replica, and keeps some of them from moving while it is a member.
-   *
+   * Runs transactions as an equal replica. Pinned transactions do not move to another replica while this one is a member of the group.
    * @param isPinned whether a transaction depends on resources of this process
    */
   static RuntimeHandle share(
@@ -62,8 +61,7 @@ public sealed interface RuntimeHandle extends AutoCloseable
   TransactionRuntime get();
 
   /**
-   * Starts a transaction in this process, or writes it to the log for the instance that holds it.
-   *
+   * Starts a transaction in this process or, on a standby, writes its first record to the log for the active instance to run.
    * @param enlist creates the first record for the latter case
    */
   default CompletableFuture<Outcome<byte[]>> start(

@@ -22,11 +22,17 @@ import org.slf4j.Logger;
 public interface RuntimePort {
   /** The inheritable thread-locals that a task sees. */
   enum Context {
-    /** Those of the thread that submits the task. */
+    /**
+     * The task sees the thread-locals of the thread that submits it.
+     */
     INHERITED,
-    /** None, because the task may work for a different caller. */
+    /**
+     * The task inherits no thread-locals, because it may work for a different caller.
+     */
     DETACHED,
-    /** None, and the task may run on a reused platform thread; see {@link PooledCalls}. */
+    /**
+     * The task inherits no thread-locals, and may run on a reused platform thread; see {@link PooledCalls}.
+     */
     POOLED
   }
 

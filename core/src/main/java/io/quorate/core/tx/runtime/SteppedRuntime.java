@@ -18,9 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A {@link TransactionRuntime} on a simulator's port. It has no background threads: it does not
- * renew its lease, and the simulator decides when recovery runs. It needs no closing.
- *
+ * A {@link TransactionRuntime} that a simulator drives step by step. The simulator supplies task execution and timers through a {@link RuntimePort}, and decides when recovery runs. There are no background threads, so the lease is not renewed and nothing needs to be closed.
  * @hidden
  */
 @Internal

@@ -23,9 +23,9 @@ sealed interface ConsoleSource {
   Inventory inventory();
 
   /**
-   * A transaction's records, and the reason if the coordinator skips it.
-   *
-   * @param lacksDefinition whether it is an unfinished saga that this saga coordinator cannot load
+   * A transaction's log records, as the console shows them.
+   * @param setAside why the coordinator could not load the transaction and skips it, or {@code null}
+   * @param lacksDefinition whether this is an unfinished saga that the saga coordinator cannot load
    */
   record History(List<LogRecord> records, @Nullable String setAside, boolean lacksDefinition) {}
 

@@ -114,7 +114,7 @@ public final class HttpParticipantBuilder {
     HttpRequest.newBuilder().header(name, "x");
     if (TxHeaders.NAMES.stream().anyMatch(name::equalsIgnoreCase)
         || name.equalsIgnoreCase("Content-Type")) {
-      throw new IllegalArgumentException("name: " + name + " (expected: one that is not set here)");
+      throw new IllegalArgumentException("name: " + name + " (expected: a non-reserved header)");
     }
     headers.put(name, value);
     return this;
