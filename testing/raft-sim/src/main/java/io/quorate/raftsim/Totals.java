@@ -7,7 +7,11 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Aggregates the reports of many simulation runs. */
+/**
+ * Aggregates the reports of many simulation runs.
+ *
+ * <p>{@code doubts} counts the restarts at which a node's log may have been missing entries.
+ */
 final class Totals {
   private final List<Violation> violations = new ArrayList<>();
   private long seeds;

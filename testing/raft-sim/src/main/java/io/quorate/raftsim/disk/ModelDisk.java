@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
  * A model of a disk: writes become durable in order, after a delay. A crash loses the writes that
  * are not durable, all of them or those from some point on.
  *
+ * <p>A node is <em>in doubt</em> while its log may lack entries that it has acknowledged, for
+ * example after corruption, until a leader has repaired the log. {@link #rot} simulates such
+ * corruption (bit rot). A <em>boot number</em> identifies one launch of the node, and the
+ * <em>vault</em> stores its snapshots.
+ *
  * @hidden
  */
 public final class ModelDisk implements NodeDisk {
@@ -136,7 +141,7 @@ public final class ModelDisk implements NodeDisk {
   @Override
   public void restore(Copy copy) {
     if (!(copy instanceof Contents contents)) {
-      throw new IllegalArgumentException("copy: " + copy + " (expected: one of a model)");
+      throw new IllegalArgumentException("copy: " + copy + " (expected: a ModelDisk copy)");
     }
     state = contents.state == null ? null : contents.state.copy();
     vault.replace(contents.snapshots);

@@ -9,6 +9,10 @@ import java.io.IOException;
 /**
  * The simulated disk of one node, which survives the node's crashes.
  *
+ * <p>A node is <em>in doubt</em> while its log may lack entries that it has acknowledged, for
+ * example after corruption, until a leader has repaired the log. <em>Rot</em> means bit rot: the
+ * corruption of stored data.
+ *
  * @hidden
  */
 public interface NodeDisk {
@@ -26,17 +30,17 @@ public interface NodeDisk {
   sealed interface Copy permits ModelDisk.Contents, WalDisk.Contents {}
 
   /**
-   * Opens the disk when the node starts.
+   * Opens the disk and recovers its contents when the node starts.
    *
-   * @throws IOException if the disk cannot be read, or has no space for the records that a start
-   *     writes
+   * @throws IOException if the disk cannot be read, or has no space for the records that a node
+   *     writes at startup
    */
   Opened open() throws IOException;
 
   /**
-   * Opens the disk with an initial snapshot that may differ from that of earlier starts.
+   * Opens the disk like {@link #open()}, with the given initial state for an empty disk.
    *
-   * @param beginning the empty snapshot that is used if the disk has no data
+   * @param beginning an empty snapshot with the initial membership; ignored if the disk has data
    */
   default Opened open(SnapshotMark beginning) throws IOException {
     return open();
@@ -58,28 +62,33 @@ public interface NodeDisk {
   }
 
   /**
-   * Drops the group while the node is down. Unlike {@link #wipe}, this keeps the real store's log
-   * files, to test that their old records do not resurrect the group.
+   * Deletes the Raft group from the store while the node is down. Unlike {@link #wipe}, this keeps
+   * the files of the write-ahead log, to test that their old records do not recreate the group.
    */
   default void drop() {
     wipe();
   }
 
   /**
-   * Simulates a power failure: writes that are not durable are lost, all of them or those from some
-   * point on.
+   * Simulates a power failure, which may lose some or all of the writes that are not yet durable.
    */
   void crash();
 
-  /** Whether data can be corrupted now; see {@link #rot}. */
+  /**
+   * Returns whether {@link #rot} may be called now. A log that is already damaged is not corrupted
+   * again until it has been repaired.
+   */
   boolean canRot();
 
-  /** Whether entries may be missing after the next start. */
+  /**
+   * Returns whether acknowledged log entries may be missing when the node next starts.
+   */
   boolean inDoubt();
 
   /**
-   * Corrupts data while the node is down. If it hits entries, the next start detects that they are
-   * missing; if it hits one copy of term and vote, they are read from the other.
+   * Corrupts stored data while the node is down. If log entries are damaged, recovery detects that
+   * they are missing. The term and vote are stored redundantly, so if one copy is damaged, recovery
+   * reads another.
    */
   void rot();
 
@@ -92,6 +101,8 @@ public interface NodeDisk {
   /** Whether the disk is full. */
   boolean isFull();
 
-  /** Replaces the disk's faults and delays. */
+  /**
+   * Sets the disk's fault probabilities and latencies.
+   */
   void behave(DiskHabits habits);
 }

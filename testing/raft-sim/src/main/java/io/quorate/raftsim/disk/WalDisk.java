@@ -24,8 +24,13 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The real store on a simulated disk of sectors, so that the log's own code writes, fsyncs and
- * recovers. A crash may interrupt a write, and a bit may be flipped while the node is down.
+ * Runs the production write-ahead log on a simulated disk, so that its own code for writing, fsync
+ * and recovery is tested. A crash may interrupt a write, and a bit may be flipped while the node is
+ * down ({@link #rot}).
+ *
+ * <p>The store has no threads here: it performs its queued I/O when the simulation calls {@code
+ * pump}. A node is <em>in doubt</em> while its log may lack entries that it has acknowledged, for
+ * example after corruption, until a leader has repaired the log.
  *
  * @hidden
  */
@@ -223,7 +228,7 @@ public final class WalDisk implements NodeDisk {
   @Override
   public void restore(Copy copy) {
     if (!(copy instanceof Contents contents)) {
-      throw new IllegalArgumentException("copy: " + copy + " (expected: one of the real store)");
+      throw new IllegalArgumentException("copy: " + copy + " (expected: a WalDisk copy)");
     }
     replace(contents.log.copy(), contents.snapshots.copy());
     suspect = contents.suspect;
@@ -270,7 +275,8 @@ public final class WalDisk implements NodeDisk {
   }
 
   /**
-   * Corrupts one place: a segment of the log, or the slots with the second copy of term and vote.
+   * Corrupts either one segment of the log, or the files that hold the second copy of the term and
+   * vote.
    */
   @Override
   public void rot() {

@@ -10,18 +10,30 @@ public interface NodeView {
   /** The node's id. */
   long id();
 
-  /** Whether it runs. */
+  /**
+   * Returns whether the node is running.
+   */
   boolean isUp();
 
-  /** Its status after the latest step; if it is down, the last one before the crash. */
+  /**
+   * Returns the node's status after the last task of its event loop. For a node that is down, this
+   * is the last status before the crash.
+   */
   Status status();
 
-  /** Its current status, possibly in the middle of a step. */
+  /**
+   * Returns the node's current status, possibly in the middle of a task.
+   */
   Status now();
 
-  /** The entries it has written, durable or not. */
+  /**
+   * Returns the log entries that the node has written, including those not yet durable.
+   */
   StoredLog written();
 
-  /** The contents that its disk must have, because they were reported as durable. */
+  /**
+   * Returns the data that the node's disk must contain, because the store has reported it as
+   * durable.
+   */
   DiskState promised();
 }

@@ -9,6 +9,10 @@ import io.quorate.raftsim.disk.StoredLog;
  * Writes that were reported as durable survive a crash, or else the node detects that entries are
  * missing. Violated by a bug in the store, or by a disk that acknowledges an fsync without
  * persisting the data.
+ *
+ * <p>{@code promised} is the data that was reported as durable before the crash, and {@code found}
+ * is the log that was recovered. A node is <em>in doubt</em> while its log may lack entries that it
+ * has acknowledged, for example after corruption, until a leader has repaired the log.
  */
 final class PromisesKept implements Invariant {
   @Override

@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delivers messages between nodes, and loses, repeats, delays and reorders them.
  *
+ * <p>In the <em>start handshake</em>, a node announces each launch of its process to its peers,
+ * which lets them detect that it has lost data. A <em>stamp</em> identifies the group to which the
+ * sender belongs, so that messages from an unrelated group can be rejected.
+ *
  * @hidden
  */
 public final class SimNetwork {
@@ -48,7 +52,9 @@ public final class SimNetwork {
     return sent;
   }
 
-  /** Replaces the faults and delays. */
+  /**
+   * Sets the network's fault probabilities and latencies.
+   */
   public void behave(NetworkHabits other) {
     habits = other;
   }

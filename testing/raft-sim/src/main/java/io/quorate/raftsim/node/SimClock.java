@@ -20,7 +20,9 @@ final class SimClock implements Ticker {
     this.world = world;
   }
 
-  /** Changes the rate. */
+  /**
+   * Sets the speed of this clock relative to virtual time, where 1 means no drift.
+   */
   void rate(double next) {
     beginNanos = nanos();
     sinceNanos = world.nowNanos();

@@ -379,8 +379,8 @@ public final class SimNode implements NodeView, Endpoint {
   }
 
   /**
-   * Blocks the state machine's thread for this long from now, while the rest of the node runs; 0
-   * ends a block.
+   * Blocks the state machine's thread for {@code nanos} nanoseconds, while the node's other threads
+   * keep running. A value of 0 unblocks the thread.
    */
   public void stallMachine(long nanos) {
     if (running != null) {
@@ -398,7 +398,9 @@ public final class SimNode implements NodeView, Endpoint {
     habits = other;
   }
 
-  /** Changes the rate of its clock. */
+  /**
+   * Sets the speed of the node's clock relative to virtual time, where 1 means no drift.
+   */
   public void clockRate(double rate) {
     clock.rate(rate);
   }

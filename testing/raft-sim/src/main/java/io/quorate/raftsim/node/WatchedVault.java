@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 
-/** Reports the snapshots that are saved to a vault. */
+/**
+ * Wraps a node's snapshot storage (its vault), and reports the hash of each saved snapshot so that
+ * the snapshots of different nodes can be compared.
+ */
 final class WatchedVault implements SnapshotVault {
   /** Receives saved snapshots. */
   interface Saved {

@@ -10,8 +10,8 @@ interface ClientEndpoints {
   Collection<Long> nodeIds();
 
   /**
-   * The socket file on which a node serves clients, a new one after each start; null while it is
-   * down.
+   * Returns the Unix domain socket on which a node serves clients, or null while the node is down.
+   * The path changes with each restart.
    */
   @Nullable Path socketPath(long node);
 }

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Predicate;
 
-/** Breaks links between nodes. */
+/**
+ * Injects network partitions and delays between nodes. Each method returns a {@link Healing}, which
+ * restores the links.
+ */
 final class LinkFaults {
   private static final int LATE_MILLIS_MIN = 10;
   private static final int LATE_MILLIS_MAX = 200;

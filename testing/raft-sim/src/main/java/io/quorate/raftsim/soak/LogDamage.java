@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Corrupts the log of a node that is down. Only data is corrupted whose loss the node can detect:
- * no protocol tolerates an undetected loss of durable data.
+ * Corrupts the log of a node that is down, only in ways that the node can detect, because no
+ * protocol tolerates an undetected loss of durable data.
  */
 final class LogDamage {
   /** The corruption begins at most this far before the end: older records may be obsolete. */

@@ -8,7 +8,13 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Queries and changes the membership of the group. Thread-safe. */
+/**
+ * Queries and changes the membership of the group. Thread-safe.
+ *
+ * <p>A node responds to the request {@code members} with {@code members ROLE DOUBT JOINT VOTERS
+ * LEARNERS}. DOUBT is true if its log may lack acknowledged entries, and JOINT is true during joint
+ * consensus.
+ */
 final class Members {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final String[] NO_RESPONSE = {"unknown"};

@@ -186,14 +186,16 @@ final class NodeProcess {
         .start();
   }
 
-  /** Delays each fsync of its log from now on. */
+  /**
+   * Delays each subsequent fsync of the node's log.
+   */
   void slow(Duration by) {
     sendCommand("slow " + by.toMillis());
   }
 
   /**
-   * Sends it the addresses of the other nodes, if it is running; otherwise it gets them when it
-   * starts.
+   * Sends the addresses of its peers to the node's process. A node that is down receives the
+   * addresses when it next starts.
    */
   void updatePeers() {
     sendCommand("peers " + SoakNode.words(links.peers(node)));

@@ -1,10 +1,10 @@
 package io.quorate.raftsim.world;
 
 /**
- * A violation.
+ * An invariant violation that a simulation has found.
  *
  * @param invariant the name of the invariant
- * @param what the details
- * @param atNanos when, in virtual time
+ * @param what a description of the violation
+ * @param atNanos the virtual time of the violation, in nanoseconds
  */
 public record Found(String invariant, String what, long atNanos) {}

@@ -2,7 +2,12 @@ package io.quorate.testkit.crash;
 
 import java.util.Arrays;
 
-/** Enumerates every sequence of choices, depth first. */
+/**
+ * Enumerates every sequence of choices, depth first.
+ *
+ * <p>A <em>choice point</em> is a place in a simulated run where the simulator selects among
+ * alternatives, such as injecting a fault or not.
+ */
 final class DepthFirst extends Choices {
 
   /** A choice point with more than one alternative. */
@@ -76,7 +81,7 @@ final class DepthFirst extends Choices {
     Fork fork = forks[passed++];
     if (fork.at != at || fork.count != count) {
       throw new NotDeterministicException(
-          "choice %d of %d came where %d of %d had been".formatted(at, count, fork.at, fork.count));
+          "choice %d (%d options) was %d (%d) earlier".formatted(at, count, fork.at, fork.count));
     }
     return fork.code();
   }

@@ -37,10 +37,10 @@ final class Explorer<S> {
       do {
         if (allRuns++ == settings.runsMax()) {
           throw new IllegalStateException(
-              "%s takes more than %d runs to exhaust (at %d faults of %d): allow fewer faults, name"
+              "%s takes more than %d runs to exhaust (at %d faults of %d): lower faultsMax, select"
                       .formatted(
                           protocol.id(), settings.runsMax(), faults, settings.limits().most())
-                  + " those you mean, raise runsMax, or sample");
+                  + " fewer faults with only(), raise runsMax, or use sample()");
         }
         Violated violated = run(choices, settings.limits().total(faults), tally);
         runs++;

@@ -20,7 +20,10 @@ interface LogHandle {
     return records;
   }
 
-  /** How many appends of this process a crash now could lose. */
+  /**
+   * Returns the number of this process's volatile appends: those that are not yet durable and that
+   * a crash could lose.
+   */
   int volatileAppends();
 
   /**

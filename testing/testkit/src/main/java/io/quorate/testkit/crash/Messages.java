@@ -25,6 +25,10 @@ import java.util.concurrent.Future;
 /**
  * The senders of signals and replies. Like a webhook or a consumer, each repeats its message until
  * the coordinator has acknowledged or refused it. Not thread-safe.
+ *
+ * <p>A <em>signal</em> is an external event for which a saga waits, and a <em>reply</em> is the
+ * response to one of its asynchronous requests. A <em>standing</em> is a summary of a transaction's
+ * state: its direction (commit or rollback), branches and outcome.
  */
 final class Messages<S> {
 

@@ -83,7 +83,7 @@ final class Network<S> {
         sent.from()
             .schedule((after == null ? run.now() : after).plusNanos(1), () -> sent.reply(verdict));
       }
-      default -> throw new IllegalStateException("fault " + fault + " does not strike a call");
+      default -> throw new IllegalStateException("fault " + fault + " does not apply to a call");
     }
   }
 

@@ -18,6 +18,10 @@ import java.util.function.Supplier;
  *
  * <p>A refusal is rolled back with the work and leaves no row, unless refusals are remembered. A
  * call of an epoch older than the newest the row has seen is answered Unknown and does nothing.
+ *
+ * <p>A <em>barrier</em> makes a participant idempotent by recording the status of each branch, its
+ * part of a transaction. In the table, rows are incoming calls and columns are the stored status;
+ * "run, tried" means that the business code runs and, if it succeeds, the status becomes tried.
  */
 final class OneRowBarrier implements ParticipantRule {
   private static final byte[] NOTHING = {};

@@ -11,6 +11,11 @@ import java.util.TreeMap;
 /**
  * The choices of one run, in the form of a replay string. {@code v1:4=2,9=1} selects alternative 2
  * at choice point 4, alternative 1 at point 9, and 0 (no fault) everywhere else. Immutable.
+ *
+ * <p>Error messages call an alternative a <em>way</em>.
+ *
+ * <p>A <em>choice point</em> is a place in a simulated run where the simulator selects among
+ * alternatives, such as injecting a fault or not.
  */
 final class Script {
   private static final String VERSION = "v1:";

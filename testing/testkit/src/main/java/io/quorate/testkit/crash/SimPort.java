@@ -18,8 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
 
 /**
- * The simulated port of one process: tasks run on the simulator's thread, timers use simulated
- * time, and calls go to the {@link Network}. Not thread-safe.
+ * The simulated {@link RuntimePort} of one coordinator process, through which the runtime accesses
+ * threads, timers and participants. Tasks run on the simulator's thread, timers use simulated time,
+ * and calls go to the {@link Network}. Each transaction in memory has a mailbox, which queues its
+ * tasks (jobs). Not thread-safe.
  */
 final class SimPort<S> implements RuntimePort {
   private final Run<S> run;

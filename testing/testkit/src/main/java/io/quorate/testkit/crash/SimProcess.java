@@ -21,6 +21,9 @@ import java.util.Set;
  * One coordinator process, from its start to its crash: the production runtime on a simulated port
  * and a log with injected faults. A crash disconnects both, so the runtime's error handling has no
  * effect afterwards. Not thread-safe.
+ *
+ * <p>The <em>port</em> provides the runtime's threads, timers and calls to participants. The
+ * runtime <em>quarantines</em> a transaction that it cannot process, and then skips it.
  */
 final class SimProcess<S> {
   private static final int DUE_MAX = 10_000;

@@ -8,7 +8,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Counts what the runs of one exploration did. Not thread-safe. */
+/**
+ * Collects statistics over all runs of a crash-point test: the injected faults, the distinct crash
+ * points and the outcomes of the transactions. Not thread-safe.
+ */
 final class Tally {
   private final long[] faults = new long[1 + Fault.values().length];
   private final Set<Long> crashPoints = new HashSet<>();

@@ -12,7 +12,14 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The facts of one transaction, as observed by the engine. Not thread-safe. */
+/**
+ * The simulator's record of one transaction, against which the invariants are checked: the effects
+ * at each participant (branch), the outcomes returned to callers, and the final state in the log.
+ * Not thread-safe.
+ *
+ * <p>A transaction's <em>head</em> is its summary in the log: its status, last sequence number and
+ * due time.
+ */
 final class TxFacts {
   private final TxId tx;
   private final boolean twoPhase;
@@ -109,7 +116,7 @@ final class TxFacts {
   End end() {
     End found = end;
     if (found == null) {
-      throw new IllegalStateException("transaction " + tx + " is still moving");
+      throw new IllegalStateException("transaction " + tx + " has no final state yet");
     }
     return found;
   }

@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * A file's bytes in the page cache and on the disk.
+ * A simulated file's bytes in the page cache and on the disk.
  *
- * <p>Per sector: the durable content, the contents it had since (each of which the drive may have
- * written on its own), and whether the next fsync will write it.
+ * <p>For each sector, this class tracks the durable content, all versions written since, and
+ * whether the next fsync will write the sector. Any of those versions may survive a power loss,
+ * because caches may be flushed at any time.
  */
 final class SimFile {
   static final int SECTOR_BYTES = 512;

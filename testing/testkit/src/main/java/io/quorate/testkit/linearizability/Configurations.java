@@ -10,6 +10,9 @@ import java.util.Map;
  * <p>Of two configurations with the same {@link Key}, one dominates the other if it has used a
  * subset of its unknown operations, because it then has at least the same continuations. Only
  * undominated configurations are kept.
+ *
+ * <p>An <em>unknown operation</em> is one whose outcome the client never learned, so the
+ * linearizability search may either use or omit it.
  */
 final class Configurations {
   /** The empty bit set. */

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * The storage that several {@link SimTransactionLog}s share, as several processes would: the
  * durable records, and after them the appends of the newest writer that are not durable yet. All
  * access under {@link #guard}.
+ *
+ * <p>A transaction's <em>head</em> is its summary in the log: its status, last sequence number and
+ * due time.
  */
 final class SimLogDisk {
   final ReentrantLock guard = new ReentrantLock();
@@ -48,7 +51,9 @@ final class SimLogDisk {
     int durable;
   }
 
-  /** The log's time, which does not go back even where {@code clock} does. */
+  /**
+   * Returns the log's time, which never decreases even if {@code clock} moves backwards.
+   */
   Instant time(Instant clock) {
     if (clock.isAfter(latest)) {
       latest = clock;

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each instance represents the log as opened by one process; {@link #openAnother} opens the same
  * storage as another process. Thread-safe.
+ *
+ * <p>A transaction's <em>head</em> is its summary in the log: its status, last sequence number and
+ * due time.
  */
 public final class SimTransactionLog implements TransactionLog {
   private static final Comparator<TxHead> LONGEST_DUE_FIRST =
@@ -217,7 +220,7 @@ public final class SimTransactionLog implements TransactionLog {
       LogRecord record = records.get(i);
       if (!record.tx().equals(first.tx()) || record.seq() != first.seq() + i) {
         throw new IllegalArgumentException(
-            "records: %s behind %s (expected: one transaction in sequence)"
+            "records: %s after %s (expected: consecutive records of one transaction)"
                 .formatted(record, first));
       }
       if (record.kind() == LogRecord.Kind.END && i < records.size() - 1) {

@@ -47,7 +47,9 @@ public final class LinkProxy implements AutoCloseable {
     Thread.ofVirtual().start(this::accept);
   }
 
-  /** The port on which it listens. */
+  /**
+   * Returns the port on which this proxy listens.
+   */
   public int port() {
     return listener.getLocalPort();
   }

@@ -45,7 +45,7 @@ final class Tool {
               .join();
     } catch (CompletionException e) {
       process.destroyForcibly();
-      throw new IOException("%s: not over after %d s".formatted(words(command), SECONDS_MAX), e);
+      throw new IOException("%s: timed out after %d s".formatted(words(command), SECONDS_MAX), e);
     }
     if (process.exitValue() != 0) {
       throw new IOException("%s: %s".formatted(words(command), output));

@@ -42,6 +42,9 @@ import java.util.stream.LongStream;
  *     refused RULE                    BAD_CHANGE: committed before
  *     unknown WHY
  * </pre>
+ *
+ * <p>DOUBT is true if the node's log may lack acknowledged entries, and JOINT is true during joint
+ * consensus. WRITTEN is true if the request wrote the register.
  */
 final class ClientHandler {
   private static final int TIMEOUT_SECONDS = 30;

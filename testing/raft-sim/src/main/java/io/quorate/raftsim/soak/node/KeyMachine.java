@@ -62,17 +62,23 @@ public final class KeyMachine implements StateMachine {
   /** Creates empty registers. */
   public KeyMachine() {}
 
-  /** The last applied command and the digest; any thread. */
+  /**
+   * Returns the index of the last applied command and the digest. Thread-safe.
+   */
   public Applied applied() {
     return applied;
   }
 
-  /** How many snapshots were taken of it; any thread. */
+  /**
+   * Returns the number of snapshots taken of this state machine. Thread-safe.
+   */
   public int taken() {
     return taken.get();
   }
 
-  /** How many snapshots were restored, the initial one included; any thread. */
+  /**
+   * Returns the number of snapshots restored, including one restored at startup. Thread-safe.
+   */
   public int restored() {
     return restored.get();
   }
@@ -111,7 +117,8 @@ public final class KeyMachine implements StateMachine {
   }
 
   /**
-   * The contents of a register, in the format of a command's result; on the state machine's thread.
+   * Returns a register's contents in the format of a command's result. Must be called on the state
+   * machine's thread.
    */
   public String read(int key) {
     return registers.getOrDefault(key, NEVER).words(false);
