@@ -12,7 +12,12 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Dispatches incoming messages, snapshots and forwarded proposals to their groups. */
+/**
+ * Dispatches incoming messages, snapshots and forwarded proposals to their groups.
+ *
+ * <p>A <em>stamp</em> encodes a group's random identity which, like a cluster id, distinguishes
+ * unrelated groups that have the same group id.
+ */
 record GroupReceiver(Map<Integer, JoinedGroup> groups, EventLoop loop) implements Receiver {
 
   @Override

@@ -111,11 +111,9 @@ public final class BatchCodec {
   }
 
   /**
-   * Reads one batch and moves the position after it; what follows is left alone. If this throws,
-   * the position has not moved.
-   *
-   * @param source must not be changed afterwards: the commands are a slice of it
-   * @throws CodecException if it does not begin with a batch
+   * Decodes one batch and advances the buffer's position past it. If decoding fails, the position is unchanged.
+   * @param source the buffer, which must not be modified afterwards because the decoded commands share its bytes
+   * @throws CodecException if the buffer does not begin with a valid batch
    */
   public static EntryBatch decode(ByteBuffer source) {
     int start = source.position();
@@ -128,9 +126,8 @@ public final class BatchCodec {
   }
 
   /**
-   * Reads one batch, which must fill the buffer.
-   *
-   * @throws CodecException if it is not exactly one batch
+   * Decodes one batch, which must fill the buffer.
+   * @throws CodecException if the buffer does not contain exactly one valid batch
    */
   public static EntryBatch decodeWhole(ByteBuffer source) {
     EntryBatch batch = decode(source);

@@ -10,10 +10,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 
 /**
- * Packs many commands into one buffer and unpacks them: each command is its length, four bytes,
- * big-endian, followed by its bytes. This library's runtime encodes {@link Payload.Commands} this
- * way. Stateless and thread-safe.
- *
+ * Packs state machine commands into the payload of one log batch ({@link Payload.Commands}), and unpacks them. Each command is encoded as a four-byte big-endian length followed by the command's bytes. The number of commands is not part of the buffer; the payload stores it separately. Stateless and thread-safe.
  * @hidden
  */
 @Internal
@@ -21,14 +18,13 @@ public final class CommandList {
   private CommandList() {}
 
   /**
-   * Packs commands into one payload; copies each once.
-   *
-   * @param commands one or more; the remaining bytes of each are copied, their positions stay
-   * @throws IllegalArgumentException if there are none, or they have 2 GiB or more together
+   * Copies the commands into one new payload.
+   * @param commands at least one command. The remaining bytes of each buffer are copied, without changing the buffer's position
+   * @throws IllegalArgumentException if the list is empty, or the encoded commands total 2 GiB or more
    */
   public static Payload.Commands pack(List<ByteBuffer> commands) {
     if (commands.isEmpty()) {
-      throw new IllegalArgumentException("commands: none (expected: at least one)");
+      throw new IllegalArgumentException("commands: empty (expected: at least one command)");
     }
     long bytes = 0;
     for (ByteBuffer command : commands) {
@@ -51,9 +47,7 @@ public final class CommandList {
   }
 
   /**
-   * The commands in order, each a read-only slice, not a copy. Iterating throws {@link
-   * CodecException} at the first violation of the format: a length that exceeds the remaining
-   * bytes, or a number of commands other than {@code commands.count()}.
+   * Returns the commands in order, as read-only slices of the payload rather than copies. Iterating throws {@link CodecException} at the first violation of the format: a length that exceeds the remaining bytes, or a number of commands other than {@code commands.count()}.
    */
   public static Iterable<ByteBuffer> unpack(Payload.Commands commands) {
     requireNonNull(commands, "commands");
@@ -74,7 +68,7 @@ public final class CommandList {
     public boolean hasNext() {
       if (returned == count && bytes.hasRemaining()) {
         throw new CodecException(
-            "commands", bytes.remaining() + " bytes after the last", "none after " + count);
+            "commands", bytes.remaining() + " trailing bytes", "no data after command " + count);
       }
       return returned < count;
     }
@@ -82,16 +76,16 @@ public final class CommandList {
     @Override
     public ByteBuffer next() {
       if (!hasNext()) {
-        throw new NoSuchElementException("commands: all %d were given".formatted(count));
+        throw new NoSuchElementException("commands: all %d were already read".formatted(count));
       }
       if (bytes.remaining() < Integer.BYTES) {
         throw new CodecException(
-            "commands", returned, "%d, of which the bytes end early".formatted(count));
+            "commands", returned, "%d; the payload is truncated".formatted(count));
       }
       int length = bytes.getInt();
       if (length < 0 || length > bytes.remaining()) {
         throw new CodecException(
-            "length", length, "0..%d, what is there".formatted(bytes.remaining()));
+            "length", length, "0..%d, the remaining bytes".formatted(bytes.remaining()));
       }
       ByteBuffer command = bytes.slice(bytes.position(), length);
       bytes.position(bytes.position() + length);

@@ -59,10 +59,9 @@ public final class MembershipCodec {
   }
 
   /**
-   * Reads a membership and moves the position after it.
-   *
-   * @param source in big-endian order
-   * @throws CodecException if there is none, or it is not a valid {@link Membership}
+   * Decodes a membership and advances the buffer's position past it.
+   * @param source a buffer in big-endian order
+   * @throws CodecException if the buffer does not begin with a valid {@link Membership}
    */
   public static Membership decode(ByteBuffer source) {
     if (!source.hasRemaining()) {

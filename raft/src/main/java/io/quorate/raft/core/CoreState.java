@@ -9,6 +9,8 @@ import java.util.random.RandomGenerator;
 /**
  * The state that all parts of the core share: term, vote, role, log, commit index and pending
  * writes.
+ *
+ * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart.
  */
 final class CoreState {
   /**
@@ -28,7 +30,9 @@ final class CoreState {
   private final RandomGenerator random;
   private final long electionNanos;
 
-  /** The effects of the current step; none before the first. */
+  /**
+   * Receives the effects of the current step; null before the first step.
+   */
   @SuppressWarnings("NullAway.Init")
   Effects out;
 

@@ -5,11 +5,15 @@ import io.quorate.raft.internal.ForwardingEffects;
 /**
  * Forwards all effects, but blocks messages to peers that have not yet recorded this node's boot
  * number. This enforces the invariant of the {@link IncarnationHandshake}.
+ *
+ * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart.
  */
 final class HandshakeGate implements ForwardingEffects {
   private final IncarnationHandshake handshake;
 
-  /** The effects of the current step; none before the first. */
+  /**
+   * Receives the effects of the current step; null before the first step.
+   */
   @SuppressWarnings("NullAway.Init")
   private Effects out;
 

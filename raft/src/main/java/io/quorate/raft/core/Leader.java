@@ -12,6 +12,14 @@ import io.quorate.raft.progress.Progress;
 
 /**
  * The leader's part of the protocol. Created when an election is won, dropped when the term ends.
+ *
+ * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart. In the
+ * <em>start handshake</em>, nodes record each other's restarts in order to detect that a node has
+ * lost its stored data. The leader <em>readmits</em> a voter that has lost data by demoting it to
+ * learner, and promoting it again once it has caught up. A node's <em>non-voter index</em> is a
+ * committed log index at which it was not a voter; its votes and acknowledgements from before that
+ * index are obsolete. A <em>turn</em> is one iteration of the event loop, which handles the queued
+ * inputs together.
  */
 final class Leader {
   private final CoreState state;
@@ -383,7 +391,9 @@ final class Leader {
     to.sent(last, state.log.bytes(previous + 1, last), state.commitIndex);
   }
 
-  /** Sends a snapshot to a follower, unless that is unreachable. */
+  /**
+   * Sends a snapshot to a follower, provided that the follower is active and has completed the start handshake.
+   */
   private void sendSnapshot(Progress to) {
     if (followers.isActive(to.node()) && handshake.maySendTo(to.node(), null)) {
       SnapshotMark mark = state.snapshot;

@@ -71,10 +71,16 @@ final class Writes {
     return lastHardState;
   }
 
+  /**
+   * Numbers the write which records that the log is complete again after a possible data loss.
+   */
   long doubtOver(long now) {
     return next(NO_LOG, now);
   }
 
+  /**
+   * Numbers a write of the restart history, {@link Starts}.
+   */
   long starts(long now) {
     return next(NO_LOG, now);
   }

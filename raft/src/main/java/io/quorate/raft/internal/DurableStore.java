@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * version 1 | group 2 | identity 8, or 0 | index 8, or -1 during a restore | term 8
  * </pre>
+ *
+ * <p>A <em>stamp</em> encodes a group's random identity which, like a cluster id, distinguishes
+ * unrelated groups that have the same group id.
  */
 public final class DurableStore implements StateMachine {
   private static final String POSITION = "raft/position";
@@ -55,8 +58,7 @@ public final class DurableStore implements StateMachine {
   }
 
   /**
-   * Opens a durable state machine, and returns any other one as it is.
-   *
+   * Wraps a durable state machine; an in-memory state machine is returned unchanged.
    * @throws StateMismatchException if the node cannot bring the store up to date
    */
   public static StateMachine open(
@@ -114,9 +116,8 @@ public final class DurableStore implements StateMachine {
   }
 
   /**
-   * Ties the store to the group's identity, if that is final.
-   *
-   * @throws StateMismatchException if it is tied to another one
+   * Binds the store to the group identity in the stamp. Does nothing while that identity is still provisional.
+   * @throws StateMismatchException if the store is already bound to a different identity
    */
   public void bindTo(long stamp) {
     if (!IdentityStamp.isFinal(stamp)) {
@@ -130,7 +131,9 @@ public final class DurableStore implements StateMachine {
     identity = IdentityStamp.finalized(stamp);
   }
 
-  /** Returns whether the store is tied to this identity, or to none. */
+  /**
+   * Returns whether the store is bound to the identity in the stamp, or is not bound yet.
+   */
   public boolean mayBelongTo(long stamp) {
     return identity == IdentityStamp.ABSENT || identity == IdentityStamp.finalized(stamp);
   }

@@ -60,10 +60,14 @@ final class Applier {
   private final Lanes lanes;
   private final long bytesMax;
 
-  /** Called on the loop. */
+  /**
+   * Requests more entries once the apply queue has capacity again. Runs on the event loop.
+   */
   private final Runnable pump;
 
-  /** Called on the loop. */
+  /**
+   * Receives an exception thrown by the state machine. Runs on the event loop.
+   */
   private final Consumer<Throwable> onFailure;
 
   private final AtomicLong outstandingBytes = new AtomicLong();
@@ -81,11 +85,13 @@ final class Applier {
   private volatile Executor snapshotWriter;
 
   /**
-   * Whether the state is outdated until a newer snapshot is restored. Used on its executor only.
+   * Whether entries are skipped because the state is outdated until a newer snapshot is restored. Confined to the state machine's executor.
    */
   private boolean skipping;
 
-  /** The reads that wait for that snapshot. Used on its executor only. */
+  /**
+   * The reads that are deferred while {@link #skipping} is set. Confined to the state machine's executor.
+   */
   private final List<ReadTask<?>> held = new ArrayList<>();
 
   Applier(
@@ -253,8 +259,7 @@ final class Applier {
   }
 
   /**
-   * Replaces the state by a snapshot. If that is already deleted because a newer one is about to be
-   * restored, it is skipped, together with the entries that follow it.
+   * Replaces the state with a snapshot. If the snapshot was already deleted because a newer one is about to be restored, the restore is skipped, and so are the entries up to the newer snapshot.
    */
   void restore(SnapshotMark mark, SnapshotVault vault) {
     restoreIndex.set(mark.index());

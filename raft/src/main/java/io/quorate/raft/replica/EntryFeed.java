@@ -27,7 +27,9 @@ final class EntryFeed {
   /** Whether entries to apply are being read from the disk. */
   private boolean loading;
 
-  /** A durable machine whose last entry the log has not yet confirmed as committed. */
+  /**
+   * The store of a durable state machine after a restart, until the log confirms that its last applied entry is committed; otherwise null.
+   */
   private @Nullable DurableStore unconfirmed;
 
   EntryFeed(
@@ -128,7 +130,7 @@ final class EntryFeed {
 
   private void loaded(long first, List<EntryBatch> batches) {
     loading = false;
-    // A snapshot may have replaced them meanwhile.
+    // A snapshot may have replaced the entries while they were being loaded.
     if (replica.stopped() == null && handedIndex == first - 1) {
       for (EntryBatch batch : batches) {
         if (batch.firstIndex() != handedIndex + 1) {

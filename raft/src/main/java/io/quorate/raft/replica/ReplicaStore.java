@@ -13,6 +13,9 @@ import java.util.List;
  *
  * <p><b>Threads.</b> Called by one thread at a time. The callback passed to {@link #listen} may be
  * invoked from any thread.
+ *
+ * <p>The <em>start history</em> ({@code Starts}) lists the restarts of this node and its peers, and
+ * is used to detect data loss.
  */
 public interface ReplicaStore {
 
@@ -57,7 +60,9 @@ public interface ReplicaStore {
   /** Notes that a snapshot is durable, so that a restart can begin from it. */
   void snapshotTaken(SnapshotMark mark);
 
-  /** Records that the log is complete again. */
+  /**
+   * Records that the log again contains all committed entries after a possible loss of data, so that this node may vote again.
+   */
   void doubtOver(long write);
 
   /**

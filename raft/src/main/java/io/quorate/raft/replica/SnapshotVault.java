@@ -8,7 +8,12 @@ import io.quorate.raft.transport.SnapshotSink;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Stores the snapshots of one replica. All methods may block, and may be called by any thread. */
+/**
+ * Stores the snapshots of one replica. All methods may block, and may be called by any thread.
+ *
+ * <p>A <em>mark</em> is the metadata of a snapshot: the index and term of the last entry that it
+ * covers, and the membership at that entry.
+ */
 public interface SnapshotVault {
 
   /**
@@ -53,14 +58,15 @@ public interface SnapshotVault {
     throw new IOException(getClass().getName() + " does not support durable state machines");
   }
 
-  /** Returns the last value of {@link #saveIdentity} before this start, or 0. Must not block. */
+  /**
+   * Returns the last value passed to {@link #saveIdentity} before the node started, or 0 if no value was saved. Must not block.
+   */
   default long identity() {
     return 0;
   }
 
   /**
-   * Stores the group's identity durably. A node that does not is unprotected against other groups
-   * after a restart.
+   * Durably stores the group's identity, a random number like a cluster id. Without an implementation, a restarted node cannot reject messages from an unrelated group with the same id.
    */
   default void saveIdentity(long stamp) throws IOException {}
 

@@ -43,7 +43,9 @@ final class Snapshots {
   /** The callbacks that wait for a snapshot, and run whether it succeeds or not. */
   private final List<Runnable> requests = new ArrayList<>();
 
-  /** The last snapshot that a durable machine has restored, until a checkpoint has replaced it. */
+  /**
+   * The index of the snapshot from which a durable state machine was just restored; reset to 0 when the next checkpoint or snapshot starts.
+   */
   private long restoredIndex;
 
   /** The index up to which compaction was requested, overriding the usual retention. */

@@ -22,7 +22,9 @@ enum SessionReply {
   SENSELESS,
   WINDOW_FULL;
 
-  /** The byte that encodes it. */
+  /**
+   * Returns the byte that encodes this kind of reply.
+   */
   byte code() {
     return switch (this) {
       case APPLIED -> 0;

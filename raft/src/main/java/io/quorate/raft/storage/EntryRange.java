@@ -155,6 +155,6 @@ public final class EntryRange {
 
   private EntriesGoneException gone(int at, Reason reason, @Nullable Throwable cause) {
     return new EntriesGoneException(
-        parts[at].firstIndex, lastIndex, reason, "batches where they were written", cause);
+        parts[at].firstIndex, lastIndex, reason, "intact batches at their log positions", cause);
   }
 }

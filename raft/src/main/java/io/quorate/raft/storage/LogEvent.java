@@ -5,13 +5,19 @@ import io.quorate.raft.log.EntryBatch;
 /** The effect of a log record, or of an unreadable part of the log, on a group. */
 sealed interface LogEvent {
 
-  /** The position where it starts in the shared log. */
+  /**
+   * Returns the position in the shared log at which the record or range starts.
+   */
   long start();
 
-  /** The position where it ends. */
+  /**
+   * Returns the position in the shared log at which the record or range ends.
+   */
   long end();
 
-  /** A batch; of its commands only the size is kept. */
+  /**
+   * A batch of entries. To save memory, only the size of its commands is kept.
+   */
   record Batch(long start, long end, EntryBatch batch) implements LogEvent {}
 
   /** A batch whose payload is corrupt. */
@@ -23,10 +29,14 @@ sealed interface LogEvent {
   /** A snapshot replaced the whole log. */
   record Install(long start, long end, long index, long term) implements LogEvent {}
 
-  /** The log begins after {@code index}; from a checkpoint whose payload is corrupt. */
+  /**
+   * A checkpoint whose payload is corrupt. Its header still shows that the log was compacted up to {@code index}.
+   */
   record Base(long start, long end, long index, long term) implements LogEvent {}
 
-  /** A checkpoint. */
+  /**
+   * An intact checkpoint, which holds the group's complete state except for its batches.
+   */
   record Resume(long start, long end, Checkpoint checkpoint) implements LogEvent {}
 
   /** An unreadable range, which may have held any records of any group. */

@@ -192,7 +192,7 @@ public final class RaftStore implements AutoCloseable {
     lock.lock();
     try {
       if (open.containsKey(group)) {
-        throw new IllegalStateException("group: %d is open (expected: once)".formatted(group));
+        throw new IllegalStateException("group: %d is open (expected: not open)".formatted(group));
       }
       if (dropping().contains(group)) {
         throw new IllegalStateException(

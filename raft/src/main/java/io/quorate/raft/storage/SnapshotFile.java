@@ -25,7 +25,9 @@ final class SnapshotFile {
   static final int VERSION = 1;
   static final int SHA_BYTES = 32;
 
-  /** The header up to the membership. */
+  /**
+   * The size of the fixed part of the header, which precedes the membership.
+   */
   static final int FIXED_BYTES = 32;
 
   static final int CHUNK_HEADER_BYTES = 8;
@@ -64,9 +66,8 @@ final class SnapshotFile {
   }
 
   /**
-   * The length of a header, from its fixed part.
-   *
-   * @param fixed its first {@link #FIXED_BYTES}
+   * Validates the fixed part of a header, and returns the length of the whole header.
+   * @param fixed the first {@link #FIXED_BYTES} bytes of the file
    */
   static int headerBytes(String file, ByteBuffer fixed) {
     require(file, "magic", fixed.getInt(0), fixed.getInt(0) == MAGIC, "" + MAGIC);
@@ -85,7 +86,7 @@ final class SnapshotFile {
   static Header header(String file, ByteBuffer bytes) {
     int end = bytes.limit() - Integer.BYTES;
     int crc = bytes.getInt(end);
-    require(file, "header checksum", crc, crc == crc(bytes.slice(0, end)), "its contents'");
+    require(file, "header checksum", crc, crc == crc(bytes.slice(0, end)), "the header's CRC32C");
     int chunkBytes = bytes.getInt(24);
     boolean valid = chunkBytes >= 1 && chunkBytes <= CHUNK_BYTES_MAX;
     require(file, "chunk size", chunkBytes, valid, "1.." + CHUNK_BYTES_MAX);
@@ -109,7 +110,7 @@ final class SnapshotFile {
   /** Verifies a footer against the length and SHA-256 digest of the preceding chunks. */
   static void requireFooter(String file, ByteBuffer footer, long length, byte[] sha) {
     ByteBuffer expected = footer(length, sha);
-    require(file, "footer", "another one", footer.equals(expected), "that of its contents");
+    require(file, "footer", "mismatch", footer.equals(expected), "the contents' length and digest");
   }
 
   /** The CRC32C of the remaining bytes; does not change the position. */

@@ -31,6 +31,8 @@ import java.util.List;
  *
  * <p>No payload is empty: an unreadable range smaller than {@link #BYTES_MIN} held none of these
  * records.
+ *
+ * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart.
  */
 final class StoreRecords {
   static final int VERSION = 1;
@@ -130,7 +132,7 @@ final class StoreRecords {
     try {
       return new SnapshotMark(index, term, membership);
     } catch (IllegalArgumentException broken) {
-      throw new CodecException("snapshot", "" + broken.getMessage(), "a valid one");
+      throw new CodecException("snapshot", "" + broken.getMessage(), "valid snapshot metadata");
     }
   }
 

@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * Implements {@link ReplicaStore} and {@link SnapshotVault} on top of a group's log in a {@link
  * RaftStore} and its snapshots in a {@link SnapshotStore}. Those classes document threading,
  * durability and errors.
+ *
+ * <p>A <em>stamp</em> encodes a group's random identity which, like a cluster id, distinguishes
+ * unrelated groups that have the same group id. A <em>mark</em> is the metadata of a snapshot: the
+ * index and term of the last entry that it covers, and the membership at that entry.
  */
 public final class StoredReplica implements ReplicaStore, SnapshotVault {
   private final GroupStore log;
@@ -33,7 +37,9 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
   private final SmallFile identityFile;
   private final long identity;
 
-  /** The callback of the replica; null until it is registered. */
+  /**
+   * Notifies the replica that writes have become durable or have failed; null until {@link #listen} is called.
+   */
   private volatile @Nullable Runnable listener;
 
   /**
@@ -54,6 +60,7 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
         saveIdentity(found);
       }
       log = store.open(group, beginning, snapshots, this::changed);
+      // A log with entries but no identity file was written by an older release.
       boolean predatesIdentities =
           found == IdentityStamp.ABSENT && log.restored().log().lastIndex() > 0;
       identity = predatesIdentities ? IdentityStamp.NONE | IdentityStamp.MIXED : found;
@@ -136,14 +143,16 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
   }
 
   /**
-   * Appends a batch, using the reserved space if necessary, because the core has already accepted
-   * it.
+   * Appends a batch. The write may use the log's reserved disk space, because the consensus core has already accepted the batch and cannot undo that.
    */
   @Override
   public void append(long write, EntryBatch batch) {
     log.append(write, batch, Room.RESERVE);
   }
 
+  /**
+   * Hints that the entries up to {@code index} are applied and replicated, so that they can be evicted from the cache.
+   */
   @Override
   public void settled(long index) {
     log.settled(index);
@@ -166,14 +175,20 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
 
   @Override
   public void snapshotTaken(SnapshotMark mark) {
-    // The snapshot store already has it.
+    // Nothing to record: the snapshot store registered the snapshot when it was saved.
   }
 
+  /**
+   * Records that the log again contains all committed entries after a possible loss of data, so that this node may vote again.
+   */
   @Override
   public void doubtOver(long write) {
     log.doubtOver(write);
   }
 
+  /**
+   * Stores the history of node restarts, which nodes compare in order to detect data loss.
+   */
   @Override
   public void starts(long write, Starts starts) {
     log.starts(write, starts);
@@ -189,7 +204,8 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
     int rewrites = log.rewrites();
     EntryRange range = log.range(firstIndex, lastIndex);
     return new Entries() {
-      // A concurrent rewrite may have moved the batches; if so, look up their new positions.
+      // Log cleaning may have copied the batches elsewhere (a rewrite); if so, read them from
+      // there.
       private List<EntryBatch> readOrRetry() {
         try {
           return range.read();
@@ -217,6 +233,9 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
     };
   }
 
+  /**
+   * Returns whether the log has disk space for new commands.
+   */
   @Override
   public boolean hasRoom() {
     return store.hasRoom();
@@ -275,6 +294,9 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
     identityFile.write(ByteBuffer.allocate(Long.BYTES).putLong(0, stamp));
   }
 
+  /**
+   * Protects a received snapshot from deletion; returns whether the snapshot is still stored.
+   */
   @Override
   public boolean keep(SnapshotMark mark) {
     return snapshots.keep(mark);
@@ -285,7 +307,9 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
     return new Incoming(snapshots, install.mark());
   }
 
-  /** Writes a view to a snapshot. */
+  /**
+   * The stream into which the state machine serializes a snapshot.
+   */
   private static final class SnapshotOutputStream extends OutputStream {
     private final SnapshotWriter writer;
 
@@ -305,8 +329,7 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
   }
 
   /**
-   * Reads a snapshot's contents. Each chunk is verified, and the whole before the end of the
-   * stream.
+   * Reads a snapshot's contents. Verifies the checksum of each chunk, and the digest of the whole snapshot before it reports the end of the stream.
    */
   private static final class SnapshotInputStream extends InputStream {
     private final SnapshotReader reader;
@@ -367,7 +390,9 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
     }
   }
 
-  /** Receives a snapshot's file; opened on first use. */
+  /**
+   * Stores a snapshot that another node is sending. The file is opened on first use.
+   */
   private static final class Incoming implements SnapshotSink {
     private final SnapshotStore snapshots;
     private final SnapshotMark mark;

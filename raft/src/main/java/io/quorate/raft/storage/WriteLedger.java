@@ -7,6 +7,9 @@ import java.util.Arrays;
  * number that it depends on. Implemented as a ring buffer and used only by the group's thread.
  *
  * <p>Invariant: write numbers strictly increase, and positions and sequence numbers never decrease.
+ *
+ * <p>The <em>slots</em> are two small files that hold a second copy of the group's term and vote,
+ * in addition to the log.
  */
 final class WriteLedger {
   private long[] writes = new long[64];
@@ -17,7 +20,9 @@ final class WriteLedger {
   private long lastWrite;
   private long persisted;
 
-  /** Fails unless {@code write} is higher than the last one. */
+  /**
+   * Throws unless {@code write} is higher than the number of the previous write.
+   */
   void requireNext(long write) {
     if (write <= lastWrite) {
       throw new IllegalArgumentException(
@@ -41,7 +46,9 @@ final class WriteLedger {
     lastWrite = write;
   }
 
-  /** The last write up to which all are durable. */
+  /**
+   * Returns the highest write number up to which all writes are durable.
+   */
   long persistedUpTo(long durablePosition, long durableSequence) {
     while (count > 0 && positions[from] <= durablePosition && sequences[from] <= durableSequence) {
       persisted = writes[from];

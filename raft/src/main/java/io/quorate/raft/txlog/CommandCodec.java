@@ -14,7 +14,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes and decodes commands; the format is in the package description. */
+/**
+ * Encodes and decodes commands; the format is in the package description.
+ *
+ * <p>A command's {@code reading} is the timestamp taken by its proposer.
+ */
 final class CommandCodec {
   private static final int VERSION = 1;
   private static final byte ACQUIRE = 1;
@@ -86,8 +90,7 @@ final class CommandCodec {
 
   /**
    * Decodes a command.
-   *
-   * @throws TableFormatException if this release does not know it
+   * @throws TableFormatException if the command is malformed or has an unsupported version or type
    */
   static TableCommand decode(ByteBuffer bytes) {
     return Bytes.decodeFully(bytes, CommandCodec::read);

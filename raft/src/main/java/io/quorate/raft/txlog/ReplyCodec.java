@@ -14,7 +14,11 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Encodes and decodes replies; the format is in the package description. */
+/**
+ * Encodes and decodes replies; the format is in the package description.
+ *
+ * <p>The outcome {@code Senseless} means that the command could not be decoded.
+ */
 final class ReplyCodec {
   private static final int VERSION = 1;
   private static final int HEADER_BYTES = 2 + Bytes.TIME_BYTES;
@@ -72,8 +76,7 @@ final class ReplyCodec {
 
   /**
    * Decodes a reply.
-   *
-   * @throws TableFormatException if this release does not know it
+   * @throws TableFormatException if the reply is malformed or has an unsupported version or type
    */
   static TableReply decode(byte[] bytes) {
     return Bytes.decodeFully(ByteBuffer.wrap(bytes), ReplyCodec::read);

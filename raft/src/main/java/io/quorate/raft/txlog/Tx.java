@@ -13,7 +13,12 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** One transaction. Immutable, so that a snapshot can keep it while the table changes. */
+/**
+ * One transaction. Immutable, so that a snapshot can keep it while the table changes.
+ *
+ * <p>A transaction's <em>head</em> ({@code TxHead}) summarizes its current state, including its
+ * status, last sequence number and due time.
+ */
 final class Tx {
   /** The approximate memory of a transaction besides its records, in bytes. */
   static final int BYTES_FIXED = 512;
@@ -88,12 +93,16 @@ final class Tx {
     return head.status() == Status.ENDED;
   }
 
-  /** The locks that it holds until it ends. */
+  /**
+   * Returns the locks that the transaction holds until it ends.
+   */
   Set<String> locks() {
     return locks;
   }
 
-  /** Its approximate memory in bytes. */
+  /**
+   * Returns the approximate memory used by the transaction, in bytes.
+   */
   long bytes() {
     return bytes;
   }

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * Iterates over the messages in a frame written by {@link FrameWriter}. The commands of batches are
  * slices of the frame, so retaining one keeps the whole frame in memory. Used by one thread at a
  * time.
+ *
+ * <p>A <em>stamp</em> encodes a group's random identity which, like a cluster id, distinguishes
+ * unrelated groups that have the same group id.
  */
 final class FrameReader {
   private static final int MESSAGE_BYTES_MIN = Short.BYTES + MessageCodec.BYTES_MIN;
@@ -23,7 +26,8 @@ final class FrameReader {
   private @Nullable StartMessage start;
 
   /**
-   * @throws CodecException if it is shorter than a checksum, or corrupt
+   * Verifies the frame's checksum.
+   * @throws CodecException if the frame is too short to contain a checksum, or is corrupt
    */
   FrameReader(ByteBuffer frame) {
     if (frame.remaining() < Integer.BYTES) {
@@ -78,7 +82,9 @@ final class FrameReader {
     return group;
   }
 
-  /** Returns the stamp of the last message; 0 if the frame has set none. */
+  /**
+   * Returns the identity stamp of the last decoded message, or 0 if it was sent without a stamp.
+   */
   long stamp() {
     return stamp;
   }

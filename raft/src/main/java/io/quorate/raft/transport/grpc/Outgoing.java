@@ -14,7 +14,9 @@ final class Outgoing extends InputStream implements Drainable, KnownLength {
 
   private final List<ByteBuffer> parts;
 
-  /** Sends the remaining bytes of each part; their positions move. */
+  /**
+   * Creates a message from the remaining bytes of the buffers. Sending it advances their positions.
+   */
   Outgoing(List<ByteBuffer> parts) {
     this.parts = parts;
   }

@@ -35,7 +35,9 @@ final class TraceMetadata {
         });
   }
 
-  /** The context from the headers; one without a span if there is none. */
+  /**
+   * Extracts the trace context from the headers, or returns the root context if they carry no trace.
+   */
   static Context get(Metadata headers) {
     return FORMAT.extract(Context.root(), headers, HEADERS);
   }

@@ -21,6 +21,10 @@ import java.nio.ByteBuffer;
  *
  * <p>Version 2 adds the messages of the start handshake, and version 3 adds identity stamps to
  * frames.
+ *
+ * <p>In the <em>start handshake</em>, nodes record each other's restarts in order to detect that a
+ * node has lost its stored data. A <em>stamp</em> encodes a group's random identity which, like a
+ * cluster id, distinguishes unrelated groups that have the same group id.
  */
 final class Wire {
   static final String SERVICE = "quorate.raft.Transport";
@@ -121,7 +125,7 @@ final class Wire {
 
     @Override
     public InputStream parse(InputStream stream) {
-      throw new UnsupportedOperationException("only sent");
+      throw new UnsupportedOperationException("this marshaller only handles outgoing messages");
     }
   }
 
@@ -129,7 +133,7 @@ final class Wire {
   private static final class InboundMarshaller implements MethodDescriptor.Marshaller<ByteBuffer> {
     @Override
     public InputStream stream(ByteBuffer value) {
-      throw new UnsupportedOperationException("only received");
+      throw new UnsupportedOperationException("this marshaller only handles incoming messages");
     }
 
     @Override

@@ -58,9 +58,13 @@ final class Inbox {
 
   /** The result of queueing a message. */
   enum Outcome {
-    /** It is the first one in the queue. */
+    /**
+     * The message is the first in its queue.
+     */
     FIRST,
-    /** Others are queued before it. */
+    /**
+     * The message was queued behind other messages.
+     */
     WAITS,
     /** The queue is full or closed, so the message was dropped. */
     NO_ROOM
