@@ -10,7 +10,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** Waits until the start of a saga is in the log, without waiting for its outcome. */
+/**
+ * Waits until a saga's first record is durable in the log, without waiting for the saga's outcome.
+ */
 final class DurableStart {
 
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(25);
@@ -22,15 +24,16 @@ final class DurableStart {
     this.scheduler = scheduler;
   }
 
-  /** Reports that this very start has written the first record. */
+  /**
+   * Reports that this request, rather than an earlier one with the same ID, has written the first record.
+   */
   void onBegun() {
     begun.complete(true);
   }
 
   /**
-   * Returns when the saga exists, and leaves no waiting caller behind in the runtime.
-   *
-   * @param isInLog finds a start that another call has written, and rejects a different one
+   * Waits until the saga exists, and then abandons {@code outcome} so that the runtime does not keep it in memory.
+   * @param isInLog returns whether the log has the saga, which another request may have written; throws if the stored saga has a different definition or input
    */
   void await(TxId id, CompletableFuture<Outcome<byte[]>> outcome, BooleanSupplier isInLog)
       throws LogFullException {

@@ -17,8 +17,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The tags 14 to 19 and 21 to 23 of {@link FactCodec}. They are written only by sagas that use
- * waits, conditions, lists or messages, so earlier releases can still read all other sagas.
+ * Encodes the saga events for waits, conditions, lists and messages, which have the type tags 14 to 19 and 21 to 23 in the format of {@link FactCodec}. Only sagas that use these features write them, so earlier releases can still read all other sagas.
  */
 final class FlowCodec {
 

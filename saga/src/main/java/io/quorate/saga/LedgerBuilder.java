@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies facts to a {@link SagaLedger}. It copies each of the ledger's maps at most once, so that
  * loading a saga is linear in its history.
+ *
+ * <p>A <i>fact</i> is one event in a saga's log. The <i>ledger</i> is the saga's durable state,
+ * computed by replaying its log.
  */
 final class LedgerBuilder {
   private int version;
@@ -77,7 +80,7 @@ final class LedgerBuilder {
   LedgerBuilder apply(SagaFact fact) {
     switch (fact) {
       case SagaFact.Began again ->
-          throw new IllegalStateException("a second begin at " + again.startedAt());
+          throw new IllegalStateException("duplicate Began fact at " + again.startedAt());
       case SagaFact.Locked(String step) -> put(step, step(step).withLock());
       case SagaFact.Tried t ->
           settle(t.step(), step(t.step()).tried(t.attempt(), t.retryAt(), t.cause()));

@@ -61,7 +61,9 @@ sealed interface SagaFact {
     }
   }
 
-  /** The trace of the caller that started it; follows {@link Began} in the first record. */
+  /**
+   * The trace context of the caller that started the saga; follows {@link Began} in the first record.
+   */
   record Traced(String trace) implements SagaFact {}
 
   /** The lock of a step is held; the step may be running from now on. */
@@ -174,8 +176,7 @@ sealed interface SagaFact {
   record Expanded(String step, List<Outline> outline) implements Flow {}
 
   /**
-   * A {@code firstOf} has begun to wait for these signals. The option {@code earliest} decides if
-   * none arrives.
+   * A {@code firstOf} has begun to wait for these signals. If no signal arrives, the result is determined by {@code earliest}, the option that expires first.
    */
   record Choosing(String step, List<String> signals, String earliest) implements Flow {}
 

@@ -50,7 +50,7 @@ public final class SagaResults implements OutcomeValue {
         }
       }
     } catch (UnreadableHistoryException impossible) {
-      throw new IllegalStateException("results written by this process", impossible);
+      throw new IllegalStateException("cannot decode the saga results", impossible);
     }
     return new SagaResults(results);
   }

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Builds one transition: collects facts and calls, and {@link #finish} turns them into the next
  * state, one record and the effects that wait for it. Lives for one call of the protocol; not
  * thread-safe.
+ *
+ * <p>A <i>fact</i> is one event in a saga's log.
  */
 final class SagaTransitionBuilder<I> {
   private final Instant now;
@@ -62,8 +64,7 @@ final class SagaTransitionBuilder<I> {
   }
 
   /**
-   * Forces a record, even an empty one, before the first call of an enlisted saga. Recovery can
-   * then distinguish a saga that has never run from one whose calls are in doubt.
+   * Forces a record, even an empty one, before the first call of a saga that was started through the outbox. Recovery can then distinguish a saga that has never run from one that may have made calls.
    */
   void markFirstStart() {
     isFirstStart = true;

@@ -6,8 +6,9 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one step. Immutable.
- *
+ * The state of one saga step. Immutable.
+ * 
+ * <p>A step has two phases: its action and, if the saga rolls back, its compensation ("undo"). An action is <i>in doubt</i> if it may have run but its result is unknown, for example after a timeout. A step is <i>parked</i> when it cannot continue without an operator's decision.
  * @param status the step's last established status
  * @param attempts the number of attempts of the current phase that had an unknown outcome
  * @param retryAt the earliest time of the next attempt, or {@code null} if there is no backoff
@@ -15,10 +16,9 @@ import org.jspecify.annotations.Nullable;
  * @param detail a human-readable description of the last result or error
  * @param locked whether the step holds its semantic lock
  * @param mayHaveRun whether an attempt had an unknown outcome
- * @param wasCalled whether the participant may have seen the action's idempotency key; false for an
- *     enlisted saga that is loaded for the first time
- * @param deferral the calls that did not count as attempts; kept in memory only
- * @param crashes the calls during which the process stopped
+ * @param wasCalled whether the participant may have seen the action's idempotency key. Unlike {@code mayHaveRun}, it stays false when a saga that was started through the outbox is first loaded
+ * @param deferral tracks the calls that are retried without counting as attempts, because they were not sent or an earlier call was still in progress; kept in memory only
+ * @param crashes counts the consecutive calls during which the coordinator's process stopped, to detect a call that keeps crashing it
  */
 record StepState(
     Status status,
@@ -38,7 +38,9 @@ record StepState(
     /** The action has no result yet. {@link SagaState} tracks whether a call is in flight. */
     IDLE,
     DONE,
-    /** Refused: no effect. */
+    /**
+     * The action was rejected and had no effect, so it needs no compensation.
+     */
     REFUSED,
     /** The action's outcome was unknown when the rollback began, so it must be compensated. */
     DOUBTFUL,
@@ -47,7 +49,9 @@ record StepState(
     PARKED,
     /** The compensation waits for an operator. */
     PARKED_UNDO,
-    /** The participant did the opposite of what was asked. */
+    /**
+     * The participant reported a state that contradicts the request, which an operator must resolve.
+     */
     CONFLICT
   }
 
@@ -73,7 +77,9 @@ record StepState(
         CrashCount.NONE);
   }
 
-  /** Whether every call of its action so far was rejected before it was sent. */
+  /**
+   * Returns whether the action was attempted, but every call failed locally before it was sent.
+   */
   boolean isUnsent() {
     return !wasCalled && deferral.isUnsent();
   }
@@ -109,6 +115,9 @@ record StepState(
     return status == Status.IDLE || status == Status.REFUSED || status == Status.UNDONE;
   }
 
+  /**
+   * Returns a copy with a new status and detail, and with the attempt count and backoff reset.
+   */
   StepState to(Status next, String why) {
     return new StepState(next, 0, result, why, locked, mayHaveRun, wasCalled || deferral.wasSent());
   }
@@ -117,6 +126,9 @@ record StepState(
     return new StepState(Status.DONE, 0, value, "", locked, mayHaveRun, wasCalled);
   }
 
+  /**
+   * Returns the state after an attempt with an unknown outcome, which is retried at {@code next}.
+   */
   StepState tried(int attempt, Instant next, String cause) {
     return new StepState(
         status,
@@ -135,7 +147,10 @@ record StepState(
     return new StepState(status, attempts, result, "waiting until " + until, locked, true, true);
   }
 
-  /** Returns a copy in which the action may have run. */
+  /**
+   * Returns a copy in which the action may have run.
+   * @param isFirstStart whether the saga is about to run for the first time, so that no earlier coordinator can have called the participant
+   */
   StepState inDoubt(boolean isFirstStart) {
     return new StepState(
         status,
@@ -159,6 +174,9 @@ record StepState(
         status, attempts, retryAt, result, detail, true, mayHaveRun, wasCalled, deferral, crashes);
   }
 
+  /**
+   * Returns a copy in which the participant may already have seen the action's idempotency key.
+   */
   StepState perhapsCalled() {
     return new StepState(
         status, attempts, retryAt, result, detail, locked, mayHaveRun, true, deferral, crashes);
@@ -170,7 +188,7 @@ record StepState(
   }
 
   /**
-   * Resets the crash count when this coordinator made the last call itself, and so has survived it.
+   * Returns a copy for a saga that is reloaded without a crash in between. The last call evidently did not crash the process, so the crash count is reset unless a backoff is already scheduled.
    */
   StepState survived() {
     return new StepState(

@@ -9,7 +9,9 @@ import java.util.concurrent.ThreadFactory;
 public final class DetachedThreads {
   private DetachedThreads() {}
 
-  /** The threads have the context class loader of the thread that calls this method. */
+  /**
+   * Returns a factory whose threads inherit no thread-locals, but have the context class loader of the thread that calls this method.
+   */
   public static ThreadFactory of(Thread.Builder builder) {
     ThreadFactory threads = builder.inheritInheritableThreadLocals(false).factory();
     // The JDK gives such threads the system class loader, which cannot see a Spring Boot

@@ -72,9 +72,8 @@ public record CrashCount(int calls, boolean hasBackedOff) {
   }
 
   /**
-   * Decides about a call that is due.
-   *
-   * @param isSuspect whether the transaction has outlived several coordinators without progress
+   * Decides how to proceed with a call that is due.
+   * @param isSuspect whether several coordinators in a row have stopped without advancing the transaction
    */
   public Next next(boolean isSuspect) {
     if (calls == 0) {

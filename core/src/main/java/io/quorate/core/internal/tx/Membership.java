@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. Methods that use the database block, and throw {@link
  * io.quorate.core.tx.log.LogUnavailableException} if it fails; their effect is then unknown.
+ *
+ * <p>The <i>inbox</i> is the table through which replicas send requests, such as cancellations, to
+ * a transaction's owner.
  */
 public interface Membership {
 
@@ -120,8 +123,7 @@ public interface Membership {
       TxId tx, Epoch epoch, List<LogRecord> history, boolean afterCrash, boolean isSuspect) {}
 
   /**
-   * A transaction to release.
-   *
+   * A transaction that this member owns, with its fencing token.
    * @param isComplete whether no record is missing, so that the next owner need not assume a crash
    */
   record Held(TxId tx, long token, boolean isComplete) {}

@@ -24,9 +24,13 @@ public record SearchCriteria(
     @Nullable Instant before,
     @Nullable Position after) {
 
-  /** A place in the order of results. */
+  /**
+   * A pagination cursor: the sort key of one result.
+   */
   public record Position(String tx, Instant startedAt) {
-    /** Returns the place of a transaction. */
+    /**
+     * Returns the sort key of a transaction.
+     */
     public static Position of(TxHead head) {
       return new Position(head.tx().value(), head.startedAt());
     }
@@ -44,7 +48,9 @@ public record SearchCriteria(
         : Comparator.comparing(Position::tx);
   }
 
-  /** Returns whether status, age and position match. */
+  /**
+   * Returns whether a transaction's status and start time match, and it comes after the cursor.
+   */
   public boolean matches(TxHead head) {
     return statuses.contains(head.status())
         && (from == null || !head.startedAt().isBefore(from))

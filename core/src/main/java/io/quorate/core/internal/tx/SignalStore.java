@@ -34,7 +34,9 @@ public interface SignalStore {
   /** Returns the contents of all slots of a transaction, delivered or not, in any order. */
   List<byte[]> contents(TxId tx);
 
-  /** Returns the same within the caller's transaction. */
+  /**
+   * Returns the contents of all slots of {@code tx}, read within the caller's database transaction.
+   */
   List<byte[]> contents(Connection connection, TxId tx) throws SQLException;
 
   /** Returns messages that are due, and hides them from all callers for {@code retryAfter}. */

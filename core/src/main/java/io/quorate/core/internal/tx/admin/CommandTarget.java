@@ -11,7 +11,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The part of the public {@code Operator} that the front ends share. */
+/**
+ * The operations of the public {@code Operator} that the HTTP API, the console and the actuator share.
+ *
+ * <p>A {@link Standing} is a snapshot of a transaction's status: the state of each branch and the
+ * outcome so far.
+ */
 public interface CommandTarget {
   /** Returns the details of a transaction, or empty if it is unknown. */
   Optional<TransactionView> show(TxId tx);
@@ -31,7 +36,9 @@ public interface CommandTarget {
   /** Gives a waiting saga step another end time. */
   Standing moveTimer(TxId tx, String branch, Instant until, String by, String why);
 
-  /** Ends a saga whose definition is gone. */
+  /**
+   * Ends a saga whose definition is no longer registered, without completing or compensating it.
+   */
   Standing abandon(TxId tx, String by, String why);
 
   /** Retries the parked transactions of a search, and returns their number. */

@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * Runs transactions under one epoch, until it is fenced or closed. It creates the parts of this
  * package and passes each its collaborators; an {@link Ownership} selects the transactions.
  * Thread-safe.
+ *
+ * <p>A {@link Standing} is a snapshot of a transaction's status: the state of each branch and the
+ * outcome so far. An <i>epoch</i> is the fencing token that a coordinator receives with its lease
+ * on the log.
  */
 public final class Engine {
   /** The collaborators that belong to the coordinator, and therefore outlive an engine. */
@@ -86,9 +90,8 @@ public final class Engine {
   }
 
   /**
-   * Begins a transaction, or attaches the caller to the one that has its ID.
-   *
-   * @param begun runs if this call has begun it
+   * Begins a transaction or, if the ID exists, lets the caller wait for the existing one.
+   * @param begun runs only if this call has created the transaction
    */
   public CompletableFuture<Outcome<byte[]>> start(
       ProtocolId id, TxId tx, byte[] input, Runnable begun) {

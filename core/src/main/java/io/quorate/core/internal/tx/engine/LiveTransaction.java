@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  * appends its records and then performs its effects. Only jobs change the fields; the volatile ones
  * may be read by any thread. An evicted instance is never reused.
  *
+ * <p>A {@link Standing} is a snapshot of a transaction's status: the state of each branch and the
+ * outcome so far.
+ *
  * @param <S> the protocol's state
  */
 public final class LiveTransaction<S> {
@@ -140,12 +143,16 @@ public final class LiveTransaction<S> {
     return tx;
   }
 
-  /** Returns the fencing token of its start or claim. */
+  /**
+   * Returns the fencing token with which this process began or took over the transaction.
+   */
   public Epoch epoch() {
     return epoch;
   }
 
-  /** Returns the protocol that runs it. */
+  /**
+   * Returns the transaction's state machine.
+   */
   public TransactionProtocol<S> protocol() {
     return protocol;
   }

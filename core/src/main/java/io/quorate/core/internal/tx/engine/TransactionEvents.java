@@ -57,7 +57,9 @@ public final class TransactionEvents {
     waiters.complete(tx, outcome, starter);
   }
 
-  /** Keeps a standing for the callers of a transaction; computes it only if there are any. */
+  /**
+   * Saves a transaction's status for its waiting callers. The status is computed only if a caller waits.
+   */
   void remember(TxId tx, Supplier<Optional<Standing>> standing) {
     if (waiters.hasCallers(tx)) {
       standing.get().map(Views::pending).ifPresent(waiters::remember);

@@ -22,11 +22,18 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Interprets stored transactions with the registered protocols, without changing them. */
+/**
+ * Provides read-only views of the transactions in the log.
+ * 
+ * <p>A transaction is stored as a list of records, its <i>history</i>. This class finds the protocol (the state machine of one definition and version) that can replay a history, and derives a {@link Standing} from it: a status snapshot with the state of each branch and the outcome so far. It also checks that a request to start an existing ID has the same definition and input.
+ */
 public final class Views {
   private final TransactionLog log;
   private final Epoch epoch;
   private final Supplier<Collection<TransactionProtocol<?>>> protocols;
+  /**
+   * Whether other replicas, which may have other definitions, run transactions on the same log.
+   */
   private final boolean hasPeers;
 
   public Views(
@@ -53,11 +60,9 @@ public final class Views {
   }
 
   /**
-   * Returns the outcome to report to a caller.
-   *
-   * @param isLive whether the transaction was in memory before this call, in which case its {@code
-   *     LAZY} first record may not be readable yet
-   * @param isOfAnotherKind whether a protocol belongs to another kind of coordinator on this log
+   * Returns the outcome to report to a caller, or empty if this coordinator has no such transaction.
+   * @param isLive whether the transaction was in memory before this call. Its first record may then be written asynchronously ({@code LAZY}), and not be readable yet
+   * @param isOfAnotherKind whether a protocol belongs to another kind of coordinator on this log, as a TCC transaction does for a saga coordinator
    */
   public Optional<Outcome<byte[]>> outcome(
       TxId tx, boolean isLive, Predicate<ProtocolId> isOfAnotherKind) {
@@ -100,7 +105,9 @@ public final class Views {
         : durable;
   }
 
-  /** Returns the standing after these records, even if they are unreadable. */
+  /**
+   * Replays a history and returns the transaction's status. If no registered protocol can replay it, the status has no branches and its outcome reports the reason.
+   */
   public Standing standing(TxId tx, List<LogRecord> history) {
     try {
       return reader(history).standing(new Recovery(history, epoch, log.now(), true));
@@ -113,7 +120,9 @@ public final class Views {
     }
   }
 
-  /** Returns the outcome of an unreadable transaction, which another replica may be running. */
+  /**
+   * Returns the outcome of a transaction that this coordinator cannot load. If the log is shared with other replicas, the outcome is pending, because one of them may be able to run the transaction.
+   */
   Outcome<byte[]> outcomeOf(TxId tx, UnreadableHistoryException unreadable) {
     return hasPeers
         ? new Outcome.Pending<>(
@@ -122,9 +131,8 @@ public final class Views {
   }
 
   /**
-   * Returns the protocol for these records: their current version, or the newest that reads them.
-   *
-   * @throws UnreadableHistoryException when none does, or the first record names none
+   * Returns the protocol that can replay a history. This is the protocol of the transaction's current version if that is registered. Otherwise it is the highest registered version that supports the stored one, for example through a migration.
+   * @throws UnreadableHistoryException if no registered protocol supports the stored version, or the first record contains no valid protocol ID
    */
   public TransactionProtocol<?> reader(List<LogRecord> history) throws UnreadableHistoryException {
     ProtocolId id;
@@ -150,8 +158,7 @@ public final class Views {
   }
 
   /**
-   * Describes how a start differs from the stored transaction, or returns {@code null} if they
-   * match.
+   * Compares a start request with the stored transaction that has the same ID. Returns {@code null} if definition and input match, and otherwise a description of the difference for an error message.
    */
   static @Nullable String difference(
       TransactionProtocol<?> protocol, List<LogRecord> history, byte[] input) {
@@ -168,16 +175,19 @@ public final class Views {
                   && protocol.isSameInput(migrating.currentInput(history), input));
       return isSame ? null : "another input";
     } catch (UnreadableHistoryException unreadable) {
-      return "a start that cannot be read: " + unreadable.getMessage();
+      return "an unreadable stored input: " + unreadable.getMessage();
     }
   }
 
-  /** Throws {@link ReusedIdException} unless a start repeats the transaction with these records. */
+  /**
+   * Checks that a start request has the same definition and input as the stored transaction with its ID.
+   * @throws ReusedIdException if they differ, or if the history is empty and so cannot be compared
+   */
   public static void requireSame(
       TransactionProtocol<?> protocol, TxId tx, List<LogRecord> history, byte[] input) {
     String differs =
         history.isEmpty()
-            ? "a start that is not visible here"
+            ? "records not visible to this call"
             : difference(protocol, history, input);
     if (differs != null) {
       throw new ReusedIdException(tx, differs);

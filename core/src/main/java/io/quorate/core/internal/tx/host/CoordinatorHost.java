@@ -93,7 +93,9 @@ public final class CoordinatorHost implements AutoCloseable {
             "quorate-standby", ACQUIRE_INTERVAL, this::ensureTenure, this::onFailure);
   }
 
-  /** Waits until it holds the log alone. The host stops permanently if it is fenced. */
+  /**
+   * Creates a host, and waits until it has acquired the log exclusively. The host stops permanently if it is fenced.
+   */
   public static CoordinatorHost open(
       TransactionLog log, List<? extends TransactionProtocol<?>> protocols, RuntimeConfig config)
       throws EpochHeldException {
@@ -224,9 +226,8 @@ public final class CoordinatorHost implements AutoCloseable {
   }
 
   /**
-   * Returns the active tenure, or the only one of a host that never reacquires the log.
-   *
-   * @throws CoordinatorStoppedException if there is none; the message names the log's holder
+   * Returns the active tenure. A host that never reacquires the log returns its tenure even after that has stopped.
+   * @throws CoordinatorStoppedException if this host has no such tenure; the message gives the reason
    */
   public Tenure tenure() {
     Tenure current = tenure;

@@ -77,7 +77,9 @@ final class OutcomeWatcher {
     return caller;
   }
 
-  /** Stops polling, and completes the waiting callers with the last known standing. */
+  /**
+   * Stops polling, and completes each waiting caller with its transaction's last known status.
+   */
   void close() {
     loop.close();
     waiters.releaseAll();

@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Starts a transaction on a standby, by writing its first record for the log's holder. */
+/**
+ * Starts a transaction on a standby, which cannot run transactions itself. The standby writes the first record to the log, where the active coordinator finds it, and then polls for the outcome.
+ */
 record StandbyStart(JoinableLog log, Views views, OutcomeWatcher watcher) {
   /**
    * The amount by which the first record's due time is backdated. This instance's log clock can be

@@ -232,7 +232,9 @@ final class Claims {
     return poll;
   }
 
-  /** Makes the next poll look for new starts, even behind a backlog. */
+  /**
+   * Makes the next poll look for newly started transactions, even if older ones are still queued.
+   */
   void expectStarts() {
     queues.nudge();
   }

@@ -43,7 +43,9 @@ final class DueQueues {
   private static final int PAGE = 500;
   private static final int QUEUED_MAX = 1_000;
 
-  /** How late a start can be committed and still be found without the sweep. */
+  /**
+   * How long after its due time a new transaction can be committed and still be found without the sweep.
+   */
   private static final Duration COMMIT_DELAY = Duration.ofSeconds(1);
 
   private static final class DefinitionQueue {
@@ -204,7 +206,9 @@ final class DueQueues {
     return isPaging;
   }
 
-  /** Makes the next read look for new starts. Any thread may call this. */
+  /**
+   * Makes the next read look for newly started transactions. Any thread may call this.
+   */
   void nudge() {
     isNudged = true;
   }

@@ -13,7 +13,13 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-/** Claims transactions for a member, and lists those that it owns. */
+/**
+ * Claims transactions for a member, and lists those that it owns.
+ *
+ * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time, owner
+ * (column {@code held}) and fencing token (column {@code epoch}). A <i>member</i> is one of the
+ * coordinator replicas that share the log.
+ */
 final class ClaimQueries {
 
   private final String shard;

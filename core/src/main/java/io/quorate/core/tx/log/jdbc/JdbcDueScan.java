@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Pages through the index of due times.
- *
- * @param isUnowned a condition on the column {@code held}, with one parameter
+ * Pages through the due transactions that no coordinator owns, using the index on their due time.
+ * @param isUnowned an SQL condition on the column {@code held}, which stores a transaction's owner
+ * @param parameter the value of that condition's only parameter
  */
 record JdbcDueScan(Database database, VersionedHeads heads, String isUnowned, Object parameter)
     implements DueScan {

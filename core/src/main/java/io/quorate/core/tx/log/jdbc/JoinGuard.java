@@ -32,7 +32,9 @@ final class JoinGuard {
     select = dialect.location();
   }
 
-  /** Notes the log's location when it is opened, so that joining needs no second connection. */
+  /**
+   * Records the log's server and database when it is opened, so that {@link #require} usually needs no second connection.
+   */
   void open(Connection own) throws SQLException {
     known = read(own);
   }

@@ -12,6 +12,9 @@ import java.util.Objects;
 
 /**
  * Inserts a {@code BEGIN} record within the application's local transaction (transactional outbox).
+ *
+ * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time, owner
+ * (column {@code held}) and fencing token (column {@code epoch}).
  */
 final class JoinedBegin {
   private final String shard;
@@ -41,7 +44,7 @@ final class JoinedBegin {
   static void requireJoinable(LogRecord begin) {
     if (begin.kind() != LogRecord.Kind.BEGIN) {
       throw new IllegalArgumentException(
-          "begin: a " + begin.kind() + " (expected: BEGIN; all else is fenced by an epoch)");
+          "begin: a " + begin.kind() + " (expected: BEGIN; other records require an epoch)");
     }
     if (begin.due() == null) {
       throw new IllegalArgumentException(

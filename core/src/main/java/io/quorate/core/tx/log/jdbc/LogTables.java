@@ -7,7 +7,9 @@ import java.sql.SQLException;
 import java.util.Collection;
 import java.util.List;
 
-/** The statements of one dialect. Those of a batch are called by one thread at a time. */
+/**
+ * The database-specific statements that write the log. The methods that read and commit a batch of appends are called by one thread at a time.
+ */
 interface LogTables {
 
   /**

@@ -5,7 +5,9 @@ import io.quorate.core.tx.Epoch;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/** The statements on the members of a group that all dialects share. */
+/**
+ * The database-independent statements on the member table, which has one row for each replica in the group that shares the log.
+ */
 record MemberTable(String shard, TableNames names) {
   /**
    * Returns a condition with the parameters shard, member number and identity. It takes no lock.
@@ -15,14 +17,18 @@ record MemberTable(String shard, TableNames names) {
         .formatted(names.member());
   }
 
-  /** Returns whether another member has this one's number. */
+  /**
+   * Returns whether this member's number was also issued to another replica, which happens only if the database has lost commits.
+   */
   boolean isReissued(Connection connection, Member member) throws SQLException {
     String sql =
         "select 1 from %s where shard = ? and number = ? and owner <> ?".formatted(names.member());
     return Statements.exists(connection, sql, shard, member.number(), member.identity());
   }
 
-  /** Gives an epoch that this transaction has acquired to a new group without members. */
+  /**
+   * Turns an epoch that the current database transaction has acquired into the lease of a new, empty replica group.
+   */
   void createGroup(Connection connection, Epoch acquired) throws SQLException {
     Statements.update(connection, "delete from " + names.member() + " where shard = ?", shard);
     Statements.update(

@@ -15,6 +15,8 @@ import java.time.InstantSource;
 /**
  * Implements the writes of {@link JoinableLog}. They bypass the append queue, and insert a first
  * record either within the caller's local transaction or in one of their own. Thread-safe.
+ *
+ * <p>The clock's <i>ceiling</i> is the stored upper bound of the log's time; see {@link LogClock}.
  */
 final class Outbox {
   private final JoinedBegin joinedBegin;
@@ -45,7 +47,9 @@ final class Outbox {
     this.joinedBegin = new JoinedBegin(shard, names);
   }
 
-  /** Writes an application's start, which makes no decision and is therefore not fenced. */
+  /**
+   * Writes a transaction's first record for an application. The record contains no commit or rollback decision, so it needs no fencing.
+   */
   void append(Connection callersTransaction, LogRecord begin)
       throws SQLException, SequenceConflictException {
     requireJoinable(callersTransaction, begin);
@@ -72,7 +76,9 @@ final class Outbox {
     joinedBegin.insert(coordinatorsTransaction, begin, member == null ? 0 : member.number(), now);
   }
 
-  /** Commits a start on one of the log's own connections. */
+  /**
+   * Commits a transaction's first record on one of the log's own connections.
+   */
   void submit(LogRecord begin) throws SequenceConflictException {
     JoinedBegin.requireJoinable(begin);
     names.dialect().requireStorable(begin.body());

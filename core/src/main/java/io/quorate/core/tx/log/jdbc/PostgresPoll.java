@@ -6,7 +6,12 @@ import io.quorate.core.internal.tx.CurrentVersion;
 import io.quorate.core.tx.machine.ProtocolId;
 import java.util.HexFormat;
 
-/** The statement behind {@link ReplicaTables#poll} on PostgreSQL. */
+/**
+ * The statement behind {@link ReplicaTables#poll} on PostgreSQL.
+ *
+ * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time, owner
+ * (column {@code held}) and fencing token (column {@code epoch}).
+ */
 final class PostgresPoll {
   private static final int PROTOCOL_BYTES_MAX = 2 * ProtocolId.NAME_BYTES_MAX + 6;
 

@@ -14,7 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Commits a batch with one {@link AppendStatement}, and reads only to explain a rejection. */
+/**
+ * Writes the log on PostgreSQL. A batch of appends is committed optimistically with one {@link AppendStatement}; the tables are read only if that is not possible, to find out which appends are valid.
+ *
+ * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time and
+ * owner.
+ */
 final class PostgresTables implements LogTables {
 
   /** Enables synchronous commit, in case the role or database defaults to a weaker setting. */

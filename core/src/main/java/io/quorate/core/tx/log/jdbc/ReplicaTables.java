@@ -17,19 +17,25 @@ import java.util.Optional;
  *
  * <p>The group holds the shard's lease under one name, so single coordinators, including those of
  * earlier releases, wait for it as for any holder.
+ *
+ * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time and
+ * owner.
  */
 interface ReplicaTables {
   /** The number of inbox requests in one poll. */
   int REQUESTS_MAX = 64;
 
   /**
-   * A transaction that a member has won, and whether its last owner had claimed it without writing.
+   * A transaction that a member has claimed successfully.
+   * @param wasClaimedBefore whether the previous owner had also claimed the transaction, and then wrote no record
    */
   record Claimed(TxId tx, long token, long previousOwner, boolean wasClaimedBefore) {}
 
   /**
-   * The filter of a poll: up to {@code limit} due transactions, without the skipped IDs, and no
-   * requests for the encoded unknown definitions.
+   * The filter of a poll.
+   * @param skipped the IDs of the transactions to omit
+   * @param unknown the encoded IDs of definitions that the member cannot run; requests for their transactions are omitted
+   * @param limit the maximum number of due transactions
    */
   record Wanted(Member member, String[] skipped, byte[][] unknown, BigDecimal now, int limit) {}
 

@@ -20,7 +20,9 @@ import java.util.Set;
  */
 record SearchFilter(List<String> ranges, String probe, List<Object> values) {
 
-  /** Returns all filters but the age. Those that always have an index come first. */
+  /**
+   * Returns a filter for each criterion except the start time. Filters whose index always exists come first.
+   */
   static List<SearchFilter> of(SearchCriteria criteria, TableNames names) {
     List<SearchFilter> filters = new ArrayList<>();
     criteria.tags().forEach((name, value) -> filters.add(tag(name, value, names)));

@@ -7,7 +7,9 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The rows of the tag table for some first records, as one array per column. */
+/**
+ * The search tags of new transactions, extracted from their first records for insertion into the tag table. The rows are kept as one list per column.
+ */
 final class TagRows {
   private static final TagRows NONE = new TagRows();
 
@@ -55,7 +57,7 @@ final class TagRows {
   }
 
   /**
-   * Returns PostgreSQL's insert, which takes effect if the query {@code source} returns the shard.
+   * Returns a PostgreSQL statement that inserts the tags. It takes the shard from the CTE named {@code source}, and so inserts nothing if that CTE returns no row.
    */
   static String after(String source, TableNames names) {
     return "insert into %s (shard, tx, tag_name, tag_value) select shard, t.* from %s, unnest(?::text[], ?::text[], ?::text[]) t"

@@ -9,7 +9,11 @@ import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The writer's connection, kept while there is work. Used by one thread at a time. */
+/**
+ * The writer's connection, kept while there is work. Used by one thread at a time.
+ *
+ * <p>The clock's <i>ceiling</i> is the stored upper bound of the log's time; see {@link LogClock}.
+ */
 final class WriterSession implements AutoCloseable {
   private final String shard;
   private final String findRecord;
