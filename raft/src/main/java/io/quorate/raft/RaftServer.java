@@ -250,7 +250,7 @@ public final class RaftServer implements AutoCloseable {
   private RaftNode joinNow(ReplicaConfig replica, Membership members, StateMachine machine) {
     int group = replica.group();
     if (groups.containsKey(group)) {
-      throw new IllegalStateException("group: %d is open (expected: once)".formatted(group));
+      throw new IllegalStateException("group: %d is open (expected: not open)".formatted(group));
     }
     StoredReplica stored = stores.take(group, members);
     StateMachine opened;

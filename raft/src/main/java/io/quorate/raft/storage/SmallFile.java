@@ -41,7 +41,7 @@ record SmallFile(Disk disk, String name) {
         }
       }
       throw new IOException(
-          name + ": both copies are corrupt (expected: an intact file, or an emptied node)");
+          name + ": both copies are corrupt (expected: an intact file, or an empty directory)");
     }
   }
 

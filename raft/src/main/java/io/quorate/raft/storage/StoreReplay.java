@@ -92,7 +92,7 @@ final class StoreReplay implements Consumer<WalContents> {
       }
     } catch (CodecException invalid) {
       throw new StoreFormatException(
-          disk, "record at " + found.start(), "" + invalid.getMessage(), "one of this release");
+          disk, "record at " + found.start(), "" + invalid.getMessage(), "a supported format");
     }
   }
 

@@ -265,7 +265,7 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
     SnapshotMark latest = snapshots.latest().filter(snapshots::isVerified).orElse(null);
     if (latest == null || latest.index() < minimumIndex) {
       throw new IOException(
-          "no snapshot up to entry %d (there is %s)".formatted(minimumIndex, latest));
+          "no snapshot covers entry %d (latest: %s)".formatted(minimumIndex, latest));
     }
     try {
       if (latest.equals(sent)) {
