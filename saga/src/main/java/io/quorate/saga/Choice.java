@@ -27,11 +27,10 @@ final class Choice {
       Pattern.compile("\\s*\\{\\s*\"([\\w.-]+)\"\\s*:(.*)}\\s*", Pattern.DOTALL);
   private static final Codec<String> JSON_TEXT = Codec.json(String.class);
 
-  
   private final Map<String, Step<?, ?>> options = new LinkedHashMap<>();
 
   private Choice(String name, List<? extends Step<?, ?>> all) {
-    
+
     if (all.size() < 2 || all.size() > OPTIONS_MAX) {
       throw new IllegalArgumentException(
           "firstOf %s: %d options (expected: 2..%d)".formatted(name, all.size(), OPTIONS_MAX));

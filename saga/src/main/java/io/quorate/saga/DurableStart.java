@@ -25,15 +25,19 @@ final class DurableStart {
   }
 
   /**
-   * Reports that this request, rather than an earlier one with the same ID, has written the first record.
+   * Reports that this request, rather than an earlier one with the same ID, has written the first
+   * record.
    */
   void onBegun() {
     begun.complete(true);
   }
 
   /**
-   * Waits until the saga exists, and then abandons {@code outcome} so that the runtime does not keep it in memory.
-   * @param isInLog returns whether the log has the saga, which another request may have written; throws if the stored saga has a different definition or input
+   * Waits until the saga exists, and then abandons {@code outcome} so that the runtime does not
+   * keep it in memory.
+   *
+   * @param isInLog returns whether the log has the saga, which another request may have written;
+   *     throws if the stored saga has a different definition or input
    */
   void await(TxId id, CompletableFuture<Outcome<byte[]>> outcome, BooleanSupplier isInLog)
       throws LogFullException {

@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Encodes the saga events for waits, conditions, lists and messages, which have the type tags 14 to 19 and 21 to 23 in the format of {@link FactCodec}. Only sagas that use these features write them, so earlier releases can still read all other sagas.
+ * Encodes the saga events for waits, conditions, lists and messages, which have the type tags 14 to
+ * 19 and 21 to 23 in the format of {@link FactCodec}. Only sagas that use these features write
+ * them, so earlier releases can still read all other sagas.
  */
 final class FlowCodec {
 

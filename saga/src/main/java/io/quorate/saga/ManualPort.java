@@ -21,7 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The execution environment of {@link TestSagas}, with a manual clock and no threads. Jobs (a saga's state transitions) run immediately. Participant calls are queued and run outside of any job, so that a step can signal its own saga. Thread-safe.
+ * The execution environment of {@link TestSagas}, with a manual clock and no threads. Jobs (a
+ * saga's state transitions) run immediately. Participant calls are queued and run outside of any
+ * job, so that a step can signal its own saga. Thread-safe.
  */
 final class ManualPort implements RuntimePort {
 

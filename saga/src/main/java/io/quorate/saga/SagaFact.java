@@ -62,7 +62,8 @@ sealed interface SagaFact {
   }
 
   /**
-   * The trace context of the caller that started the saga; follows {@link Began} in the first record.
+   * The trace context of the caller that started the saga; follows {@link Began} in the first
+   * record.
    */
   record Traced(String trace) implements SagaFact {}
 
@@ -176,7 +177,8 @@ sealed interface SagaFact {
   record Expanded(String step, List<Outline> outline) implements Flow {}
 
   /**
-   * A {@code firstOf} has begun to wait for these signals. If no signal arrives, the result is determined by {@code earliest}, the option that expires first.
+   * A {@code firstOf} has begun to wait for these signals. If no signal arrives, the result is
+   * determined by {@code earliest}, the option that expires first.
    */
   record Choosing(String step, List<String> signals, String earliest) implements Flow {}
 

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Compensations therefore run in reverse dependency order, and never remove an effect that a later
  * step still relies on.
  *
- * <p>A <i>retired</i> step is one that a migration has removed from the definition. A
- * <i>parked</i> step or saga waits for an operator's decision.
+ * <p>A <i>retired</i> step is one that a migration has removed from the definition. A <i>parked</i>
+ * step or saga waits for an operator's decision.
  */
 final class SagaPlan<I> {
   private final SagaTransitionBuilder<I> builder;

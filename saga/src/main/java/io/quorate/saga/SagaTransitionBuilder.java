@@ -64,7 +64,9 @@ final class SagaTransitionBuilder<I> {
   }
 
   /**
-   * Forces a record, even an empty one, before the first call of a saga that was started through the outbox. Recovery can then distinguish a saga that has never run from one that may have made calls.
+   * Forces a record, even an empty one, before the first call of a saga that was started through
+   * the outbox. Recovery can then distinguish a saga that has never run from one that may have made
+   * calls.
    */
   void markFirstStart() {
     isFirstStart = true;

@@ -12,8 +12,8 @@ import java.util.Optional;
 /**
  * Starts and completes the steps that call no participant: timers, signals and list ends.
  *
- * <p>A <i>retired</i> step is one that a migration has removed from the definition. A
- * <i>parked</i> step or saga waits for an operator's decision.
+ * <p>A <i>retired</i> step is one that a migration has removed from the definition. A <i>parked</i>
+ * step or saga waits for an operator's decision.
  */
 final class SagaWaits<I> {
 

@@ -10,9 +10,7 @@ enum StepRole {
   AWAIT,
   /** Waits for a timer. */
   SLEEP,
-  /**
-   * Completes when the steps for all items of its list have completed.
-   */
+  /** Completes when the steps for all items of its list have completed. */
   FOR_EACH;
 
   /** Returns whether the step changes a participant, and may therefore need a compensation. */

@@ -7,8 +7,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one saga step. Immutable.
- * 
- * <p>A step has two phases: its action and, if the saga rolls back, its compensation ("undo"). An action is <i>in doubt</i> if it may have run but its result is unknown, for example after a timeout. A step is <i>parked</i> when it cannot continue without an operator's decision.
+ *
+ * <p>A step has two phases: its action and, if the saga rolls back, its compensation ("undo"). An
+ * action is <i>in doubt</i> if it may have run but its result is unknown, for example after a
+ * timeout. A step is <i>parked</i> when it cannot continue without an operator's decision.
+ *
  * @param status the step's last established status
  * @param attempts the number of attempts of the current phase that had an unknown outcome
  * @param retryAt the earliest time of the next attempt, or {@code null} if there is no backoff
@@ -16,9 +19,13 @@ import org.jspecify.annotations.Nullable;
  * @param detail a human-readable description of the last result or error
  * @param locked whether the step holds its semantic lock
  * @param mayHaveRun whether an attempt had an unknown outcome
- * @param wasCalled whether the participant may have seen the action's idempotency key. Unlike {@code mayHaveRun}, it stays false when a saga that was started through the outbox is first loaded
- * @param deferral tracks the calls that are retried without counting as attempts, because they were not sent or an earlier call was still in progress; kept in memory only
- * @param crashes counts the consecutive calls during which the coordinator's process stopped, to detect a call that keeps crashing it
+ * @param wasCalled whether the participant may have seen the action's idempotency key. Unlike
+ *     {@code mayHaveRun}, it stays false when a saga that was started through the outbox is first
+ *     loaded
+ * @param deferral tracks the calls that are retried without counting as attempts, because they were
+ *     not sent or an earlier call was still in progress; kept in memory only
+ * @param crashes counts the consecutive calls during which the coordinator's process stopped, to
+ *     detect a call that keeps crashing it
  */
 record StepState(
     Status status,
@@ -38,9 +45,7 @@ record StepState(
     /** The action has no result yet. {@link SagaState} tracks whether a call is in flight. */
     IDLE,
     DONE,
-    /**
-     * The action was rejected and had no effect, so it needs no compensation.
-     */
+    /** The action was rejected and had no effect, so it needs no compensation. */
     REFUSED,
     /** The action's outcome was unknown when the rollback began, so it must be compensated. */
     DOUBTFUL,
@@ -50,7 +55,8 @@ record StepState(
     /** The compensation waits for an operator. */
     PARKED_UNDO,
     /**
-     * The participant reported a state that contradicts the request, which an operator must resolve.
+     * The participant reported a state that contradicts the request, which an operator must
+     * resolve.
      */
     CONFLICT
   }
@@ -77,9 +83,7 @@ record StepState(
         CrashCount.NONE);
   }
 
-  /**
-   * Returns whether the action was attempted, but every call failed locally before it was sent.
-   */
+  /** Returns whether the action was attempted, but every call failed locally before it was sent. */
   boolean isUnsent() {
     return !wasCalled && deferral.isUnsent();
   }
@@ -115,9 +119,7 @@ record StepState(
     return status == Status.IDLE || status == Status.REFUSED || status == Status.UNDONE;
   }
 
-  /**
-   * Returns a copy with a new status and detail, and with the attempt count and backoff reset.
-   */
+  /** Returns a copy with a new status and detail, and with the attempt count and backoff reset. */
   StepState to(Status next, String why) {
     return new StepState(next, 0, result, why, locked, mayHaveRun, wasCalled || deferral.wasSent());
   }
@@ -149,7 +151,9 @@ record StepState(
 
   /**
    * Returns a copy in which the action may have run.
-   * @param isFirstStart whether the saga is about to run for the first time, so that no earlier coordinator can have called the participant
+   *
+   * @param isFirstStart whether the saga is about to run for the first time, so that no earlier
+   *     coordinator can have called the participant
    */
   StepState inDoubt(boolean isFirstStart) {
     return new StepState(
@@ -174,9 +178,7 @@ record StepState(
         status, attempts, retryAt, result, detail, true, mayHaveRun, wasCalled, deferral, crashes);
   }
 
-  /**
-   * Returns a copy in which the participant may already have seen the action's idempotency key.
-   */
+  /** Returns a copy in which the participant may already have seen the action's idempotency key. */
   StepState perhapsCalled() {
     return new StepState(
         status, attempts, retryAt, result, detail, locked, mayHaveRun, true, deferral, crashes);
@@ -188,7 +190,8 @@ record StepState(
   }
 
   /**
-   * Returns a copy for a saga that is reloaded without a crash in between. The last call evidently did not crash the process, so the crash count is reset unless a backoff is already scheduled.
+   * Returns a copy for a saga that is reloaded without a crash in between. The last call evidently
+   * did not crash the process, so the crash count is reset unless a backoff is already scheduled.
    */
   StepState survived() {
     return new StepState(

@@ -79,7 +79,8 @@ final class Sessions {
   }
 
   /**
-   * Closes the connections of transactions that were reported as committed before their second phase finished, so that the next coordinator can finish them.
+   * Closes the connections of transactions that were reported as committed before their second
+   * phase finished, so that the next coordinator can finish them.
    */
   void handOverEarlyCommits() {
     Session session = latest;

@@ -10,7 +10,8 @@ public final class DetachedThreads {
   private DetachedThreads() {}
 
   /**
-   * Returns a factory whose threads inherit no thread-locals, but have the context class loader of the thread that calls this method.
+   * Returns a factory whose threads inherit no thread-locals, but have the context class loader of
+   * the thread that calls this method.
    */
   public static ThreadFactory of(Thread.Builder builder) {
     ThreadFactory threads = builder.inheritInheritableThreadLocals(false).factory();

@@ -39,13 +39,12 @@ import org.jspecify.annotations.Nullable;
 record LogScan(
     List<Segment> segments, Recovery recovery, long dirtyEnd, boolean sealed, boolean appendable) {
 
-  /**
-   * A damaged append or unreadable range, with the number of intact records before it.
-   */
+  /** A damaged append or unreadable range, with the number of intact records before it. */
   private record Damage(SegmentWalk.Unit unit, long recordsBefore, boolean afterSeal) {}
 
   /**
    * Reads the log in {@code disk}.
+   *
    * @return null if the directory contains no log
    * @throws WalFormatException if a newer release wrote the log
    */

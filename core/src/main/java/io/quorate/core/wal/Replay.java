@@ -6,7 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the durable records of the write-ahead log in order and passes them to a visitor. It skips the ranges that recovery reported as lost, and the empty marker frames called seals. Any other unreadable record is reported as corruption ({@code ROTTEN}).
+ * Reads the durable records of the write-ahead log in order and passes them to a visitor. It skips
+ * the ranges that recovery reported as lost, and the empty marker frames called seals. Any other
+ * unreadable record is reported as corruption ({@code ROTTEN}).
  */
 final class Replay {
   private final Disk disk;

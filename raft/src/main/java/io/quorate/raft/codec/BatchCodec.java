@@ -111,8 +111,11 @@ public final class BatchCodec {
   }
 
   /**
-   * Decodes one batch and advances the buffer's position past it. If decoding fails, the position is unchanged.
-   * @param source the buffer, which must not be modified afterwards because the decoded commands share its bytes
+   * Decodes one batch and advances the buffer's position past it. If decoding fails, the position
+   * is unchanged.
+   *
+   * @param source the buffer, which must not be modified afterwards because the decoded commands
+   *     share its bytes
    * @throws CodecException if the buffer does not begin with a valid batch
    */
   public static EntryBatch decode(ByteBuffer source) {
@@ -127,6 +130,7 @@ public final class BatchCodec {
 
   /**
    * Decodes one batch, which must fill the buffer.
+   *
    * @throws CodecException if the buffer does not contain exactly one valid batch
    */
   public static EntryBatch decodeWhole(ByteBuffer source) {

@@ -10,7 +10,11 @@ import java.util.List;
 import java.util.NoSuchElementException;
 
 /**
- * Packs state machine commands into the payload of one log batch ({@link Payload.Commands}), and unpacks them. Each command is encoded as a four-byte big-endian length followed by the command's bytes. The number of commands is not part of the buffer; the payload stores it separately. Stateless and thread-safe.
+ * Packs state machine commands into the payload of one log batch ({@link Payload.Commands}), and
+ * unpacks them. Each command is encoded as a four-byte big-endian length followed by the command's
+ * bytes. The number of commands is not part of the buffer; the payload stores it separately.
+ * Stateless and thread-safe.
+ *
  * @hidden
  */
 @Internal
@@ -19,8 +23,11 @@ public final class CommandList {
 
   /**
    * Copies the commands into one new payload.
-   * @param commands at least one command. The remaining bytes of each buffer are copied, without changing the buffer's position
-   * @throws IllegalArgumentException if the list is empty, or the encoded commands total 2 GiB or more
+   *
+   * @param commands at least one command. The remaining bytes of each buffer are copied, without
+   *     changing the buffer's position
+   * @throws IllegalArgumentException if the list is empty, or the encoded commands total 2 GiB or
+   *     more
    */
   public static Payload.Commands pack(List<ByteBuffer> commands) {
     if (commands.isEmpty()) {
@@ -47,7 +54,9 @@ public final class CommandList {
   }
 
   /**
-   * Returns the commands in order, as read-only slices of the payload rather than copies. Iterating throws {@link CodecException} at the first violation of the format: a length that exceeds the remaining bytes, or a number of commands other than {@code commands.count()}.
+   * Returns the commands in order, as read-only slices of the payload rather than copies. Iterating
+   * throws {@link CodecException} at the first violation of the format: a length that exceeds the
+   * remaining bytes, or a number of commands other than {@code commands.count()}.
    */
   public static Iterable<ByteBuffer> unpack(Payload.Commands commands) {
     requireNonNull(commands, "commands");

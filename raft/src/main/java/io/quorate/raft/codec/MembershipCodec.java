@@ -60,6 +60,7 @@ public final class MembershipCodec {
 
   /**
    * Decodes a membership and advances the buffer's position past it.
+   *
    * @param source a buffer in big-endian order
    * @throws CodecException if the buffer does not begin with a valid {@link Membership}
    */

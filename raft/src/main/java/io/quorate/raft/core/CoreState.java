@@ -30,9 +30,7 @@ final class CoreState {
   private final RandomGenerator random;
   private final long electionNanos;
 
-  /**
-   * Receives the effects of the current step; null before the first step.
-   */
+  /** Receives the effects of the current step; null before the first step. */
   @SuppressWarnings("NullAway.Init")
   Effects out;
 

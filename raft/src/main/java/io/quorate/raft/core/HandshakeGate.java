@@ -11,9 +11,7 @@ import io.quorate.raft.internal.ForwardingEffects;
 final class HandshakeGate implements ForwardingEffects {
   private final IncarnationHandshake handshake;
 
-  /**
-   * Receives the effects of the current step; null before the first step.
-   */
+  /** Receives the effects of the current step; null before the first step. */
   @SuppressWarnings("NullAway.Init")
   private Effects out;
 

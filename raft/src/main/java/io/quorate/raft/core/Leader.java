@@ -392,7 +392,8 @@ final class Leader {
   }
 
   /**
-   * Sends a snapshot to a follower, provided that the follower is active and has completed the start handshake.
+   * Sends a snapshot to a follower, provided that the follower is active and has completed the
+   * start handshake.
    */
   private void sendSnapshot(Progress to) {
     if (followers.isActive(to.node()) && handshake.maySendTo(to.node(), null)) {

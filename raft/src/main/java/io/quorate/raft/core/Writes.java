@@ -71,16 +71,12 @@ final class Writes {
     return lastHardState;
   }
 
-  /**
-   * Numbers the write which records that the log is complete again after a possible data loss.
-   */
+  /** Numbers the write which records that the log is complete again after a possible data loss. */
   long doubtOver(long now) {
     return next(NO_LOG, now);
   }
 
-  /**
-   * Numbers a write of the restart history, {@link Starts}.
-   */
+  /** Numbers a write of the restart history, {@link Starts}. */
   long starts(long now) {
     return next(NO_LOG, now);
   }

@@ -59,6 +59,7 @@ public final class DurableStore implements StateMachine {
 
   /**
    * Wraps a durable state machine; an in-memory state machine is returned unchanged.
+   *
    * @throws StateMismatchException if the node cannot bring the store up to date
    */
   public static StateMachine open(
@@ -116,7 +117,9 @@ public final class DurableStore implements StateMachine {
   }
 
   /**
-   * Binds the store to the group identity in the stamp. Does nothing while that identity is still provisional.
+   * Binds the store to the group identity in the stamp. Does nothing while that identity is still
+   * provisional.
+   *
    * @throws StateMismatchException if the store is already bound to a different identity
    */
   public void bindTo(long stamp) {
@@ -131,9 +134,7 @@ public final class DurableStore implements StateMachine {
     identity = IdentityStamp.finalized(stamp);
   }
 
-  /**
-   * Returns whether the store is bound to the identity in the stamp, or is not bound yet.
-   */
+  /** Returns whether the store is bound to the identity in the stamp, or is not bound yet. */
   public boolean mayBelongTo(long stamp) {
     return identity == IdentityStamp.ABSENT || identity == IdentityStamp.finalized(stamp);
   }

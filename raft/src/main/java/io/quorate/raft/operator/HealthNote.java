@@ -9,9 +9,7 @@ import io.quorate.raft.NodeHealth;
  * The part of a node's {@link NodeHealth} that accompanies its report, in the text of the reply.
  */
 record HealthNote(String identity, boolean hasForeignPeers, boolean isBehind, long stallMillis) {
-  /**
-   * The default for a node whose older release sends no health details.
-   */
+  /** The default for a node whose older release sends no health details. */
   static final HealthNote NONE = new HealthNote("", false, false, 0);
 
   private static final Codec<HealthNote> JSON = Codec.json(HealthNote.class);
@@ -33,7 +31,8 @@ record HealthNote(String identity, boolean hasForeignPeers, boolean isBehind, lo
   }
 
   /**
-   * Returns whether the two nodes belong to unrelated groups, judging by the random identity that each group is given, like a cluster id.
+   * Returns whether the two nodes belong to unrelated groups, judging by the random identity that
+   * each group is given, like a cluster id.
    */
   boolean isForeignTo(HealthNote other) {
     return (!identity.isEmpty() || hasForeignPeers)

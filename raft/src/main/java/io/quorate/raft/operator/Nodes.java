@@ -21,7 +21,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the status reports that operator commands need, from the local node directly and from its peers through their operator services. A <em>survey</em> queries every member of a group and combines the responses into a {@link GroupDiagnosis}. Thread-safe; methods block.
+ * Collects the status reports that operator commands need, from the local node directly and from
+ * its peers through their operator services. A <em>survey</em> queries every member of a group and
+ * combines the responses into a {@link GroupDiagnosis}. Thread-safe; methods block.
+ *
  * @param server the local server
  * @param cluster the name of the cluster
  * @param port makes the calls to peers
@@ -29,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook addresses) {
   /**
-   * The timeout for querying a node's consensus thread. A call to a peer is allowed this much additional time for the network.
+   * The timeout for querying a node's consensus thread. A call to a peer is allowed this much
+   * additional time for the network.
    */
   static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
@@ -40,9 +44,7 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
     return server.config().node();
   }
 
-  /**
-   * Returns the name by which a request identifies its recipient, {@code CLUSTER/ID}.
-   */
+  /** Returns the name by which a request identifies its recipient, {@code CLUSTER/ID}. */
   String nameOf(long node) {
     return cluster + "/" + NodeReport.text(node);
   }
@@ -63,9 +65,7 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
     return server.nodes();
   }
 
-  /**
-   * Returns the local node's status report for a group.
-   */
+  /** Returns the local node's status report for a group. */
   NodeReport own(int group) {
     return NodeReport.of(
         server,
@@ -104,7 +104,9 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
   }
 
   /**
-   * Fetches a peer's report, and adds the peer's health details to {@code notes}. The report is rejected if the peer belongs to an unrelated group with the same id, because its term and membership would distort the diagnosis.
+   * Fetches a peer's report, and adds the peer's health details to {@code notes}. The report is
+   * rejected if the peer belongs to an unrelated group with the same id, because its term and
+   * membership would distort the diagnosis.
    */
   private NodeReport report(
       int group, long node, @Nullable PeerAddress address, Map<String, HealthNote> notes) {
@@ -125,7 +127,9 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
   }
 
   /**
-   * Collects reports from all members concurrently. The local membership may be outdated, so this continues with any further members that the most authoritative report lists, normally the leader's.
+   * Collects reports from all members concurrently. The local membership may be outdated, so this
+   * continues with any further members that the most authoritative report lists, normally the
+   * leader's.
    */
   GroupDiagnosis survey(int group) {
     NodeReport own = own(group);
@@ -156,7 +160,10 @@ record Nodes(RaftServer server, String cluster, OperatorPort port, AddressBook a
   }
 
   /**
-   * Collects reports in order to check that an operator command is safe. Retries while the check fails and some node is slow to respond or has just restarted, so that a briefly busy node does not cause the command to be rejected.
+   * Collects reports in order to check that an operator command is safe. Retries while the check
+   * fails and some node is slow to respond or has just restarted, so that a briefly busy node does
+   * not cause the command to be rejected.
+   *
    * @param time the deadline of the command
    * @param allows the safety check
    */

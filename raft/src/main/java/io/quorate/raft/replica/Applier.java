@@ -60,14 +60,10 @@ final class Applier {
   private final Lanes lanes;
   private final long bytesMax;
 
-  /**
-   * Requests more entries once the apply queue has capacity again. Runs on the event loop.
-   */
+  /** Requests more entries once the apply queue has capacity again. Runs on the event loop. */
   private final Runnable pump;
 
-  /**
-   * Receives an exception thrown by the state machine. Runs on the event loop.
-   */
+  /** Receives an exception thrown by the state machine. Runs on the event loop. */
   private final Consumer<Throwable> onFailure;
 
   private final AtomicLong outstandingBytes = new AtomicLong();
@@ -85,12 +81,14 @@ final class Applier {
   private volatile Executor snapshotWriter;
 
   /**
-   * Whether entries are skipped because the state is outdated until a newer snapshot is restored. Confined to the state machine's executor.
+   * Whether entries are skipped because the state is outdated until a newer snapshot is restored.
+   * Confined to the state machine's executor.
    */
   private boolean skipping;
 
   /**
-   * The reads that are deferred while {@link #skipping} is set. Confined to the state machine's executor.
+   * The reads that are deferred while {@link #skipping} is set. Confined to the state machine's
+   * executor.
    */
   private final List<ReadTask<?>> held = new ArrayList<>();
 
@@ -259,7 +257,8 @@ final class Applier {
   }
 
   /**
-   * Replaces the state with a snapshot. If the snapshot was already deleted because a newer one is about to be restored, the restore is skipped, and so are the entries up to the newer snapshot.
+   * Replaces the state with a snapshot. If the snapshot was already deleted because a newer one is
+   * about to be restored, the restore is skipped, and so are the entries up to the newer snapshot.
    */
   void restore(SnapshotMark mark, SnapshotVault vault) {
     restoreIndex.set(mark.index());

@@ -28,7 +28,8 @@ final class EntryFeed {
   private boolean loading;
 
   /**
-   * The store of a durable state machine after a restart, until the log confirms that its last applied entry is committed; otherwise null.
+   * The store of a durable state machine after a restart, until the log confirms that its last
+   * applied entry is committed; otherwise null.
    */
   private @Nullable DurableStore unconfirmed;
 

@@ -61,7 +61,8 @@ public interface ReplicaStore {
   void snapshotTaken(SnapshotMark mark);
 
   /**
-   * Records that the log again contains all committed entries after a possible loss of data, so that this node may vote again.
+   * Records that the log again contains all committed entries after a possible loss of data, so
+   * that this node may vote again.
    */
   void doubtOver(long write);
 

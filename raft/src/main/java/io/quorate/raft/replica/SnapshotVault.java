@@ -59,14 +59,17 @@ public interface SnapshotVault {
   }
 
   /**
-   * Returns the last value passed to {@link #saveIdentity} before the node started, or 0 if no value was saved. Must not block.
+   * Returns the last value passed to {@link #saveIdentity} before the node started, or 0 if no
+   * value was saved. Must not block.
    */
   default long identity() {
     return 0;
   }
 
   /**
-   * Durably stores the group's identity, a random number like a cluster id. Without an implementation, a restarted node cannot reject messages from an unrelated group with the same id.
+   * Durably stores the group's identity, a random number like a cluster id. Without an
+   * implementation, a restarted node cannot reject messages from an unrelated group with the same
+   * id.
    */
   default void saveIdentity(long stamp) throws IOException {}
 

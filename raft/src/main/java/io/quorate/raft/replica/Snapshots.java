@@ -44,7 +44,8 @@ final class Snapshots {
   private final List<Runnable> requests = new ArrayList<>();
 
   /**
-   * The index of the snapshot from which a durable state machine was just restored; reset to 0 when the next checkpoint or snapshot starts.
+   * The index of the snapshot from which a durable state machine was just restored; reset to 0 when
+   * the next checkpoint or snapshot starts.
    */
   private long restoredIndex;
 

@@ -22,9 +22,7 @@ enum SessionReply {
   SENSELESS,
   WINDOW_FULL;
 
-  /**
-   * Returns the byte that encodes this kind of reply.
-   */
+  /** Returns the byte that encodes this kind of reply. */
   byte code() {
     return switch (this) {
       case APPLIED -> 0;

@@ -45,6 +45,7 @@ final class GroupEvents {
 
   /**
    * Adds a record of the group.
+   *
    * @throws CodecException if the record is not in a format that this release supports
    */
   void addRecord(WalRecord found) {

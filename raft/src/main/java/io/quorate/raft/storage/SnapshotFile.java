@@ -25,9 +25,7 @@ final class SnapshotFile {
   static final int VERSION = 1;
   static final int SHA_BYTES = 32;
 
-  /**
-   * The size of the fixed part of the header, which precedes the membership.
-   */
+  /** The size of the fixed part of the header, which precedes the membership. */
   static final int FIXED_BYTES = 32;
 
   static final int CHUNK_HEADER_BYTES = 8;
@@ -67,6 +65,7 @@ final class SnapshotFile {
 
   /**
    * Validates the fixed part of a header, and returns the length of the whole header.
+   *
    * @param fixed the first {@link #FIXED_BYTES} bytes of the file
    */
   static int headerBytes(String file, ByteBuffer fixed) {

@@ -38,7 +38,8 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
   private final long identity;
 
   /**
-   * Notifies the replica that writes have become durable or have failed; null until {@link #listen} is called.
+   * Notifies the replica that writes have become durable or have failed; null until {@link #listen}
+   * is called.
    */
   private volatile @Nullable Runnable listener;
 
@@ -143,7 +144,8 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
   }
 
   /**
-   * Appends a batch. The write may use the log's reserved disk space, because the consensus core has already accepted the batch and cannot undo that.
+   * Appends a batch. The write may use the log's reserved disk space, because the consensus core
+   * has already accepted the batch and cannot undo that.
    */
   @Override
   public void append(long write, EntryBatch batch) {
@@ -151,7 +153,8 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
   }
 
   /**
-   * Hints that the entries up to {@code index} are applied and replicated, so that they can be evicted from the cache.
+   * Hints that the entries up to {@code index} are applied and replicated, so that they can be
+   * evicted from the cache.
    */
   @Override
   public void settled(long index) {
@@ -179,16 +182,15 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
   }
 
   /**
-   * Records that the log again contains all committed entries after a possible loss of data, so that this node may vote again.
+   * Records that the log again contains all committed entries after a possible loss of data, so
+   * that this node may vote again.
    */
   @Override
   public void doubtOver(long write) {
     log.doubtOver(write);
   }
 
-  /**
-   * Stores the history of node restarts, which nodes compare in order to detect data loss.
-   */
+  /** Stores the history of node restarts, which nodes compare in order to detect data loss. */
   @Override
   public void starts(long write, Starts starts) {
     log.starts(write, starts);
@@ -233,9 +235,7 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
     };
   }
 
-  /**
-   * Returns whether the log has disk space for new commands.
-   */
+  /** Returns whether the log has disk space for new commands. */
   @Override
   public boolean hasRoom() {
     return store.hasRoom();
@@ -294,9 +294,7 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
     identityFile.write(ByteBuffer.allocate(Long.BYTES).putLong(0, stamp));
   }
 
-  /**
-   * Protects a received snapshot from deletion; returns whether the snapshot is still stored.
-   */
+  /** Protects a received snapshot from deletion; returns whether the snapshot is still stored. */
   @Override
   public boolean keep(SnapshotMark mark) {
     return snapshots.keep(mark);
@@ -307,9 +305,7 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
     return new Incoming(snapshots, install.mark());
   }
 
-  /**
-   * The stream into which the state machine serializes a snapshot.
-   */
+  /** The stream into which the state machine serializes a snapshot. */
   private static final class SnapshotOutputStream extends OutputStream {
     private final SnapshotWriter writer;
 
@@ -329,7 +325,8 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
   }
 
   /**
-   * Reads a snapshot's contents. Verifies the checksum of each chunk, and the digest of the whole snapshot before it reports the end of the stream.
+   * Reads a snapshot's contents. Verifies the checksum of each chunk, and the digest of the whole
+   * snapshot before it reports the end of the stream.
    */
   private static final class SnapshotInputStream extends InputStream {
     private final SnapshotReader reader;
@@ -390,9 +387,7 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
     }
   }
 
-  /**
-   * Stores a snapshot that another node is sending. The file is opened on first use.
-   */
+  /** Stores a snapshot that another node is sending. The file is opened on first use. */
   private static final class Incoming implements SnapshotSink {
     private final SnapshotStore snapshots;
     private final SnapshotMark mark;

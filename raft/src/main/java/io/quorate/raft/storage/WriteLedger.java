@@ -20,9 +20,7 @@ final class WriteLedger {
   private long lastWrite;
   private long persisted;
 
-  /**
-   * Throws unless {@code write} is higher than the number of the previous write.
-   */
+  /** Throws unless {@code write} is higher than the number of the previous write. */
   void requireNext(long write) {
     if (write <= lastWrite) {
       throw new IllegalArgumentException(
@@ -46,9 +44,7 @@ final class WriteLedger {
     lastWrite = write;
   }
 
-  /**
-   * Returns the highest write number up to which all writes are durable.
-   */
+  /** Returns the highest write number up to which all writes are durable. */
   long persistedUpTo(long durablePosition, long durableSequence) {
     while (count > 0 && positions[from] <= durablePosition && sequences[from] <= durableSequence) {
       persisted = writes[from];

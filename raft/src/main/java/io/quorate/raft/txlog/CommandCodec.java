@@ -90,6 +90,7 @@ final class CommandCodec {
 
   /**
    * Decodes a command.
+   *
    * @throws TableFormatException if the command is malformed or has an unsupported version or type
    */
   static TableCommand decode(ByteBuffer bytes) {

@@ -76,6 +76,7 @@ final class ReplyCodec {
 
   /**
    * Decodes a reply.
+   *
    * @throws TableFormatException if the reply is malformed or has an unsupported version or type
    */
   static TableReply decode(byte[] bytes) {

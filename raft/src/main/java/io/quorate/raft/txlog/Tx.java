@@ -93,16 +93,12 @@ final class Tx {
     return head.status() == Status.ENDED;
   }
 
-  /**
-   * Returns the locks that the transaction holds until it ends.
-   */
+  /** Returns the locks that the transaction holds until it ends. */
   Set<String> locks() {
     return locks;
   }
 
-  /**
-   * Returns the approximate memory used by the transaction, in bytes.
-   */
+  /** Returns the approximate memory used by the transaction, in bytes. */
   long bytes() {
     return bytes;
   }

@@ -73,7 +73,9 @@ public record CrashCount(int calls, boolean hasBackedOff) {
 
   /**
    * Decides how to proceed with a call that is due.
-   * @param isSuspect whether several coordinators in a row have stopped without advancing the transaction
+   *
+   * @param isSuspect whether several coordinators in a row have stopped without advancing the
+   *     transaction
    */
   public Next next(boolean isSuspect) {
     if (calls == 0) {

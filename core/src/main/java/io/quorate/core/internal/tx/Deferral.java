@@ -20,14 +20,10 @@ public record Deferral(@Nullable Instant since, int repeats, boolean wasSent) {
   /** The default retry window of a step or participant. */
   public static final Duration RETRY_WINDOW = Duration.ofMinutes(1);
 
-  /**
-   * The initial state, before any call has returned.
-   */
+  /** The initial state, before any call has returned. */
   public static final Deferral NONE = new Deferral(null, 0, false);
 
-  /**
-   * The state after a call that may have reached the participant, with no series in progress.
-   */
+  /** The state after a call that may have reached the participant, with no series in progress. */
   public static final Deferral SENT = new Deferral(null, 0, true);
 
   private static final Deferral EXHAUSTED = new Deferral(Instant.MIN, 0, true);

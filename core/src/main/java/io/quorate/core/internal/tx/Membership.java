@@ -124,6 +124,7 @@ public interface Membership {
 
   /**
    * A transaction that this member owns, with its fencing token.
+   *
    * @param isComplete whether no record is missing, so that the next owner need not assume a crash
    */
   record Held(TxId tx, long token, boolean isComplete) {}

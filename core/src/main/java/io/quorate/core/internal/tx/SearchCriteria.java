@@ -24,13 +24,9 @@ public record SearchCriteria(
     @Nullable Instant before,
     @Nullable Position after) {
 
-  /**
-   * A pagination cursor: the sort key of one result.
-   */
+  /** A pagination cursor: the sort key of one result. */
   public record Position(String tx, Instant startedAt) {
-    /**
-     * Returns the sort key of a transaction.
-     */
+    /** Returns the sort key of a transaction. */
     public static Position of(TxHead head) {
       return new Position(head.tx().value(), head.startedAt());
     }
@@ -48,9 +44,7 @@ public record SearchCriteria(
         : Comparator.comparing(Position::tx);
   }
 
-  /**
-   * Returns whether a transaction's status and start time match, and it comes after the cursor.
-   */
+  /** Returns whether a transaction's status and start time match, and it comes after the cursor. */
   public boolean matches(TxHead head) {
     return statuses.contains(head.status())
         && (from == null || !head.startedAt().isBefore(from))

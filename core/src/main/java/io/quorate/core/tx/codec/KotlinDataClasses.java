@@ -41,7 +41,8 @@ final class KotlinDataClasses {
   }
 
   /**
-   * Returns whether the class or a superclass has a mutable field outside the primary constructor, whose value would be lost in serialization.
+   * Returns whether the class or a superclass has a mutable field outside the primary constructor,
+   * whose value would be lost in serialization.
    */
   private static boolean hasOtherState(Class<?> type, List<Field> stored) {
     return Arrays.stream(type.getDeclaredFields())

@@ -24,9 +24,7 @@ final class RecordShape implements Shape {
 
   private final Class<?> type;
 
-  /**
-   * The record's constructor, adapted to take its arguments as an {@code Object[]}.
-   */
+  /** The record's constructor, adapted to take its arguments as an {@code Object[]}. */
   private final MethodHandle constructor;
 
   private List<Component> components = List.of();

@@ -8,7 +8,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The JSON mappings ({@link Shape}) of enums and sealed interfaces, which both identify one of several alternatives by its name.
+ * The JSON mappings ({@link Shape}) of enums and sealed interfaces, which both identify one of
+ * several alternatives by its name.
  */
 final class Variants {
   private Variants() {}

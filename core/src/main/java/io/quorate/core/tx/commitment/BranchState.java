@@ -200,7 +200,8 @@ record BranchState(
   }
 
   /**
-   * Returns a copy in which the last logged call is not counted as having crashed the coordinator, because the coordinator that made the call is still running.
+   * Returns a copy in which the last logged call is not counted as having crashed the coordinator,
+   * because the coordinator that made the call is still running.
    */
   BranchState survived() {
     return new BranchState(

@@ -49,7 +49,8 @@ public record Opening(
       throw new IllegalArgumentException("branches: none (expected: at least one)");
     }
     if (!closed && timeout == null) {
-      throw new IllegalArgumentException("timeout: none (expected: set if more branches can follow)");
+      throw new IllegalArgumentException(
+          "timeout: none (expected: set if more branches can follow)");
     }
     if (!held.isEmpty() && (!closed || held.size() != branches.size())) {
       throw new IllegalArgumentException(

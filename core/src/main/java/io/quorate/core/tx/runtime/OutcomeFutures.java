@@ -16,7 +16,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for transaction outcomes and converts their values, on behalf of the coordinators. A caller that stops waiting <em>abandons</em> its future: the future is completed exceptionally so that the runtime can release it, while the transaction continues.
+ * Waits for transaction outcomes and converts their values, on behalf of the coordinators. A caller
+ * that stops waiting <em>abandons</em> its future: the future is completed exceptionally so that
+ * the runtime can release it, while the transaction continues.
+ *
  * @hidden
  */
 @Internal

@@ -12,9 +12,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * A {@link RuntimeHandle} for a coordinator that can lose its log to another process and acquire it again. Each period in which it runs transactions is a <em>tenure</em>, with a runtime of its own.
+ * A {@link RuntimeHandle} for a coordinator that can lose its log to another process and acquire it
+ * again. Each period in which it runs transactions is a <em>tenure</em>, with a runtime of its own.
+ *
  * @param host manages the coordinator's lifecycle and starts each tenure
- * @param isReplica true in active-active mode ({@code share}); false in active-standby mode ({@code join}), where only the active instance provides the operator API
+ * @param isReplica true in active-active mode ({@code share}); false in active-standby mode ({@code
+ *     join}), where only the active instance provides the operator API
  */
 record ReopeningRuntime(CoordinatorHost host, boolean isReplica) implements RuntimeHandle {
   @Override

@@ -17,7 +17,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * A coordinator's access to its current runtime. In active-standby mode ({@link #join}) and active-active mode ({@code share}), there is no runtime while the coordinator is a standby, and a new runtime is created when it becomes active again after losing the log. Thread-safe.
+ * A coordinator's access to its current runtime. In active-standby mode ({@link #join}) and
+ * active-active mode ({@code share}), there is no runtime while the coordinator is a standby, and a
+ * new runtime is created when it becomes active again after losing the log. Thread-safe.
+ *
  * @hidden
  */
 @Internal
@@ -25,7 +28,8 @@ public sealed interface RuntimeHandle extends AutoCloseable
     permits RuntimeHandle.Fixed, ReopeningRuntime {
 
   /**
-   * Starts in active-standby mode, in which this instance runs transactions only while it owns the log exclusively. Returns immediately.
+   * Starts in active-standby mode, in which this instance runs transactions only while it owns the
+   * log exclusively. Returns immediately.
    */
   static RuntimeHandle join(
       JoinableLog log, List<? extends TransactionProtocol<?>> protocols, RuntimeConfig config) {
@@ -39,7 +43,9 @@ public sealed interface RuntimeHandle extends AutoCloseable
   }
 
   /**
-   * Runs transactions as an equal replica. Pinned transactions do not move to another replica while this one is a member of the group.
+   * Runs transactions as an equal replica. Pinned transactions do not move to another replica while
+   * this one is a member of the group.
+   *
    * @param isPinned whether a transaction depends on resources of this process
    */
   static RuntimeHandle share(
@@ -61,7 +67,9 @@ public sealed interface RuntimeHandle extends AutoCloseable
   TransactionRuntime get();
 
   /**
-   * Starts a transaction in this process or, on a standby, writes its first record to the log for the active instance to run.
+   * Starts a transaction in this process or, on a standby, writes its first record to the log for
+   * the active instance to run.
+   *
    * @param enlist creates the first record for the latter case
    */
   default CompletableFuture<Outcome<byte[]>> start(

@@ -22,16 +22,13 @@ import org.slf4j.Logger;
 public interface RuntimePort {
   /** The inheritable thread-locals that a task sees. */
   enum Context {
-    /**
-     * The task sees the thread-locals of the thread that submits it.
-     */
+    /** The task sees the thread-locals of the thread that submits it. */
     INHERITED,
-    /**
-     * The task inherits no thread-locals, because it may work for a different caller.
-     */
+    /** The task inherits no thread-locals, because it may work for a different caller. */
     DETACHED,
     /**
-     * The task inherits no thread-locals, and may run on a reused platform thread; see {@link PooledCalls}.
+     * The task inherits no thread-locals, and may run on a reused platform thread; see {@link
+     * PooledCalls}.
      */
     POOLED
   }

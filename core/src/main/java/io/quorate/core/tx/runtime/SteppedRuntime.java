@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A {@link TransactionRuntime} that a simulator drives step by step. The simulator supplies task execution and timers through a {@link RuntimePort}, and decides when recovery runs. There are no background threads, so the lease is not renewed and nothing needs to be closed.
+ * A {@link TransactionRuntime} that a simulator drives step by step. The simulator supplies task
+ * execution and timers through a {@link RuntimePort}, and decides when recovery runs. There are no
+ * background threads, so the lease is not renewed and nothing needs to be closed.
+ *
  * @hidden
  */
 @Internal

@@ -19,7 +19,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches a log that has no indexes by scanning its transactions. Memory use is limited to one page of status summaries ({@link TxHead}) and one page of results.
+ * Searches a log that has no indexes by scanning its transactions. Memory use is limited to one
+ * page of status summaries ({@link TxHead}) and one page of results.
  */
 record LogScan(TransactionLog log) implements LogSearch {
   private static final int PAGE = 5_000;

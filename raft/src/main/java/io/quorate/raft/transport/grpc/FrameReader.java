@@ -27,6 +27,7 @@ final class FrameReader {
 
   /**
    * Verifies the frame's checksum.
+   *
    * @throws CodecException if the frame is too short to contain a checksum, or is corrupt
    */
   FrameReader(ByteBuffer frame) {

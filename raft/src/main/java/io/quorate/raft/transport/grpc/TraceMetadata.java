@@ -36,7 +36,8 @@ final class TraceMetadata {
   }
 
   /**
-   * Extracts the trace context from the headers, or returns the root context if they carry no trace.
+   * Extracts the trace context from the headers, or returns the root context if they carry no
+   * trace.
    */
   static Context get(Metadata headers) {
     return FORMAT.extract(Context.root(), headers, HEADERS);

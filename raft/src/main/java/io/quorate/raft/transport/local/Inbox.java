@@ -58,13 +58,9 @@ final class Inbox {
 
   /** The result of queueing a message. */
   enum Outcome {
-    /**
-     * The message is the first in its queue.
-     */
+    /** The message is the first in its queue. */
     FIRST,
-    /**
-     * The message was queued behind other messages.
-     */
+    /** The message was queued behind other messages. */
     WAITS,
     /** The queue is full or closed, so the message was dropped. */
     NO_ROOM

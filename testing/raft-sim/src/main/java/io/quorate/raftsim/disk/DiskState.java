@@ -155,9 +155,7 @@ public final class DiskState {
     known.others().forEach((node, start) -> stored.add(new Start(node, start.boot())));
   }
 
-  /**
-   * Returns whether this node has ever stored the given boot number of another node.
-   */
+  /** Returns whether this node has ever stored the given boot number of another node. */
   public boolean hasStored(long node, long boot) {
     return stored.contains(new Start(node, boot));
   }

@@ -80,9 +80,7 @@ public interface NodeDisk {
    */
   boolean canRot();
 
-  /**
-   * Returns whether acknowledged log entries may be missing when the node next starts.
-   */
+  /** Returns whether acknowledged log entries may be missing when the node next starts. */
   boolean inDoubt();
 
   /**
@@ -101,8 +99,6 @@ public interface NodeDisk {
   /** Whether the disk is full. */
   boolean isFull();
 
-  /**
-   * Sets the disk's fault probabilities and latencies.
-   */
+  /** Sets the disk's fault probabilities and latencies. */
   void behave(DiskHabits habits);
 }

@@ -25,9 +25,7 @@ public interface Invariant {
   /** A node's disk was wiped or replaced, so it may have lost votes and acknowledged entries. */
   default void onLost(GroupView group, NodeView node) {}
 
-  /**
-   * Called after a node has run one task of its event loop.
-   */
+  /** Called after a node has run one task of its event loop. */
   default void onStep(GroupView group, NodeView node, Status before, Status after) {}
 
   /** A node is about to append a batch to {@link NodeView#written}. */

@@ -10,9 +10,7 @@ public interface NodeView {
   /** The node's id. */
   long id();
 
-  /**
-   * Returns whether the node is running.
-   */
+  /** Returns whether the node is running. */
   boolean isUp();
 
   /**
@@ -21,14 +19,10 @@ public interface NodeView {
    */
   Status status();
 
-  /**
-   * Returns the node's current status, possibly in the middle of a task.
-   */
+  /** Returns the node's current status, possibly in the middle of a task. */
   Status now();
 
-  /**
-   * Returns the log entries that the node has written, including those not yet durable.
-   */
+  /** Returns the log entries that the node has written, including those not yet durable. */
   StoredLog written();
 
   /**

@@ -52,9 +52,7 @@ public final class SimNetwork {
     return sent;
   }
 
-  /**
-   * Sets the network's fault probabilities and latencies.
-   */
+  /** Sets the network's fault probabilities and latencies. */
   public void behave(NetworkHabits other) {
     habits = other;
   }

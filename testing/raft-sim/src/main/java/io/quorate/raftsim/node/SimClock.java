@@ -20,9 +20,7 @@ final class SimClock implements Ticker {
     this.world = world;
   }
 
-  /**
-   * Sets the speed of this clock relative to virtual time, where 1 means no drift.
-   */
+  /** Sets the speed of this clock relative to virtual time, where 1 means no drift. */
   void rate(double next) {
     beginNanos = nanos();
     sinceNanos = world.nowNanos();

@@ -398,9 +398,7 @@ public final class SimNode implements NodeView, Endpoint {
     habits = other;
   }
 
-  /**
-   * Sets the speed of the node's clock relative to virtual time, where 1 means no drift.
-   */
+  /** Sets the speed of the node's clock relative to virtual time, where 1 means no drift. */
   public void clockRate(double rate) {
     clock.rate(rate);
   }

@@ -59,9 +59,7 @@ public record Fault(List<Kind> kinds, Duration lasts) {
      */
     REMOVE;
 
-    /**
-     * Returns whether this fault blocks links between nodes.
-     */
+    /** Returns whether this fault blocks links between nodes. */
     boolean affectsLinks() {
       return switch (this) {
         case ISOLATE_LEADER, STALL_LEADER, MUTE_LEADER, DEAFEN_LEADER, ONE_WAY, RING -> true;
@@ -69,16 +67,12 @@ public record Fault(List<Kind> kinds, Duration lasts) {
       };
     }
 
-    /**
-     * Returns whether this fault corrupts durable data.
-     */
+    /** Returns whether this fault corrupts durable data. */
     boolean corruptsLog() {
       return this == LOSE_END || this == FLIP_BIT;
     }
 
-    /**
-     * Returns whether this fault changes the membership.
-     */
+    /** Returns whether this fault changes the membership. */
     boolean changesMembership() {
       return this == JOIN || this == REMOVE;
     }

@@ -186,9 +186,7 @@ final class NodeProcess {
         .start();
   }
 
-  /**
-   * Delays each subsequent fsync of the node's log.
-   */
+  /** Delays each subsequent fsync of the node's log. */
   void slow(Duration by) {
     sendCommand("slow " + by.toMillis());
   }

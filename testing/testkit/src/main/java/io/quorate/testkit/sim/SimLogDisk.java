@@ -51,9 +51,7 @@ final class SimLogDisk {
     int durable;
   }
 
-  /**
-   * Returns the log's time, which never decreases even if {@code clock} moves backwards.
-   */
+  /** Returns the log's time, which never decreases even if {@code clock} moves backwards. */
   Instant time(Instant clock) {
     if (clock.isAfter(latest)) {
       latest = clock;

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The operations of the public {@code Operator} that the HTTP API, the console and the actuator share.
+ * The operations of the public {@code Operator} that the HTTP API, the console and the actuator
+ * share.
  *
  * <p>A {@link Standing} is a snapshot of a transaction's status: the state of each branch and the
  * outcome so far.

@@ -91,6 +91,7 @@ public final class Engine {
 
   /**
    * Begins a transaction or, if the ID exists, lets the caller wait for the existing one.
+   *
    * @param begun runs only if this call has created the transaction
    */
   public CompletableFuture<Outcome<byte[]>> start(

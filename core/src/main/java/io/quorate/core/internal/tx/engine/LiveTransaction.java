@@ -143,16 +143,12 @@ public final class LiveTransaction<S> {
     return tx;
   }
 
-  /**
-   * Returns the fencing token with which this process began or took over the transaction.
-   */
+  /** Returns the fencing token with which this process began or took over the transaction. */
   public Epoch epoch() {
     return epoch;
   }
 
-  /**
-   * Returns the transaction's state machine.
-   */
+  /** Returns the transaction's state machine. */
   public TransactionProtocol<S> protocol() {
     return protocol;
   }

@@ -14,7 +14,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The callers that wait for outcomes, and the last known status of their transactions, which may have left memory or run in another process. Thread-safe.
+ * The callers that wait for outcomes, and the last known status of their transactions, which may
+ * have left memory or run in another process. Thread-safe.
  */
 public final class OutcomeWaiters {
   /** The callers of one transaction. Modified only within an atomic operation of the map. */
@@ -52,9 +53,7 @@ public final class OutcomeWaiters {
     return waiting.containsKey(tx);
   }
 
-  /**
-   * Keeps the status of an unfinished transaction for as long as callers are waiting for it.
-   */
+  /** Keeps the status of an unfinished transaction for as long as callers are waiting for it. */
   public void remember(Outcome.Pending<byte[]> pending) {
     waiting.computeIfPresent(
         pending.id(),
@@ -64,9 +63,7 @@ public final class OutcomeWaiters {
         });
   }
 
-  /**
-   * Returns the status saved by {@link #remember}, or else an undecided {@code Pending}.
-   */
+  /** Returns the status saved by {@link #remember}, or else an undecided {@code Pending}. */
   public Outcome<byte[]> lastKnown(TxId tx) {
     Waiting entry = waiting.get(tx);
     Outcome<byte[]> known = entry == null ? null : entry.lastKnown;
@@ -90,9 +87,7 @@ public final class OutcomeWaiters {
     }
   }
 
-  /**
-   * Completes all callers of this transaction with its {@link #lastKnown} status.
-   */
+  /** Completes all callers of this transaction with its {@link #lastKnown} status. */
   public void release(TxId tx) {
     complete(tx, lastKnown(tx), null);
   }

@@ -10,10 +10,12 @@ import java.util.List;
 
 /**
  * The result of loading a transaction: everything that is needed to resume it.
+ *
  * @param history all records of the transaction; not empty
  * @param epoch the fencing token under which the transaction continues
  * @param afterCrash whether later records that were written asynchronously may have been lost
- * @param isSuspect whether several coordinators in a row have stopped without advancing the transaction, which suggests that one of its calls crashes the process
+ * @param isSuspect whether several coordinators in a row have stopped without advancing the
+ *     transaction, which suggests that one of its calls crashes the process
  */
 public record ResumePoint(
     List<LogRecord> history, Epoch epoch, boolean afterCrash, boolean isSuspect) {

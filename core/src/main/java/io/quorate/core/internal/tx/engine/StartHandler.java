@@ -15,7 +15,9 @@ import io.quorate.core.tx.runtime.RuntimePort.Context;
 import java.util.List;
 
 /**
- * Handles a caller's request to start a transaction, called a <i>start</i> below. If the ID is new, the transaction begins. If it exists with the same definition and input, the caller waits for the existing transaction's outcome; otherwise the request is rejected.
+ * Handles a caller's request to start a transaction, called a <i>start</i> below. If the ID is new,
+ * the transaction begins. If it exists with the same definition and input, the caller waits for the
+ * existing transaction's outcome; otherwise the request is rejected.
  */
 final class StartHandler {
   private final LiveTable table;

@@ -58,7 +58,8 @@ public final class TransactionEvents {
   }
 
   /**
-   * Saves a transaction's status for its waiting callers. The status is computed only if a caller waits.
+   * Saves a transaction's status for its waiting callers. The status is computed only if a caller
+   * waits.
    */
   void remember(TxId tx, Supplier<Optional<Standing>> standing) {
     if (waiters.hasCallers(tx)) {

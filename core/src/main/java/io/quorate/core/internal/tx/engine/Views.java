@@ -24,16 +24,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Provides read-only views of the transactions in the log.
- * 
- * <p>A transaction is stored as a list of records, its <i>history</i>. This class finds the protocol (the state machine of one definition and version) that can replay a history, and derives a {@link Standing} from it: a status snapshot with the state of each branch and the outcome so far. It also checks that a request to start an existing ID has the same definition and input.
+ *
+ * <p>A transaction is stored as a list of records, its <i>history</i>. This class finds the
+ * protocol (the state machine of one definition and version) that can replay a history, and derives
+ * a {@link Standing} from it: a status snapshot with the state of each branch and the outcome so
+ * far. It also checks that a request to start an existing ID has the same definition and input.
  */
 public final class Views {
   private final TransactionLog log;
   private final Epoch epoch;
   private final Supplier<Collection<TransactionProtocol<?>>> protocols;
-  /**
-   * Whether other replicas, which may have other definitions, run transactions on the same log.
-   */
+
+  /** Whether other replicas, which may have other definitions, run transactions on the same log. */
   private final boolean hasPeers;
 
   public Views(
@@ -60,9 +62,13 @@ public final class Views {
   }
 
   /**
-   * Returns the outcome to report to a caller, or empty if this coordinator has no such transaction.
-   * @param isLive whether the transaction was in memory before this call. Its first record may then be written asynchronously ({@code LAZY}), and not be readable yet
-   * @param isOfAnotherKind whether a protocol belongs to another kind of coordinator on this log, as a TCC transaction does for a saga coordinator
+   * Returns the outcome to report to a caller, or empty if this coordinator has no such
+   * transaction.
+   *
+   * @param isLive whether the transaction was in memory before this call. Its first record may then
+   *     be written asynchronously ({@code LAZY}), and not be readable yet
+   * @param isOfAnotherKind whether a protocol belongs to another kind of coordinator on this log,
+   *     as a TCC transaction does for a saga coordinator
    */
   public Optional<Outcome<byte[]>> outcome(
       TxId tx, boolean isLive, Predicate<ProtocolId> isOfAnotherKind) {
@@ -106,7 +112,8 @@ public final class Views {
   }
 
   /**
-   * Replays a history and returns the transaction's status. If no registered protocol can replay it, the status has no branches and its outcome reports the reason.
+   * Replays a history and returns the transaction's status. If no registered protocol can replay
+   * it, the status has no branches and its outcome reports the reason.
    */
   public Standing standing(TxId tx, List<LogRecord> history) {
     try {
@@ -121,7 +128,9 @@ public final class Views {
   }
 
   /**
-   * Returns the outcome of a transaction that this coordinator cannot load. If the log is shared with other replicas, the outcome is pending, because one of them may be able to run the transaction.
+   * Returns the outcome of a transaction that this coordinator cannot load. If the log is shared
+   * with other replicas, the outcome is pending, because one of them may be able to run the
+   * transaction.
    */
   Outcome<byte[]> outcomeOf(TxId tx, UnreadableHistoryException unreadable) {
     return hasPeers
@@ -131,8 +140,12 @@ public final class Views {
   }
 
   /**
-   * Returns the protocol that can replay a history. This is the protocol of the transaction's current version if that is registered. Otherwise it is the highest registered version that supports the stored one, for example through a migration.
-   * @throws UnreadableHistoryException if no registered protocol supports the stored version, or the first record contains no valid protocol ID
+   * Returns the protocol that can replay a history. This is the protocol of the transaction's
+   * current version if that is registered. Otherwise it is the highest registered version that
+   * supports the stored one, for example through a migration.
+   *
+   * @throws UnreadableHistoryException if no registered protocol supports the stored version, or
+   *     the first record contains no valid protocol ID
    */
   public TransactionProtocol<?> reader(List<LogRecord> history) throws UnreadableHistoryException {
     ProtocolId id;
@@ -158,7 +171,9 @@ public final class Views {
   }
 
   /**
-   * Compares a start request with the stored transaction that has the same ID. Returns {@code null} if definition and input match, and otherwise a description of the difference for an error message.
+   * Compares a start request with the stored transaction that has the same ID. Returns {@code null}
+   * if definition and input match, and otherwise a description of the difference for an error
+   * message.
    */
   static @Nullable String difference(
       TransactionProtocol<?> protocol, List<LogRecord> history, byte[] input) {
@@ -180,7 +195,9 @@ public final class Views {
   }
 
   /**
-   * Checks that a start request has the same definition and input as the stored transaction with its ID.
+   * Checks that a start request has the same definition and input as the stored transaction with
+   * its ID.
+   *
    * @throws ReusedIdException if they differ, or if the history is empty and so cannot be compared
    */
   public static void requireSame(

@@ -94,7 +94,8 @@ public final class CoordinatorHost implements AutoCloseable {
   }
 
   /**
-   * Creates a host, and waits until it has acquired the log exclusively. The host stops permanently if it is fenced.
+   * Creates a host, and waits until it has acquired the log exclusively. The host stops permanently
+   * if it is fenced.
    */
   public static CoordinatorHost open(
       TransactionLog log, List<? extends TransactionProtocol<?>> protocols, RuntimeConfig config)
@@ -226,8 +227,11 @@ public final class CoordinatorHost implements AutoCloseable {
   }
 
   /**
-   * Returns the active tenure. A host that never reacquires the log returns its tenure even after that has stopped.
-   * @throws CoordinatorStoppedException if this host has no such tenure; the message gives the reason
+   * Returns the active tenure. A host that never reacquires the log returns its tenure even after
+   * that has stopped.
+   *
+   * @throws CoordinatorStoppedException if this host has no such tenure; the message gives the
+   *     reason
    */
   public Tenure tenure() {
     Tenure current = tenure;

@@ -77,9 +77,7 @@ final class OutcomeWatcher {
     return caller;
   }
 
-  /**
-   * Stops polling, and completes each waiting caller with its transaction's last known status.
-   */
+  /** Stops polling, and completes each waiting caller with its transaction's last known status. */
   void close() {
     loop.close();
     waiters.releaseAll();

@@ -14,7 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Starts a transaction on a standby, which cannot run transactions itself. The standby writes the first record to the log, where the active coordinator finds it, and then polls for the outcome.
+ * Starts a transaction on a standby, which cannot run transactions itself. The standby writes the
+ * first record to the log, where the active coordinator finds it, and then polls for the outcome.
  */
 record StandbyStart(JoinableLog log, Views views, OutcomeWatcher watcher) {
   /**

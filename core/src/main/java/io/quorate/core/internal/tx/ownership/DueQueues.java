@@ -44,7 +44,8 @@ final class DueQueues {
   private static final int QUEUED_MAX = 1_000;
 
   /**
-   * How long after its due time a new transaction can be committed and still be found without the sweep.
+   * How long after its due time a new transaction can be committed and still be found without the
+   * sweep.
    */
   private static final Duration COMMIT_DELAY = Duration.ofSeconds(1);
 
@@ -206,9 +207,7 @@ final class DueQueues {
     return isPaging;
   }
 
-  /**
-   * Makes the next read look for newly started transactions. Any thread may call this.
-   */
+  /** Makes the next read look for newly started transactions. Any thread may call this. */
   void nudge() {
     isNudged = true;
   }

@@ -317,7 +317,7 @@ final class BatchPlan {
   }
 
   /**
-   * Returns the {@code held} column: the number of the owning replica, or the epoch of the single
+   * Returns the column "held": the number of the owning replica, or the epoch of the single
    * coordinator that is working on the transaction, or 0 if it only waits for its due time.
    */
   static long held(Head head) {

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 
 /**
  * Pages through the due transactions that no coordinator owns, using the index on their due time.
+ *
  * @param isUnowned an SQL condition on the column {@code held}, which stores a transaction's owner
  * @param parameter the value of that condition's only parameter
  */

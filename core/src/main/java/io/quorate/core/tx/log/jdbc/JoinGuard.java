@@ -33,7 +33,8 @@ final class JoinGuard {
   }
 
   /**
-   * Records the log's server and database when it is opened, so that {@link #require} usually needs no second connection.
+   * Records the log's server and database when it is opened, so that {@link #require} usually needs
+   * no second connection.
    */
   void open(Connection own) throws SQLException {
     known = read(own);

@@ -8,7 +8,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The database-specific statements that write the log. The methods that read and commit a batch of appends are called by one thread at a time.
+ * The database-specific statements that write the log. The methods that read and commit a batch of
+ * appends are called by one thread at a time.
  */
 interface LogTables {
 

@@ -6,7 +6,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * The database-independent statements on the member table, which has one row for each replica in the group that shares the log.
+ * The database-independent statements on the member table, which has one row for each replica in
+ * the group that shares the log.
  */
 record MemberTable(String shard, TableNames names) {
   /**
@@ -18,7 +19,8 @@ record MemberTable(String shard, TableNames names) {
   }
 
   /**
-   * Returns whether this member's number was also issued to another replica, which happens only if the database has lost commits.
+   * Returns whether this member's number was also issued to another replica, which happens only if
+   * the database has lost commits.
    */
   boolean isReissued(Connection connection, Member member) throws SQLException {
     String sql =
@@ -27,7 +29,8 @@ record MemberTable(String shard, TableNames names) {
   }
 
   /**
-   * Turns an epoch that the current database transaction has acquired into the lease of a new, empty replica group.
+   * Turns an epoch that the current database transaction has acquired into the lease of a new,
+   * empty replica group.
    */
   void createGroup(Connection connection, Epoch acquired) throws SQLException {
     Statements.update(connection, "delete from " + names.member() + " where shard = ?", shard);

@@ -21,15 +21,24 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Commits a batch of log appends on MySQL, in one database transaction: a locking read, the inserts, and COMMIT. All checks rely on locked rows or unique keys, never on update counts.
- * 
- * <p>Each distributed transaction has its records and one <i>head</i> row, which stores its last sequence number, status, due time, owner (column {@code held}) and fencing token (column {@code epoch}). Semantic locks are application-level locks, stored as rows of the lock table.
- * 
- * <p>While a batch is in flight, it must block a takeover by another coordinator but not a lease renewal. Both update the epoch row, which stores the log's lease, and InnoDB has no lock mode that distinguishes them. Each writer (a single coordinator or a replica) therefore has a row in a separate fence table, which its batches lock and a takeover deletes.
+ * Commits a batch of log appends on MySQL, in one database transaction: a locking read, the
+ * inserts, and COMMIT. All checks rely on locked rows or unique keys, never on update counts.
+ *
+ * <p>Each distributed transaction has its records and one <i>head</i> row, which stores its last
+ * sequence number, status, due time, owner (column {@code held}) and fencing token (column {@code
+ * epoch}). Semantic locks are application-level locks, stored as rows of the lock table.
+ *
+ * <p>While a batch is in flight, it must block a takeover by another coordinator but not a lease
+ * renewal. Both update the epoch row, which stores the log's lease, and InnoDB has no lock mode
+ * that distinguishes them. Each writer (a single coordinator or a replica) therefore has a row in a
+ * separate fence table, which its batches lock and a takeover deletes.
  */
 final class MySqlTables implements LogTables {
   /**
-   * The maximum attempts to lock the head rows with NOWAIT. An application that starts a saga within its own database transaction (transactional outbox) keeps that head locked until it commits. Waiting for the lock would stall all appends, because InnoDB's shortest lock timeout is one second.
+   * The maximum attempts to lock the head rows with NOWAIT. An application that starts a saga
+   * within its own database transaction (transactional outbox) keeps that head locked until it
+   * commits. Waiting for the lock would stall all appends, because InnoDB's shortest lock timeout
+   * is one second.
    */
   private static final int NOWAIT_ATTEMPTS = 10;
 
@@ -45,9 +54,7 @@ final class MySqlTables implements LogTables {
   private final Dialect dialect;
   private final MySqlSession session;
 
-  /**
-   * The IDs of the transactions whose first record was in the most recent batch.
-   */
+  /** The IDs of the transactions whose first record was in the most recent batch. */
   private String[] beginning = {};
 
   MySqlTables(String shard, TableNames names, MySqlSession session) {
@@ -109,7 +116,9 @@ final class MySqlTables implements LogTables {
   }
 
   /**
-   * Locks and reads the fence rows and heads of a batch with one query. In its result, a sequence number of -1 marks a fence row, and a fence row with an empty owner belongs to a single coordinator.
+   * Locks and reads the fence rows and heads of a batch with one query. In its result, a sequence
+   * number of -1 marks a fence row, and a fence row with an empty owner belongs to a single
+   * coordinator.
    */
   private BatchPlan.Snapshot lock(Connection connection, List<PendingAppend> batch)
       throws SQLException {
@@ -152,7 +161,9 @@ final class MySqlTables implements LogTables {
   }
 
   /**
-   * Returns the log's current epoch, for the {@code FencedException} of writers that have no fence row. If that epoch is the number of one of those writers, returns -1 instead, because {@link BatchPlan} would otherwise accept the writer as current.
+   * Returns the log's current epoch, for the {@code FencedException} of writers that have no fence
+   * row. If that epoch is the number of one of those writers, returns -1 instead, because {@link
+   * BatchPlan} would otherwise accept the writer as current.
    */
   private long successor(Connection connection, Object[] rejected) throws SQLException {
     requirePrimary(connection);
@@ -315,7 +326,10 @@ final class MySqlTables implements LogTables {
   }
 
   /**
-   * Returns whether the last batch was probably blocked by another writer's commit, so that a retry is worthwhile. Returns false if an application has inserted a head with the same ID through the outbox, and may keep it locked indefinitely. A dirty read recognizes such a head by its epoch of 0.
+   * Returns whether the last batch was probably blocked by another writer's commit, so that a retry
+   * is worthwhile. Returns false if an application has inserted a head with the same ID through the
+   * outbox, and may keep it locked indefinitely. A dirty read recognizes such a head by its epoch
+   * of 0.
    */
   @Override
   public boolean isAnotherCommitting(Connection connection) throws SQLException {
@@ -347,7 +361,8 @@ final class MySqlTables implements LogTables {
   }
 
   /**
-   * Returns a query that takes a shared lock on a writer's fence row, and finds no row if the writer has been fenced. Its parameters are the shard, the writer's number and its owner name.
+   * Returns a query that takes a shared lock on a writer's fence row, and finds no row if the
+   * writer has been fenced. Its parameters are the shard, the writer's number and its owner name.
    */
   static String fence(TableNames names) {
     return "select 1 from "

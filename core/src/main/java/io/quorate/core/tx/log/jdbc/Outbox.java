@@ -48,7 +48,8 @@ final class Outbox {
   }
 
   /**
-   * Writes a transaction's first record for an application. The record contains no commit or rollback decision, so it needs no fencing.
+   * Writes a transaction's first record for an application. The record contains no commit or
+   * rollback decision, so it needs no fencing.
    */
   void append(Connection callersTransaction, LogRecord begin)
       throws SQLException, SequenceConflictException {
@@ -76,9 +77,7 @@ final class Outbox {
     joinedBegin.insert(coordinatorsTransaction, begin, member == null ? 0 : member.number(), now);
   }
 
-  /**
-   * Commits a transaction's first record on one of the log's own connections.
-   */
+  /** Commits a transaction's first record on one of the log's own connections. */
   void submit(LogRecord begin) throws SequenceConflictException {
     JoinedBegin.requireJoinable(begin);
     names.dialect().requireStorable(begin.body());

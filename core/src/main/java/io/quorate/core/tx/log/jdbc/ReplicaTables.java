@@ -27,14 +27,18 @@ interface ReplicaTables {
 
   /**
    * A transaction that a member has claimed successfully.
-   * @param wasClaimedBefore whether the previous owner had also claimed the transaction, and then wrote no record
+   *
+   * @param wasClaimedBefore whether the previous owner had also claimed the transaction, and then
+   *     wrote no record
    */
   record Claimed(TxId tx, long token, long previousOwner, boolean wasClaimedBefore) {}
 
   /**
    * The filter of a poll.
+   *
    * @param skipped the IDs of the transactions to omit
-   * @param unknown the encoded IDs of definitions that the member cannot run; requests for their transactions are omitted
+   * @param unknown the encoded IDs of definitions that the member cannot run; requests for their
+   *     transactions are omitted
    * @param limit the maximum number of due transactions
    */
   record Wanted(Member member, String[] skipped, byte[][] unknown, BigDecimal now, int limit) {}

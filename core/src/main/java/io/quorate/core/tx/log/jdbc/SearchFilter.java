@@ -21,7 +21,8 @@ import java.util.Set;
 record SearchFilter(List<String> ranges, String probe, List<Object> values) {
 
   /**
-   * Returns a filter for each criterion except the start time. Filters whose index always exists come first.
+   * Returns a filter for each criterion except the start time. Filters whose index always exists
+   * come first.
    */
   static List<SearchFilter> of(SearchCriteria criteria, TableNames names) {
     List<SearchFilter> filters = new ArrayList<>();

@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The search tags of new transactions, extracted from their first records for insertion into the tag table. The rows are kept as one list per column.
+ * The search tags of new transactions, extracted from their first records for insertion into the
+ * tag table. The rows are kept as one list per column.
  */
 final class TagRows {
   private static final TagRows NONE = new TagRows();
@@ -57,7 +58,8 @@ final class TagRows {
   }
 
   /**
-   * Returns a PostgreSQL statement that inserts the tags. It takes the shard from the CTE named {@code source}, and so inserts nothing if that CTE returns no row.
+   * Returns a PostgreSQL statement that inserts the tags. It takes the shard from the CTE named
+   * {@code source}, and so inserts nothing if that CTE returns no row.
    */
   static String after(String source, TableNames names) {
     return "insert into %s (shard, tx, tag_name, tag_value) select shard, t.* from %s, unnest(?::text[], ?::text[], ?::text[]) t"

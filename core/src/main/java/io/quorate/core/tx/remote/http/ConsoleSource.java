@@ -24,7 +24,9 @@ sealed interface ConsoleSource {
 
   /**
    * A transaction's log records, as the console shows them.
-   * @param setAside why the coordinator could not load the transaction and skips it, or {@code null}
+   *
+   * @param setAside why the coordinator could not load the transaction and skips it, or {@code
+   *     null}
    * @param lacksDefinition whether this is an unfinished saga that the saga coordinator cannot load
    */
   record History(List<LogRecord> records, @Nullable String setAside, boolean lacksDefinition) {}

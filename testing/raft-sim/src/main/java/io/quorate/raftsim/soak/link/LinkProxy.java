@@ -47,9 +47,7 @@ public final class LinkProxy implements AutoCloseable {
     Thread.ofVirtual().start(this::accept);
   }
 
-  /**
-   * Returns the port on which this proxy listens.
-   */
+  /** Returns the port on which this proxy listens. */
   public int port() {
     return listener.getLocalPort();
   }

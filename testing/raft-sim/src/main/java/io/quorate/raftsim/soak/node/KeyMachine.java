@@ -62,23 +62,17 @@ public final class KeyMachine implements StateMachine {
   /** Creates empty registers. */
   public KeyMachine() {}
 
-  /**
-   * Returns the index of the last applied command and the digest. Thread-safe.
-   */
+  /** Returns the index of the last applied command and the digest. Thread-safe. */
   public Applied applied() {
     return applied;
   }
 
-  /**
-   * Returns the number of snapshots taken of this state machine. Thread-safe.
-   */
+  /** Returns the number of snapshots taken of this state machine. Thread-safe. */
   public int taken() {
     return taken.get();
   }
 
-  /**
-   * Returns the number of snapshots restored, including one restored at startup. Thread-safe.
-   */
+  /** Returns the number of snapshots restored, including one restored at startup. Thread-safe. */
   public int restored() {
     return restored.get();
   }
