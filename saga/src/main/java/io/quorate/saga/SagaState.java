@@ -42,9 +42,9 @@ record SagaState<I>(
   /** A step's wait for a lock. */
   record LockWait(String lock, Instant since, int tries, Instant retryAt, TxId holder) {}
 
-  SagaState<I> with(SagaLedger known) {
+  SagaState<I> with(SagaLedger next) {
     return new SagaState<>(
-        definition, tx, epoch, seq, known, input, retired, inFlight, lockWaits, polls, parked);
+        definition, tx, epoch, seq, next, input, retired, inFlight, lockWaits, polls, parked);
   }
 
   SagaState<I> with(
@@ -54,9 +54,19 @@ record SagaState<I>(
   }
 
   /** Returns a copy with the sequence number and parked flag that result from a transition. */
-  SagaState<I> at(int lastSeq, boolean stuck) {
+  SagaState<I> at(int lastSeq, boolean isParked) {
     return new SagaState<>(
-        definition, tx, epoch, lastSeq, ledger, input, retired, inFlight, lockWaits, polls, stuck);
+        definition,
+        tx,
+        epoch,
+        lastSeq,
+        ledger,
+        input,
+        retired,
+        inFlight,
+        lockWaits,
+        polls,
+        isParked);
   }
 
   SagaState<I> with(SagaDefinition<I> expanded) {
@@ -108,7 +118,8 @@ record SagaState<I>(
 
   /**
    * Returns a call's reference as its participant sees it. A step that was renamed after it had
-   * begun keeps its keys, or its compensation would not find the action.
+   * begun keeps its old name here, because the idempotency keys contain the name. With a new key,
+   * the participant could not match the compensation to the action.
    */
   BranchRef forParticipant(BranchRef ref) {
     String name = ledger.flow(ref.branch()).names().calledAs();
@@ -129,7 +140,10 @@ record SagaState<I>(
     return new BranchRef(ref.tx(), name, ref.phase(), ref.attempt(), ref.epoch(), ref.startedAt());
   }
 
-  /** Returns the present name of the step that a message from an older release names. */
+  /**
+   * Translates a step name from before a migration into the current one. Signals and replies from
+   * instances that run an older definition still use the old name.
+   */
   String currentName(String step) {
     String recorded = ledger.currentName(step);
     return ledger.outline(recorded) != null
@@ -143,7 +157,8 @@ record SagaState<I>(
 
   /**
    * Returns whether the step's condition has yet to be evaluated. Unlike {@link
-   * SagaLedger#isGated}, it does not search the outline.
+   * SagaLedger#isGated}, it looks the step up in the definition, which is faster than scanning the
+   * list of steps stored in the log.
    */
   boolean isGated(String name) {
     return definitionOf(name).isConditional() && ledger.flow(name).isSelected() == null;

@@ -98,7 +98,7 @@ final class SqlInterceptor {
     }
     disconnectTrigger = null;
     if (arrives) {
-      Object lostResponse = call(target, method, arguments);
+      call(target, method, arguments);
     }
     connection.abort(Runnable::run);
     throw new SQLException("lost at " + sql, state);

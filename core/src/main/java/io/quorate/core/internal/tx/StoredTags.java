@@ -18,10 +18,12 @@ import java.util.TreeMap;
  * The tags of a saga, stored as a trailer of its first record, where a log finds them without
  * decoding the saga.
  *
- * <p>The trailer has the layout of an {@code UNDO} resolution and its time, which releases without
- * tags ignore in a first record. The resolution's branch is {@code #tags} followed by one line
- * {@code name=value} per tag. In place of the time come the resolution's length (eight bytes) and a
- * magic number (four bytes).
+ * <p>Library versions that predate tags must still read the record. The trailer is therefore
+ * encoded like an operator's {@code UNDO} decision (a {@link Resolution}), which those versions
+ * ignore in a first record. Its branch field holds {@code #tags}, followed by one line {@code
+ * name=value} per tag. Its twelve-byte time field holds the length of the encoded decision (eight
+ * bytes) and a magic number (four bytes), so that the trailer can be found from the end of the
+ * record.
  */
 public final class StoredTags {
 
@@ -39,7 +41,10 @@ public final class StoredTags {
   private static final byte[] PREFIX = "\4saga".getBytes(UTF_8);
   private static final int FOOTER_BYTES = Long.BYTES + Integer.BYTES;
 
-  /** 0xFF, which no UTF-8 text contains, "TG" and the version. */
+  /**
+   * Marks a trailer: the byte 0xFF, the letters "TG" and the format version 1. UTF-8 text never
+   * contains 0xFF, so a text payload cannot end like this.
+   */
   private static final int MAGIC = 0xFF544701;
 
   private StoredTags() {}
@@ -59,7 +64,10 @@ public final class StoredTags {
     return name;
   }
 
-  /** Returns {@code value} if every database stores it unchanged. */
+  /**
+   * Validates and returns a tag value. It throws for text that a supported database would reject or
+   * alter.
+   */
   public static String requireValue(String name, String value) {
     if (requireNonNull(value, "value").isEmpty() || value.length() > VALUE_LENGTH_MAX) {
       throw new IllegalArgumentException(

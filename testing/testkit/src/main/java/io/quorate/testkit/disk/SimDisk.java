@@ -105,7 +105,7 @@ public final class SimDisk implements Disk {
       SimFile file = names.get(name);
       if (file == null) {
         throw new IllegalArgumentException(
-            "name: " + name + " (expected: one of " + names.keySet());
+            "name: " + name + " (expected: one of " + names.keySet() + ")");
       }
       return file.contents();
     } finally {

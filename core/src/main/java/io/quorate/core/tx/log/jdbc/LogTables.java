@@ -62,14 +62,17 @@ interface LogTables {
     return false;
   }
 
-  /** Whether {@link #enter} or each transaction chooses READ COMMITTED; otherwise JDBC does. */
+  /**
+   * Returns whether this dialect sets the isolation level to READ COMMITTED in SQL. If not, the log
+   * sets it through the JDBC connection.
+   */
   default boolean setsIsolation() {
     return false;
   }
 
   /**
-   * Begins a transaction that has the {@link SessionTimeouts}, and whose COMMIT waits for the disk
-   * whatever the default.
+   * Begins a transaction with the {@link SessionTimeouts} and a synchronous commit, even if the
+   * server is configured to commit asynchronously.
    */
   default void durably(Connection connection) throws SQLException {}
 
@@ -91,10 +94,10 @@ interface LogTables {
    * Returns whether an epoch is current. If so, a lock prevents a takeover until the caller's
    * transaction ends, and that transaction's COMMIT is made synchronous if the database allows it.
    */
-  boolean holds(Connection callers, Epoch epoch) throws SQLException;
+  boolean holds(Connection transaction, Epoch epoch) throws SQLException;
 
   /** Works like {@link #holds(Connection, Epoch)}, for a replica's membership. */
-  default boolean holds(Connection callers, Member member) throws SQLException {
+  default boolean holds(Connection transaction, Member member) throws SQLException {
     return false;
   }
 

@@ -371,12 +371,12 @@ final class MySqlTables implements LogTables {
   }
 
   @Override
-  public boolean holds(Connection callers, Epoch epoch) throws SQLException {
-    return Statements.exists(callers, fence(names), shard, epoch.number(), "");
+  public boolean holds(Connection transaction, Epoch epoch) throws SQLException {
+    return Statements.exists(transaction, fence(names), shard, epoch.number(), "");
   }
 
   @Override
-  public boolean holds(Connection callers, Member member) throws SQLException {
-    return Statements.exists(callers, fence(names), shard, member.number(), member.identity());
+  public boolean holds(Connection transaction, Member member) throws SQLException {
+    return Statements.exists(transaction, fence(names), shard, member.number(), member.identity());
   }
 }

@@ -268,7 +268,7 @@ final class PostgresTables implements LogTables {
    * lock would fail if the lease had been renewed since the caller's snapshot.
    */
   @Override
-  public boolean holds(Connection callers, Epoch epoch) throws SQLException {
+  public boolean holds(Connection transaction, Epoch epoch) throws SQLException {
     String sql =
         "select number, "
             + IDLE_TIMEOUT
@@ -278,12 +278,12 @@ final class PostgresTables implements LogTables {
             + names.epoch()
             + " where shard = ? for key share";
     return Statements.query(
-            callers, sql, row -> row.getLong(1), Long.toString(timeouts.idleMillis()), shard)
+            transaction, sql, row -> row.getLong(1), Long.toString(timeouts.idleMillis()), shard)
         .contains(epoch.number());
   }
 
   @Override
-  public boolean holds(Connection callers, Member member) throws SQLException {
+  public boolean holds(Connection transaction, Member member) throws SQLException {
     String sql =
         "select "
             + IDLE_TIMEOUT
@@ -293,7 +293,7 @@ final class PostgresTables implements LogTables {
             + PostgresReplicas.fence(names)
             + ")";
     return Statements.exists(
-        callers,
+        transaction,
         sql,
         Long.toString(timeouts.idleMillis()),
         shard,
