@@ -242,7 +242,7 @@ final class H2Tables implements LogTables {
   }
 
   @Override
-  public boolean holds(Connection transactionTransaction, Epoch epoch) throws SQLException {
+  public boolean holds(Connection callersTransaction, Epoch epoch) throws SQLException {
     return Statements.query(callersTransaction, lockEpoch, row -> row.getLong(1), shard)
         .contains(epoch.number());
   }
