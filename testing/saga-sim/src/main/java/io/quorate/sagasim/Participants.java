@@ -4,6 +4,7 @@ import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.machine.RequestRefusedException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
@@ -64,7 +65,13 @@ final class Participants {
         events.millis(1, 1_500),
         replica -> {
           events.note(replica.process.name, "reply", describe(ref) + ": " + verdict);
-          boolean unused = replica.coordinator().reply(ref.key(), ref.attempt(), verdict);
+          try {
+            replica.coordinator().reply(ref.key(), ref.attempt(), verdict);
+          } catch (RequestRefusedException noSuchStep) {
+            if (!checkers.apply(ref.tx()).hasLostStep(ref.branch())) {
+              throw noSuchStep;
+            }
+          }
           return true;
         });
     if (events.fails(0.25)) {

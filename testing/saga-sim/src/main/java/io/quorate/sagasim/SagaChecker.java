@@ -87,6 +87,12 @@ final class SagaChecker {
         : Optional.empty();
   }
 
+  /** Returns whether a failover has lost the migration that gave a step this name. */
+  boolean hasLostStep(String step) {
+    return hasLostRecords()
+        && timeline.nodes().stream().noneMatch(node -> node.name().equals(step));
+  }
+
   void onStarted() {
     require(
         hasLostRecords() || !timeline.events().isEmpty(),
@@ -318,7 +324,9 @@ final class SagaChecker {
           Invariant.ACCEPTED_SIGNAL,
           signal.value() + " was accepted, but its step has " + values);
       require(
-          find(EventType.TIMED_OUT, signal.step()).findAny().isEmpty(),
+          // An operator can restart a wait that has timed out, which then takes a signal again.
+          find(EventType.TIMED_OUT, signal.step()).count()
+              <= find(EventType.RETRY, signal.step()).count(),
           Invariant.ACCEPTED_SIGNAL,
           signal.value() + " was accepted, but its step timed out");
     }
