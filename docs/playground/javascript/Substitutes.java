@@ -10,6 +10,11 @@ public final class Substitutes {
     return copy;
   }
 
+  /** The overload that names the codec after its type. */
+  public static <T> Codec<T> json(Class<T> type) {
+    return json(type.getName(), type);
+  }
+
   /** JSON codecs need reflection. The payloads of the playground are strings. */
   public static <T> Codec<T> json(String name, Class<T> type) {
     return Codec.of(
