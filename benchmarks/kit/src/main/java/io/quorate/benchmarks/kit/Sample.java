@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.util.Arrays;
 
 /**
- * What one load did to one subject in one turn. All times in nanoseconds.
+ * The measurements of one subject under one load in one turn. All times are in nanoseconds.
  *
  * @param load what was put on it
  * @param operations units of work finished
