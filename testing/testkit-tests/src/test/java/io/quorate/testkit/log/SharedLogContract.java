@@ -2,6 +2,8 @@ package io.quorate.testkit.log;
 
 import static io.quorate.testkit.log.TestRecords.begin;
 import static io.quorate.testkit.log.TestRecords.due;
+import static io.quorate.testkit.log.TestRecords.end;
+import static io.quorate.testkit.log.TestRecords.locking;
 import static io.quorate.testkit.log.TestRecords.step;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,6 +24,7 @@ import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.EpochHeldException;
 import io.quorate.core.tx.log.FencedException;
 import io.quorate.core.tx.log.JoinableLog;
+import io.quorate.core.tx.log.LockHeldException;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.log.SequenceConflictException;
@@ -140,6 +143,38 @@ abstract class SharedLogContract<L extends JoinableLog & SharedLog> {
     assertThat(rest.due().keySet()).map(DueScan.Position::tx).containsExactly("b", "c");
     assertThat(rest.end()).isNull();
     assertThat(scan.latest(now, 1).due().keySet()).map(DueScan.Position::tx).containsExactly("c");
+  }
+
+  @Test
+  void ending_releases_a_lock_whichever_record_has_taken_it() throws Exception {
+    for (int taking = 0; taking < 3; taking++) {
+      TxId tx = new TxId("holder/" + taking);
+      for (LogRecord record : TestRecords.beginAndSteps(tx, 2)) {
+        log.append(first.epoch(), List.of(record.seq() == taking ? locking(record, "a") : record));
+      }
+      assertEndReleasesLock(first.epoch(), end(tx, 3));
+    }
+  }
+
+  @Test
+  void a_rejected_second_start_does_not_prevent_the_release_of_a_lock() throws Exception {
+    log.append(first.epoch(), List.of(locking(begin(ID), "a")));
+    assertThatThrownBy(() -> log.append(first.epoch(), List.of(begin(ID))))
+        .isInstanceOf(SequenceConflictException.class);
+
+    assertEndReleasesLock(first.epoch(), end(ID, 1));
+  }
+
+  private void assertEndReleasesLock(Epoch epoch, LogRecord end) throws Exception {
+    TxId next = new TxId(end.tx().value() + "/next");
+    List<LogRecord> waiter = List.of(locking(begin(next), "a"));
+    assertThatThrownBy(() -> log.append(second.epoch(), waiter))
+        .isInstanceOf(LockHeldException.class);
+
+    log.append(epoch, List.of(end));
+
+    log.append(second.epoch(), waiter);
+    log.append(second.epoch(), List.of(end(next, 1)));
   }
 
   @Test

@@ -292,9 +292,14 @@ final class BatchPlan {
     return taken;
   }
 
-  /** The transactions that end with the batch. */
-  Set<TxId> ended() {
+  /** The transactions that end with the batch, and may have locks to release. */
+  Set<TxId> releasing() {
     return ended;
+  }
+
+  /** Records that an ending transaction has no rows in the lock table. */
+  void skipLockRelease(TxId tx) {
+    ended.remove(tx);
   }
 
   /** The appends that are refused, and why. */

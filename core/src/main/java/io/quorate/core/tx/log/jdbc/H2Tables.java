@@ -116,7 +116,7 @@ final class H2Tables implements LogTables {
       insert.executeBatch();
     }
     TagRows.of(plan).insert(connection, shard, names);
-    delete(connection, deleteLocksOf, LogTables.ids(plan.ended()));
+    delete(connection, deleteLocksOf, LogTables.ids(plan.releasing()));
     if (!plan.taken().isEmpty()) {
       delete(connection, deleteLock, LogTables.escaped(plan.taken().keySet()));
       try (PreparedStatement insert = connection.prepareStatement(insertLock)) {

@@ -262,7 +262,7 @@ final class MySqlTables implements LogTables {
    * by primary key, because a range delete could wait for a neighbouring row of another writer.
    */
   private void writeLocks(Connection connection, BatchPlan plan) throws SQLException {
-    Set<TxId> owners = new HashSet<>(plan.ended());
+    Set<TxId> owners = new HashSet<>(plan.releasing());
     owners.addAll(plan.taken().values());
     if (owners.isEmpty()) {
       return;
@@ -276,7 +276,7 @@ final class MySqlTables implements LogTables {
             + where("tx", LogTables.ids(owners), parameters);
     Statements.RowHandler sort =
         row -> {
-          if (plan.ended().contains(new TxId(row.getString(2)))) {
+          if (plan.releasing().contains(new TxId(row.getString(2)))) {
             freed.add(row.getBytes(1));
           } else {
             missing.remove(Columns.unescaped(new String(row.getBytes(1), UTF_8)));

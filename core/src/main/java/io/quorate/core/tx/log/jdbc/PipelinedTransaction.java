@@ -6,6 +6,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -17,6 +18,19 @@ import java.util.stream.Stream;
  * statement that takes locks must return only numbers and booleans.
  */
 final class PipelinedTransaction {
+  private static final Map<Class<?>, String> ARRAY_TYPES =
+      Map.of(
+          Long[].class,
+          "int8",
+          Integer[].class,
+          "int4",
+          Short[].class,
+          "int2",
+          Boolean[].class,
+          "bool",
+          byte[][].class,
+          "bytea");
+
   private final String sql;
 
   /**
@@ -35,7 +49,7 @@ final class PipelinedTransaction {
   /**
    * Runs the transaction on a connection in autocommit mode.
    *
-   * @return whether the statement returned a row
+   * @return whether the statement returned or changed a row
    */
   boolean run(Connection connection, List<?> parameters, Statements.RowHandler handler)
       throws SQLException {
@@ -53,7 +67,7 @@ final class PipelinedTransaction {
           }
         }
       }
-      return hasRows;
+      return hasRows || statement.getUpdateCount() > 0;
     } catch (SQLException | RuntimeException | Error failure) {
       rollBack(connection, failure);
       throw failure;
@@ -87,11 +101,16 @@ final class PipelinedTransaction {
       Object value = parameters.get(i - 1);
       if (value instanceof Long number) {
         statement.setLong(i, number);
+      } else if (value instanceof Integer number) {
+        statement.setInt(i, number);
+      } else if (value instanceof Short number) {
+        statement.setShort(i, number);
+      } else if (value instanceof Boolean flag) {
+        statement.setBoolean(i, flag);
       } else if (value instanceof byte[] bytes) {
         statement.setBytes(i, bytes);
       } else if (value instanceof Object[] array) {
-        String type =
-            array instanceof Long[] ? "int8" : array instanceof byte[][] ? "bytea" : "text";
+        String type = ARRAY_TYPES.getOrDefault(array.getClass(), "text");
         statement.setArray(i, connection.createArrayOf(type, array));
       } else {
         statement.setString(i, (String) value);

@@ -6,6 +6,7 @@ import io.quorate.core.tx.sql.SqlFailures;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,7 @@ final class WriterSession implements AutoCloseable {
   private final LogTables tables;
   private final LogClock clock;
   private final HeadQueries queries;
+  private final LocklessTransactions lockless = new LocklessTransactions();
   private @Nullable BorrowedConnection borrowed;
 
   WriterSession(
@@ -108,8 +110,13 @@ final class WriterSession implements AutoCloseable {
   }
 
   private boolean write(Connection connection, Batch batch, BatchPlan plan) throws SQLException {
+    List<BatchPlan.Head> locklessHeads = lockless.beforeWrite(plan);
     try {
-      return tables.commit(connection, plan);
+      boolean isWritten = tables.commit(connection, plan);
+      if (isWritten) {
+        lockless.afterCommit(locklessHeads);
+      }
+      return isWritten;
     } catch (CommitUnanswered | RuntimeException | Error unknown) {
       batch.unanswered =
           unknown instanceof CommitUnanswered unanswered
