@@ -15,8 +15,8 @@ import java.util.List;
  */
 public record Schedule(
     int turns, int spareTurns, List<Load> loads, Duration warmupMax, Duration measured) {
-  /** The fewest pairs that give a 95 % interval for a median. Each needs new processes. */
-  private static final int COLD_STARTS = 6;
+  /** The pairs of cold starts in a full run. Each needs new processes, so short runs make fewer. */
+  private static final int COLD_STARTS = 30;
 
   private static final int TURNS = 40;
   private static final int TURNS_QUICK = 6;
@@ -66,7 +66,7 @@ public record Schedule(
   }
 
   int coldStarts() {
-    return Math.min(COLD_STARTS, Math.max(1, turns / 5));
+    return turns >= TURNS ? COLD_STARTS : Math.max(1, turns / 5);
   }
 
   Duration leadIn() {
