@@ -126,6 +126,42 @@ final class JdbcLogRaceTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void an_append_locks_tables_in_the_order_of_the_index_script(boolean takesLock) throws Exception {
+    Epoch owner = join(first).epoch();
+    try (Connection migration = home.connection();
+        var statement = migration.createStatement()) {
+      migration.setAutoCommit(false);
+      statement.execute("lock table " + prefix + "head in share mode");
+      Future<?> append = start(first, owner, takesLock ? locking(begin(ID), "stock") : begin(ID));
+      CommitGate.awaitSession(append, prefix, "wait_event = 'relation'");
+
+      statement.execute("lock table " + prefix + "log in share mode nowait");
+      migration.commit();
+      append.get();
+    }
+    assertThat(second.read(ID)).hasSize(1);
+  }
+
+  @Test
+  void an_append_succeeds_if_a_trigger_moves_its_record_to_a_partition() throws Exception {
+    Epoch owner = join(first).epoch();
+    Postgres.shared()
+        .execute(
+            """
+            create table %1$spart () inherits (%1$slog);
+            create function %1$sroute() returns trigger language plpgsql
+              as 'begin insert into %1$spart values (new.*); return null; end';
+            create trigger route before insert on %1$slog for each row execute function %1$sroute()
+            """
+                .formatted(prefix));
+
+    first.append(owner, List.of(begin(ID)));
+
+    assertThat(second.read(ID)).containsExactly(begin(ID));
+  }
+
   @Test
   void a_member_that_is_committing_is_not_removed_and_blocks_no_claim() throws Exception {
     Epoch committing = join(first).epoch();

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * then writes all of it or nothing:
  *
  * <ol>
- *   <li>{@link #MAY_WRITE} locks the rows of the epoch and the members, if they are still current;
+ *   <li>{@code fence} locks the rows of the epoch and the members, if they are still current;
  *   <li>{@code verified} locks the heads, if they have the expected sequence, owner and token, and
  *       checks that new IDs and semantic locks are free;
  *   <li>the rest writes. If another session has inserted one of the keys since the snapshot, a
@@ -87,12 +87,14 @@ final class AppendStatement {
         for key share of e, m)
       """;
 
-  /** Checks the writers' fencing tokens, and then limits the waits for all further row locks. */
-  private static final String MAY_WRITE =
-      "(select set_config('lock_timeout', '{timeout}', true) is not null where {fences})";
+  private static final String FENCE =
+      """
+      fence as materialized (
+        select shard, now, set_config('lock_timeout', '{timeout}', true) from given where {fences}),
+      """;
 
   private static final String HEAD_EXISTS =
-      "(select true from {head} h where h.shard = g.shard and h.tx = n.tx)";
+      "(select true from {head} h where h.shard = f.shard and h.tx = n.tx)";
 
   private static final String HEAD_IS_AS_EXPECTED =
       """
@@ -116,26 +118,26 @@ final class AppendStatement {
   private static final String ANY_HEADS =
       """
       verified as materialized (
-        select shard, now from given g where case when {may write} then (
+        select shard, now from fence f where (
           select true from heads n where case when n.was < 0
             then {head exists}
             else (
-              select true from {head} h where h.shard = g.shard and {head is as expected}
+              select true from {head} h where h.shard = f.shard and {head is as expected}
               for no key update) is null end
-          limit 1) is null {lock check} end),
+          limit 1) is null {lock check}),
       moved as (
         {insert heads} from verified, heads
         on conflict (shard, tx) do update set seq = excluded.seq, status = excluded.status,
           due = excluded.due, held = excluded.held, epoch = excluded.epoch,
           changed = excluded.changed
-        returning 1)
+        returning 1),
       """;
 
   private static final String ONE_NEW_HEAD =
       """
       verified as (
-        {insert heads} from given g, heads n where {may write} and {head exists} is null
-        returning shard)
+        {insert heads} from fence f, heads n where {head exists} is null
+        returning shard, changed as now),
       """;
 
   private static final String ONE_STORED_HEAD =
@@ -143,19 +145,21 @@ final class AppendStatement {
       verified as (
         update {head} h set seq = n.seq, status = n.status, due = coalesce(n.due::numeric, g.now),
           held = n.held, epoch = n.epoch, changed = g.now
-        from heads n, given g where {may write} and h.shard = g.shard and {head is as expected}
-        returning h.shard)
+        from heads n, given g where h.shard = (select shard from fence) and {head is as expected}
+        returning h.shard, g.now),
       """;
 
-  /** The main statement, which inserts no row if the batch was not verified. */
+  /**
+   * Inserts the records. As the main statement, it would lock its table before the head table, and
+   * deadlock with the script that creates the indexes.
+   */
   private static final String WRITE =
       """
-      insert into {log} (shard, tx, seq, kind, forced, due, locks, epoch, body)
-      select shard, tx, seq, kind, forced, due::numeric, locks, epoch, body from verified, records
+      written as (
+        insert into {log} (shard, tx, seq, kind, forced, due, locks, epoch, body)
+        select shard, tx, seq, kind, forced, due::numeric, locks, epoch, body
+        from verified, records)
       """;
-
-  /** Makes PostgreSQL write the heads before the records and the other data-modifying CTEs. */
-  private static final String AFTER_HEADS = "where (select count(*) > 0 from moved)";
 
   private static final String ENDED = "array(select tx from heads where status = 2)";
 
@@ -169,7 +173,7 @@ final class AppendStatement {
       """
       and (select true from locks n where (
         select l.tx <> n.tx and l.tx <> all({ended})
-        from {lock} l where l.shard = g.shard and l.name between n.name and n.name
+        from {lock} l where l.shard = f.shard and l.name between n.name and n.name
         order by l.name limit 1) limit 1) is null
       """;
 
@@ -191,6 +195,12 @@ final class AppendStatement {
       , freed as (
         delete from {lock} where shard = (select shard from verified) and tx = any({ended}) {kept locks})
       """;
+
+  /**
+   * The main query, which returns a row if the batch was written. Reading {@code moved} makes
+   * PostgreSQL write the heads before it runs the other data-modifying CTEs.
+   */
+  private static final String RESULT = "select from moved having count(*) > 0";
 
   private final String shard;
   private final TableNames names;
@@ -336,18 +346,18 @@ final class AppendStatement {
     String sql =
         INPUT
             + (takesLocks ? LOCK_INPUT : "")
+            + FENCE
             + (isSingle(plan) ? oneHead : ANY_HEADS)
+            + WRITE
             + (takesLocks ? TAKE_LOCKS : "")
             + (hasTags ? ", tagged as (" + TagRows.after("verified", names) + ")\n" : "")
             + (plan.releasing().isEmpty() ? "" : FREE_LOCKS)
-            + WRITE
-            + (isSingle(plan) ? "" : AFTER_HEADS);
+            + (isSingle(plan) ? "select from verified" : RESULT);
     return sql.replace("{head rows}", rows(HEAD_TYPES, scalarRecords > 0 ? plan.heads().size() : 0))
         .replace("{record rows}", rows(RECORD_TYPES, scalarRecords))
         .replace("{head exists}", HEAD_EXISTS)
         .replace("{head is as expected}", HEAD_IS_AS_EXPECTED)
         .replace("{insert heads}", INSERT_HEADS)
-        .replace("{may write}", MAY_WRITE)
         .replace("{timeout}", LOCK_TIMEOUT)
         .replace("{fences}", String.join(" and ", fences))
         .replace("{lock check}", takesLocks ? LOCKS_ARE_FREE : "")

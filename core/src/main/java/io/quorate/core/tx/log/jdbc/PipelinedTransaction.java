@@ -49,7 +49,7 @@ final class PipelinedTransaction {
   /**
    * Runs the transaction on a connection in autocommit mode.
    *
-   * @return whether the statement returned or changed a row
+   * @return whether the statement returned a row
    */
   boolean run(Connection connection, List<?> parameters, Statements.RowHandler handler)
       throws SQLException {
@@ -67,7 +67,7 @@ final class PipelinedTransaction {
           }
         }
       }
-      return hasRows || statement.getUpdateCount() > 0;
+      return hasRows;
     } catch (SQLException | RuntimeException | Error failure) {
       rollBack(connection, failure);
       throw failure;
