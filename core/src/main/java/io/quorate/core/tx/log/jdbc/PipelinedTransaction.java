@@ -99,21 +99,17 @@ final class PipelinedTransaction {
       throws SQLException {
     for (int i = 1; i <= parameters.size(); i++) {
       Object value = parameters.get(i - 1);
-      if (value instanceof Long number) {
-        statement.setLong(i, number);
-      } else if (value instanceof Integer number) {
-        statement.setInt(i, number);
-      } else if (value instanceof Short number) {
-        statement.setShort(i, number);
-      } else if (value instanceof Boolean flag) {
-        statement.setBoolean(i, flag);
-      } else if (value instanceof byte[] bytes) {
-        statement.setBytes(i, bytes);
-      } else if (value instanceof Object[] array) {
-        String type = ARRAY_TYPES.getOrDefault(array.getClass(), "text");
-        statement.setArray(i, connection.createArrayOf(type, array));
-      } else {
-        statement.setString(i, (String) value);
+      switch (value) {
+        case Long number -> statement.setLong(i, number);
+        case Integer number -> statement.setInt(i, number);
+        case Short number -> statement.setShort(i, number);
+        case Boolean flag -> statement.setBoolean(i, flag);
+        case byte[] bytes -> statement.setBytes(i, bytes);
+        case Object[] array -> {
+          String type = ARRAY_TYPES.getOrDefault(array.getClass(), "text");
+          statement.setArray(i, connection.createArrayOf(type, array));
+        }
+        case null, default -> statement.setString(i, (String) value);
       }
     }
   }
