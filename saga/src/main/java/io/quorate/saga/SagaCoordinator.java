@@ -232,7 +232,8 @@ public final class SagaCoordinator implements AutoCloseable {
 
   /**
    * Runs a saga like {@link #run}, but returns {@link Outcome.Pending} if it has no outcome after
-   * {@code wait}. The saga then continues in the background.
+   * {@code wait}. The saga then continues in the background, unless its start cannot be recorded.
+   * Use {@link #start} to be sure of a durable start.
    *
    * @param wait from zero, which only starts the saga, to {@link RuntimeConfig#DURATION_MAX}
    * @throws IllegalArgumentException if {@code wait} is out of range; the saga was not started

@@ -71,7 +71,8 @@ public sealed interface Outcome<R> {
   }
 
   /**
-   * The transaction has not finished. This coordinator or its successor continues it automatically.
+   * The transaction has not finished. This coordinator or its successor continues it automatically,
+   * provided that its start was recorded.
    *
    * @param direction whether it will succeed or roll back, as far as that is durably decided
    * @param waitingFor the branches that it is waiting for, or the definition that this process
