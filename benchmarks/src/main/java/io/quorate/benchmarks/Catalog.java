@@ -78,9 +78,9 @@ final class Catalog {
               new Comparison(JDBC_EACH.name(), DBOS.name()),
               new Comparison(JDBC_START.name(), JDBC_EACH.name()),
               new Comparison(FILE_START.name(), FILE_EACH.name())),
-          // Twice the usual turns, so that the control stays within a few percent on a noisy
-          // machine.
-          Schedule.of().with(List.of(new Load.Cold(1000), Load.platform(1), Load.platform(16)), 80),
+          // One turn's ratio varies by about 25 %, so an interval of 5 % either way needs 200.
+          Schedule.of()
+              .with(List.of(new Load.Cold(1000), Load.platform(1), Load.platform(16)), 200),
           List.of(
               "The floor keeps one row of progress and nothing else: it cannot compensate, recover"
                   + " or return results. It bounds what four separate commits cost.",
