@@ -43,9 +43,6 @@ final class ResultPages {
   private static final Pattern BLOCK =
       Pattern.compile("(?m)^(<!-- figures:(\\S+) ([^|\\n]+?)(?: \\| (.+))? -->\\n)(?:.+\\n)*");
 
-  /** Older results have no conditions. They are labeled as such until a new run replaces them. */
-  private static final Instant PAIRED_SINCE = Instant.parse("2026-12-30T00:00:00Z");
-
   private final Path home;
 
   /**
@@ -75,7 +72,7 @@ final class ResultPages {
       Conditions conditions = report.conditions();
       if (conditions != null) {
         conditions.objections(report).forEach(why -> found.add(name + ".json: " + why));
-      } else if (report.date().isAfter(PAIRED_SINCE)) {
+      } else {
         found.add(name + ".json: conditions: missing (expected: a run in paired turns)");
       }
     }
@@ -152,10 +149,6 @@ final class ResultPages {
   private String block(MatchResult block, PageWords words) {
     String name = block.group(2);
     List<String> asked = List.of(block.group(3).split(" "));
-    if (name.equals(JmhRuns.HOT_PATHS) && !exists(name)) {
-      return block.group(1)
-          + (asked.contains("machine") ? words.translated("No result is stored yet.") + "\n" : "");
-    }
     List<String> lines =
         switch (asked.getFirst()) {
           case "machine" -> List.of(machine(name, words));
@@ -204,9 +197,6 @@ final class ResultPages {
     Conditions conditions = origin.conditions();
     if (conditions == null) {
       facts.add("load before " + PageTables.figure(machine.loadBefore()));
-      if (Catalog.named(name).isPresent()) {
-        facts.add("**unpaired rounds**");
-      }
     } else {
       facts.add("CPU busy before " + Math.round(conditions.busyPercent()) + " %");
       if (conditions.turns() > 0) {

@@ -88,7 +88,6 @@ final class PublishingTest {
     }
     assertThat(page)
         .content()
-        .doesNotContain("· **unpaired rounds**")
         .contains(
             "40 paired turns",
             "cpu first1000",
