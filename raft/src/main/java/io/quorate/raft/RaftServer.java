@@ -344,7 +344,7 @@ public final class RaftServer implements AutoCloseable {
         handOver(List.of(joined));
         groups.remove(group);
         stop(List.of(joined), "dropped");
-        release(List.of(joined));
+        release(List.of(joined), shutdownDeadline());
       }
       if (telemetry != null) {
         telemetry.drop(group);
@@ -426,7 +426,10 @@ public final class RaftServer implements AutoCloseable {
     transport.close();
     stop(all, "closed");
     loop.close();
-    release(all);
+    long deadline = shutdownDeadline();
+    // A group's identity may still be queued for writing, which fails once the group is released.
+    slow.closeWithin(SHUTDOWN_TIMEOUT.toNanos());
+    release(all, deadline);
     slow.close();
     if (telemetry != null) {
       telemetry.close();
@@ -463,8 +466,11 @@ public final class RaftServer implements AutoCloseable {
         .join();
   }
 
-  private void release(List<JoinedGroup> stopped) {
-    long deadline = ticker.nanos() + SHUTDOWN_TIMEOUT.toNanos();
+  private long shutdownDeadline() {
+    return ticker.nanos() + SHUTDOWN_TIMEOUT.toNanos();
+  }
+
+  private void release(List<JoinedGroup> stopped, long deadline) {
     for (JoinedGroup joined : stopped) {
       if (!joined.release(() -> deadline - ticker.nanos())) {
         LOG.warn(

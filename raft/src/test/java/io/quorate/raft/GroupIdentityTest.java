@@ -4,13 +4,19 @@ import static io.quorate.raft.Group.get;
 import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.raft.core.CoreConfig;
+import io.quorate.raft.internal.IdentityStamp;
 import io.quorate.raft.membership.Membership;
+import io.quorate.raft.replica.ReplicaConfig;
+import io.quorate.raft.storage.IdentityFile;
+import io.quorate.raft.transport.local.LocalNetwork;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests that nodes of two groups with the same membership are kept apart, and that an upgraded
  * group acquires an identity.
  */
+@Tag("repeat")
 @Timeout(300)
 class GroupIdentityTest {
   private static void awaitOneIdentity(Group group) {
@@ -66,6 +73,45 @@ class GroupIdentityTest {
       assertThat(group.settled(2)).containsEntry(3L, List.of("tea", "milk"));
       awaitOneIdentity(group);
     }
+  }
+
+  /** Starts many one-node groups at once, so that the writes of their identities queue up. */
+  private static RaftServer serverWithNewGroups(Path directory) {
+    RaftServer server =
+        RaftServer.open(
+            ServerConfig.of(1, directory), Group.STORAGE, new LocalNetwork().transport(1));
+    for (int group = 0; group < 16; group++) {
+      server.join(
+          ReplicaConfig.of(CoreConfig.builder(1).build(), group),
+          Membership.of(1),
+          new Group.Words());
+    }
+    server.nodes().forEach(RaftNode::campaign);
+    for (RaftNode node : server.nodes()) {
+      await().until(() -> get(node.status()).commitIndex() > 0);
+    }
+    return server;
+  }
+
+  @Test
+  void reported_identity_is_on_disk(@TempDir Path files) throws Exception {
+    try (RaftServer server = serverWithNewGroups(files)) {
+      for (RaftNode node : server.nodes().reversed()) {
+        String reported = await().until(() -> get(node.health()).identity(), it -> !it.isEmpty());
+        assertThat(IdentityStamp.text(IdentityFile.read(server.snapshotDirectory(node.group()))))
+            .isEqualTo(reported);
+      }
+    }
+  }
+
+  @Test
+  void closing_right_after_the_first_commit_stores_the_identity(@TempDir Path files) {
+    RaftServer server = serverWithNewGroups(files);
+    List<Path> directories = server.groups().stream().map(server::snapshotDirectory).toList();
+    server.close();
+    assertThat(directories)
+        .isNotEmpty()
+        .allSatisfy(each -> assertThat(IdentityStamp.isFinal(IdentityFile.read(each))).isTrue());
   }
 
   @Test

@@ -79,6 +79,23 @@ class RecoverToolTest {
     }
   }
 
+  @Test
+  void a_node_that_wrongly_believes_it_lost_data_is_recovered_with_its_entries() {
+    try (Group group = Group.of(directory, 1, 2, 3)) {
+      group.put("a");
+      group.settled(1);
+      List.of(3L, 2L, 1L).forEach(group::stop);
+      String node = directory.resolve("node-1").toString();
+      assertThat(LostDataTool.run(new String[] {node, "--group", "0"}, System.out, System.err))
+          .isZero();
+
+      assertThat(run(node, "--group", "0", "--force-members", "1")).isZero();
+      group.start(1);
+      group.put("b");
+      assertThat(group.words(1).words()).containsExactly("a", "b");
+    }
+  }
+
   private record NoVoteUntil(long index) implements StoppedNode.Change {
     @Override
     public long write(StoredReplica replica) {

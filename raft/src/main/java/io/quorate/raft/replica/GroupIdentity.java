@@ -82,9 +82,18 @@ final class GroupIdentity {
     return stamp;
   }
 
-  /** Returns the members whose latest message came from another group. */
+  /** Returns the stamp that is on disk, which can lag behind {@link #stamp}. */
+  long storedStamp() {
+    return stored;
+  }
+
+  /**
+   * Returns the members whose latest message came from another group. Empty while a final identity
+   * is not stored yet, because a node that reports foreign peers but no identity is diagnosed as
+   * foreign itself.
+   */
   Set<Long> foreignPeers() {
-    if (!foreign.isEmpty()) {
+    if (!foreign.isEmpty() && IdentityStamp.isFinal(stored) == IdentityStamp.isFinal(stamp)) {
       NodeIds members = core.status().membership().members();
       return foreign.stream().filter(members::contains).collect(Collectors.toSet());
     }

@@ -415,7 +415,7 @@ public final class Replica {
   /** Returns the condition of the state machine, and the group's identity. */
   public NodeHealth health() {
     return new NodeHealth(
-        IdentityStamp.text(identity.stamp()),
+        IdentityStamp.text(identity.storedStamp()),
         identity.foreignPeers(),
         watch.isBehind(),
         watch.stall());
