@@ -15,6 +15,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.core.time.Ticker;
 import io.quorate.raft.transport.TransportException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -41,6 +42,9 @@ final class Net {
   private static final int METADATA_BYTES_MAX = 8 << 10;
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
+  /** Short, because a DNS lookup that hangs cannot be interrupted and is left behind. */
+  private static final Duration LOOKUP_CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
   /**
    * Connects directly. gRPC's default detector follows the JVM's proxy settings, which are meant
    * for web traffic, not for traffic within a cluster.
@@ -64,6 +68,7 @@ final class Net {
 
   private final Set<ManagedChannel> channels = ConcurrentHashMap.newKeySet();
   private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+  private final Set<Thread> lookupThreads = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
   /**
@@ -109,12 +114,12 @@ final class Net {
   }
 
   /** Creates daemon threads and keeps track of those that are alive. */
-  private ThreadFactory threads(String name) {
+  private static ThreadFactory daemons(String name, Set<Thread> alive) {
     ThreadFactory daemons = new DefaultThreadFactory(name, true);
     return task -> {
-      threads.removeIf(thread -> thread.getState() == Thread.State.TERMINATED);
+      alive.removeIf(thread -> thread.getState() == Thread.State.TERMINATED);
       Thread thread = daemons.newThread(task);
-      threads.add(thread);
+      alive.add(thread);
       return thread;
     };
   }
@@ -132,13 +137,14 @@ final class Net {
         1,
         SECONDS,
         new LinkedBlockingQueue<>(LOOKUPS_WAITING_MAX),
-        new DefaultThreadFactory(name, true),
+        daemons(name, lookupThreads),
         new ThreadPoolExecutor.DiscardOldestPolicy());
   }
 
   private ThreadPoolExecutor pool(int size, String name) {
     ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(size, size, 1, SECONDS, new LinkedBlockingQueue<>(), threads(name));
+        new ThreadPoolExecutor(
+            size, size, 1, SECONDS, new LinkedBlockingQueue<>(), daemons(name, threads));
     pool.allowCoreThreadTimeOut(true);
     return pool;
   }
@@ -153,7 +159,7 @@ final class Net {
       present = loops;
       if (present == null) {
         String name = "quorate-raft-" + Long.toUnsignedString(config.node()) + "-net";
-        present = sockets.loops().apply(config.ioThreads(), threads(name));
+        present = sockets.loops().apply(config.ioThreads(), daemons(name, threads));
         if (closed) {
           var unused = present.shutdownGracefully(0, 0, NANOSECONDS);
         }
@@ -304,15 +310,21 @@ final class Net {
       var termination = startedLoops.shutdownGracefully(0, CLOSE_TIMEOUT.toNanos(), NANOSECONDS);
       if (shouldWait && termination.await(CLOSE_TIMEOUT.toNanos(), NANOSECONDS)) {
         // The executors report termination slightly before their threads exit.
-        for (Thread thread : threads) {
-          thread.join(CLOSE_TIMEOUT.toMillis());
-        }
+        join(threads, CLOSE_TIMEOUT);
+        join(lookupThreads, LOOKUP_CLOSE_TIMEOUT);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       if (startedLoops != null) {
         var unused = startedLoops.shutdownGracefully(0, 0, NANOSECONDS);
       }
+    }
+  }
+
+  private static void join(Set<Thread> ending, Duration timeout) throws InterruptedException {
+    long deadline = Ticker.system().nanos() + timeout.toNanos();
+    for (Thread thread : ending) {
+      NANOSECONDS.timedJoin(thread, deadline - Ticker.system().nanos());
     }
   }
 }
