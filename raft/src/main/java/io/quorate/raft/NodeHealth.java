@@ -8,7 +8,7 @@ import java.util.Set;
  * {@link RaftNode#health}.
  *
  * @param identity the group's random identity in hexadecimal; empty until the group has agreed on
- *     one and this node has stored it
+ *     one
  * @param foreignPeers the nodes whose messages are refused because they have another identity
  * @param isBehind whether the state machine is restoring or far behind, so that other nodes lead
  *     first

@@ -344,7 +344,7 @@ public final class RaftServer implements AutoCloseable {
         handOver(List.of(joined));
         groups.remove(group);
         stop(List.of(joined), "dropped");
-        release(List.of(joined), shutdownDeadline());
+        release(List.of(joined));
       }
       if (telemetry != null) {
         telemetry.drop(group);
@@ -426,11 +426,8 @@ public final class RaftServer implements AutoCloseable {
     transport.close();
     stop(all, "closed");
     loop.close();
-    long deadline = shutdownDeadline();
-    // A group's identity may still be queued for writing, which fails once the group is released.
-    slow.closeWithin(SHUTDOWN_TIMEOUT.toNanos());
-    release(all, deadline);
-    slow.close();
+    slow.close(); // Writes the pending group identities, which fails once the groups are released.
+    release(all);
     if (telemetry != null) {
       telemetry.close();
     }
@@ -466,11 +463,8 @@ public final class RaftServer implements AutoCloseable {
         .join();
   }
 
-  private long shutdownDeadline() {
-    return ticker.nanos() + SHUTDOWN_TIMEOUT.toNanos();
-  }
-
-  private void release(List<JoinedGroup> stopped, long deadline) {
+  private void release(List<JoinedGroup> stopped) {
+    long deadline = ticker.nanos() + SHUTDOWN_TIMEOUT.toNanos();
     for (JoinedGroup joined : stopped) {
       if (!joined.release(() -> deadline - ticker.nanos())) {
         LOG.warn(

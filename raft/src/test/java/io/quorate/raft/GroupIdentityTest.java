@@ -10,6 +10,7 @@ import io.quorate.raft.membership.Membership;
 import io.quorate.raft.replica.ReplicaConfig;
 import io.quorate.raft.storage.IdentityFile;
 import io.quorate.raft.transport.local.LocalNetwork;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Tests that nodes of two groups with the same membership are kept apart, and that an upgraded
@@ -30,6 +31,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("repeat")
 @Timeout(300)
 class GroupIdentityTest {
+  /** What a node with entries has stored about its group's identity. */
+  enum Stored {
+    FINAL,
+    /** Written by a release without identities. */
+    NO_FILE,
+    /** Left by a crash before the first write. */
+    NONE,
+    /** Created by a leader that was not known to have committed anything. */
+    PROVISIONAL;
+
+    void leaveIn(Path node) throws IOException {
+      Path snapshots = node.resolve("snapshots-0");
+      switch (this) {
+        case FINAL -> {}
+        case NO_FILE -> Files.delete(snapshots.resolve("identity"));
+        case NONE -> IdentityFile.write(snapshots, IdentityStamp.NONE);
+        case PROVISIONAL -> IdentityFile.write(snapshots, IdentityStamp.create(42));
+      }
+    }
+  }
+
   private static void awaitOneIdentity(Group group) {
     await()
         .until(
@@ -49,17 +71,15 @@ class GroupIdentityTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void node_of_another_group_is_refused_until_it_is_emptied(
-      boolean hasIdentity, @TempDir Path files) throws Exception {
+  @EnumSource
+  void node_of_another_group_is_refused_until_it_is_emptied(Stored identity, @TempDir Path files)
+      throws Exception {
     fill(files.resolve("home"), "tea");
     fill(files.resolve("other"), "coffee");
     Path third = files.resolve("home/node-3");
     Files.move(third, files.resolve("lost"));
     Files.move(files.resolve("other/node-3"), third);
-    if (!hasIdentity) {
-      Files.delete(third.resolve("snapshots-0/identity"));
-    }
+    identity.leaveIn(third);
     try (Group group = Group.of(files.resolve("home"), 1, 2, 3)) {
       long lastIndex = get(group.node(3).status()).lastIndex();
       group.put("milk");
@@ -72,6 +92,19 @@ class GroupIdentityTest {
       group.start(3, Membership.NONE);
       assertThat(group.settled(2)).containsEntry(3L, List.of("tea", "milk"));
       awaitOneIdentity(group);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"NONE", "PROVISIONAL"})
+  void member_that_crashed_before_storing_the_identity_rejoins(Stored identity, @TempDir Path files)
+      throws Exception {
+    fill(files, "tea");
+    identity.leaveIn(files.resolve("node-3"));
+    try (Group group = Group.of(files, 1, 2, 3)) {
+      group.put("milk");
+      awaitOneIdentity(group);
+      assertThat(group.settled(2)).containsEntry(3L, List.of("tea", "milk"));
     }
   }
 
@@ -91,17 +124,6 @@ class GroupIdentityTest {
       await().until(() -> get(node.status()).commitIndex() > 0);
     }
     return server;
-  }
-
-  @Test
-  void reported_identity_is_on_disk(@TempDir Path files) throws Exception {
-    try (RaftServer server = serverWithNewGroups(files)) {
-      for (RaftNode node : server.nodes().reversed()) {
-        String reported = await().until(() -> get(node.health()).identity(), it -> !it.isEmpty());
-        assertThat(IdentityStamp.text(IdentityFile.read(server.snapshotDirectory(node.group()))))
-            .isEqualTo(reported);
-      }
-    }
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.quorate.raft.replica;
 
 import io.quorate.raft.core.Message;
 import io.quorate.raft.core.RaftCore;
+import io.quorate.raft.core.StartMessage;
 import io.quorate.raft.core.Status;
 import io.quorate.raft.internal.IdentityStamp;
 import io.quorate.raft.quorum.NodeIds;
@@ -38,6 +39,7 @@ final class GroupIdentity {
   private final ReplicaConfig config;
   private final RaftCore core;
   private final SnapshotVault vault;
+  private final UnverifiedLog log;
   private final Lanes lanes;
   private final long candidate;
   private final LongConsumer onFinal;
@@ -49,6 +51,7 @@ final class GroupIdentity {
   private volatile long stamp;
   private long stored;
   private long adoptedTerm;
+  private boolean hasWarned;
 
   /** The stamp that is being written, if any. */
   private long storing = IdentityStamp.ABSENT;
@@ -65,12 +68,14 @@ final class GroupIdentity {
       ReplicaConfig config,
       RaftCore core,
       SnapshotVault vault,
+      UnverifiedLog log,
       Lanes lanes,
       long random,
       LongConsumer onFinal) {
     this.config = config;
     this.core = core;
     this.vault = vault;
+    this.log = log;
     this.lanes = lanes;
     this.onFinal = onFinal;
     candidate = IdentityStamp.create(random);
@@ -82,18 +87,9 @@ final class GroupIdentity {
     return stamp;
   }
 
-  /** Returns the stamp that is on disk, which can lag behind {@link #stamp}. */
-  long storedStamp() {
-    return stored;
-  }
-
-  /**
-   * Returns the members whose latest message came from another group. Empty while a final identity
-   * is not stored yet, because a node that reports foreign peers but no identity is diagnosed as
-   * foreign itself.
-   */
+  /** Returns the members whose latest message came from another group. */
   Set<Long> foreignPeers() {
-    if (!foreign.isEmpty() && IdentityStamp.isFinal(stored) == IdentityStamp.isFinal(stamp)) {
+    if (!foreign.isEmpty()) {
       NodeIds members = core.status().membership().members();
       return foreign.stream().filter(members::contains).collect(Collectors.toSet());
     }
@@ -109,8 +105,15 @@ final class GroupIdentity {
   }
 
   /** Returns whether the sender of any kind of message may belong to this group. */
-  boolean admits(long from, long theirs) {
-    if (!IdentityStamp.areForeign(stamp, theirs)) {
+  private boolean admits(long from, long theirs) {
+    boolean isNewIdentity =
+        !IdentityStamp.isFinal(stamp)
+            && IdentityStamp.isFinal(theirs)
+            && IdentityStamp.provisional(theirs) != IdentityStamp.provisional(stamp);
+    if (isNewIdentity && log.awaits(from)) {
+      return false;
+    }
+    if (!IdentityStamp.areForeign(stamp, theirs) && !(isNewIdentity && log.isDisputedBy(from))) {
       if (!foreign.isEmpty()) {
         foreign.remove(from);
       }
@@ -129,6 +132,14 @@ final class GroupIdentity {
           IdentityStamp.text(theirs));
     }
     return false;
+  }
+
+  /** Returns whether a message of the start handshake may be passed to the core. */
+  boolean admits(long from, long theirs, StartMessage message) {
+    if (message instanceof StartMessage.StartKnown answer) {
+      log.answered(from, answer.boot());
+    }
+    return admits(from, theirs);
   }
 
   /**
@@ -259,10 +270,18 @@ final class GroupIdentity {
                           store();
                         });
               } catch (IOException e) {
-                LOG.debug("raft.identity.deferred group={} cause={}", config.group(), e.toString());
-                lanes.loop().execute(() -> storing = IdentityStamp.ABSENT);
+                lanes.loop().execute(() -> storeFailed(e));
               }
             });
+  }
+
+  /** Warns only once, because every tick repeats the write. */
+  private void storeFailed(IOException cause) {
+    storing = IdentityStamp.ABSENT;
+    if (!hasWarned) {
+      hasWarned = true;
+      LOG.warn("raft.identity.deferred group={} cause={}", config.group(), cause.toString());
+    }
   }
 
   private boolean isReplaced(long onDisk) {

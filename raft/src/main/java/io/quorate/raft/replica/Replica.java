@@ -120,7 +120,8 @@ public final class Replica {
     this.roles = requireNonNull(roles, "roles");
     this.onStop = requireNonNull(onStop, "onStop");
     core = new RaftCore(config.core(), restored, random, ticker.nanos());
-    effects = new ReplicaEffects(this, config.group(), core, store, vault, transport, lanes);
+    UnverifiedLog log = new UnverifiedLog(restored, vault.identity());
+    effects = new ReplicaEffects(this, config.group(), core, store, vault, log, transport, lanes);
     applier =
         new Applier(
             DurableStore.open(machine, config.group(), restored, vault),
@@ -133,7 +134,8 @@ public final class Replica {
     reads = new ReadQueue(config.core().readsMax(), applier::queuedReads);
     removal = new RemovalWatch(core, config.core().electionTimeout(), ticker.nanos());
     feed = new EntryFeed(this, core, effects, applier, config.applyBytesMax());
-    identity = new GroupIdentity(config, core, vault, lanes, random.nextLong(), this::identified);
+    identity =
+        new GroupIdentity(config, core, vault, log, lanes, random.nextLong(), this::identified);
     watch = new MachineWatch(config, core, applier, lanes.apply(), ticker.nanos());
     SnapshotMark covered = restored.snapshot();
     DurableStore durable = applier.durable();
@@ -223,7 +225,7 @@ public final class Replica {
 
   /** Handles a message of the start handshake with its sender's stamp. */
   public void receive(long from, StartMessage message, long stamp) {
-    if (identity.admits(from, stamp)) {
+    if (identity.admits(from, stamp, message)) {
       guarded(() -> core.receive(from, message, ticker.nanos(), effects));
     }
   }
@@ -415,7 +417,7 @@ public final class Replica {
   /** Returns the condition of the state machine, and the group's identity. */
   public NodeHealth health() {
     return new NodeHealth(
-        IdentityStamp.text(identity.storedStamp()),
+        IdentityStamp.text(identity.stamp()),
         identity.foreignPeers(),
         watch.isBehind(),
         watch.stall());

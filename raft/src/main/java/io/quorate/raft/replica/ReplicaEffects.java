@@ -23,6 +23,7 @@ final class ReplicaEffects implements Effects {
   private final RaftCore core;
   private final ReplicaStore store;
   private final SnapshotVault vault;
+  private final UnverifiedLog log;
   private final Transport transport;
   private final Lanes lanes;
 
@@ -32,6 +33,7 @@ final class ReplicaEffects implements Effects {
       RaftCore core,
       ReplicaStore store,
       SnapshotVault vault,
+      UnverifiedLog log,
       Transport transport,
       Lanes lanes) {
     this.replica = replica;
@@ -39,6 +41,7 @@ final class ReplicaEffects implements Effects {
     this.core = core;
     this.store = store;
     this.vault = vault;
+    this.log = log;
     this.transport = transport;
     this.lanes = lanes;
   }
@@ -200,7 +203,11 @@ final class ReplicaEffects implements Effects {
 
   @Override
   public boolean sendStart(long to, StartMessage message) {
-    return transport.sendStart(group, to, message, replica.stamp());
+    boolean isSupported = transport.sendStart(group, to, message, replica.stamp());
+    if (!isSupported) {
+      log.skip(to);
+    }
+    return isSupported;
   }
 
   @Override

@@ -299,8 +299,7 @@ final class Net {
       if (shouldWait && server != null) {
         server.awaitTermination(CLOSE_TIMEOUT.toNanos(), NANOSECONDS);
       }
-      disk.shutdown();
-      lookups.values().forEach(ThreadPoolExecutor::shutdownNow);
+      shutDownPools();
       if (shouldWait) {
         disk.awaitTermination(CLOSE_TIMEOUT.toNanos(), NANOSECONDS);
       }
@@ -315,10 +314,16 @@ final class Net {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+      shutDownPools();
       if (startedLoops != null) {
         var unused = startedLoops.shutdownGracefully(0, 0, NANOSECONDS);
       }
     }
+  }
+
+  private void shutDownPools() {
+    disk.shutdown();
+    lookups.values().forEach(ThreadPoolExecutor::shutdownNow);
   }
 
   private static void join(Set<Thread> ending, Duration timeout) throws InterruptedException {
