@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("repeat")
 @Timeout(300)
 class GroupIdentityTest {
-  /** What a node with entries has stored about its group's identity. */
+  /** The state of the identity file on a node that has entries. */
   enum Stored {
     FINAL,
     /** Written by a release without identities. */
