@@ -1,5 +1,7 @@
 package io.quorate.demo;
 
+import io.quorate.core.internal.Passwords;
+import io.quorate.core.internal.cli.MaskedOutput;
 import io.quorate.core.internal.cli.Usage;
 import io.quorate.core.time.Ticker;
 import io.quorate.demo.database.Databases;
@@ -12,7 +14,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
@@ -70,18 +71,20 @@ public final class Demo {
     Terminal terminal = options.headless() ? Terminal.PLAIN : Terminal.detect(System.getenv());
     Screen screen = new Screen(out, terminal, Ticker.system());
     RunFolder folder = RunFolder.create(System.getProperty("quorate.root"));
-    logTo(folder.logs());
+    logTo(folder.logs(), args);
     Demo demo = new Demo(options, screen, folder);
     Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(demo::interrupted));
     System.exit(demo.run());
   }
 
   /** Sends the libraries' logs to files, so that the screen shows the scenario only. */
-  private static void logTo(Path logs) throws IOException {
+  private static void logTo(Path logs, String[] args) throws IOException {
     System.getProperties()
         .putIfAbsent("org.slf4j.simpleLogger.logFile", logs.resolve("demo.log").toString());
-    // gRPC logs through java.util.logging.
-    OutputStream grpc = Files.newOutputStream(logs.resolve("demo-grpc.log"));
+    // gRPC and the database driver log through java.util.logging.
+    OutputStream grpc =
+        MaskedOutput.of(
+            new PrintStream(logs.resolve("demo-grpc.log").toFile(), StandardCharsets.UTF_8), args);
     LogManager.getLogManager().reset();
     Logger.getLogger("").addHandler(new StreamHandler(grpc, new SimpleFormatter()));
   }
@@ -100,7 +103,7 @@ public final class Demo {
     } catch (InterruptedException | IOException | SQLException | RuntimeException failed) {
       // Interrupted by a signal, everything that is in flight fails.
       if (!interrupted) {
-        screen.tell("failed", failed.toString());
+        screen.tell("failed", describe(failed));
       }
     }
     end(options.keep() || !held);
@@ -131,7 +134,7 @@ public final class Demo {
         }
       }
     } catch (SQLException | RuntimeException failed) {
-      screen.line("not all could be removed: " + failed);
+      screen.line("not all could be removed: " + describe(failed));
     } finally {
       ending.unlock();
     }
@@ -142,5 +145,9 @@ public final class Demo {
     if (databases != null) {
       databases.drop();
     }
+  }
+
+  private String describe(Exception failure) {
+    return Passwords.of(options.jdbcUrl().stream().toList()).mask(failure.toString());
   }
 }

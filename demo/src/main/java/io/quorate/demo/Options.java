@@ -1,5 +1,6 @@
 package io.quorate.demo;
 
+import io.quorate.core.internal.Passwords;
 import io.quorate.demo.database.Databases;
 import io.quorate.demo.load.Victim;
 import io.quorate.harness.Picocli;
@@ -124,7 +125,7 @@ record Options(
     if (!Databases.isSupported(value)) {
       throw new IllegalArgumentException(
           "--jdbc-url: %s (expected: jdbc:postgresql://host[:port]/database?user=…&password=…)"
-              .formatted(Databases.withoutSecrets(value)));
+              .formatted(Passwords.maskUrl(value)));
     }
     return value;
   }

@@ -229,6 +229,13 @@ final class ArchitectureTest {
   }
 
   @Test
+  void connections_are_opened_in_one_place() {
+    holds(
+        "connections",
+        ClassRules.connections(main, TIMELESS.and(in("io.quorate.sagasoak").negate())));
+  }
+
+  @Test
   void durations_are_read_from_a_ticker() {
     holds("nano-time", ClassRules.nanoTime(main, TIMELESS));
   }

@@ -89,7 +89,8 @@ final class ClassRules {
                 && !to.getName()
                     .matches(
                         "io\\.quorate\\.core\\.internal\\."
-                            + "(Internal|DetachedThreads|Minimum|ClassPath|(cli|concurrent|tx)\\..*)")
+                            + "(Internal|DetachedThreads|Minimum|ClassPath|Passwords|DataSources"
+                            + "|(cli|concurrent|tx)\\..*)")
                 && !module(from).equals(module(to)),
         "internal to another module");
   }
@@ -134,6 +135,16 @@ final class ClassRules {
         held,
         (owner, name) -> WALL_CLOCK.contains(owner + "." + name),
         "reads the wall clock (expected: Ticker, or an injected InstantSource)");
+  }
+
+  /** Libraries connect through the one class that removes passwords from a driver's exceptions. */
+  static List<Finding> connections(JavaClasses classes, Predicate<JavaClass> held) {
+    return calls(
+        classes,
+        held.and(c -> !c.getName().equals("io.quorate.core.internal.DataSources")),
+        (owner, name) ->
+            owner.matches("javax\\.sql\\.(XA)?DataSource") && name.endsWith("Connection"),
+        "opens a connection itself (expected: DataSources)");
   }
 
   /** Only the system's ticker reads the monotonic clock. */

@@ -10,6 +10,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.TlsChannelCredentials;
 import io.quorate.core.internal.Minimum;
+import io.quorate.core.internal.Passwords;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -167,6 +168,6 @@ public final class EtcdAddress {
 
   @Override
   public String toString() {
-    return members.isEmpty() ? channels.toString() : members().toString();
+    return members.isEmpty() ? channels.toString() : Passwords.maskUrlsIn(members().toString());
   }
 }

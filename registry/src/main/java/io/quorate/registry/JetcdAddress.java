@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.ClientBuilder;
 import io.quorate.core.internal.Minimum;
+import io.quorate.core.internal.Passwords;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -60,7 +61,8 @@ public final class JetcdAddress {
     boolean isTls = builder.sslContext() != null;
     if (target.startsWith("https:") && !isTls) {
       throw new IllegalArgumentException(
-          "sslContext: none (expected: one for the target '%s')".formatted(target));
+          "sslContext: none (expected: one for the target '%s')"
+              .formatted(Passwords.maskUrl(target)));
     }
     String authority = builder.authority();
     Matcher several = MEMBERS.matcher(target);
@@ -76,7 +78,7 @@ public final class JetcdAddress {
     } else {
       throw new IllegalArgumentException(
           "target: '%s' (expected: endpoints(…), or a target such as ip:///a:2379,b:2379)"
-              .formatted(target));
+              .formatted(Passwords.maskUrl(target)));
     }
     EtcdAddress address = EtcdAddress.of(members, new JetcdTransport(builder, authority));
     return builder.user() == null || builder.password() == null

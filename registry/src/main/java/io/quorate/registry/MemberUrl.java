@@ -1,5 +1,6 @@
 package io.quorate.registry;
 
+import io.quorate.core.internal.Passwords;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.regex.Matcher;
@@ -34,7 +35,7 @@ record MemberUrl(URI uri, String host, int port) {
       // Rejected below.
     }
     throw new IllegalArgumentException(
-        "url: '%s' (expected: one like http://10.0.0.1:2379)".formatted(url));
+        "url: '%s' (expected: one like http://10.0.0.1:2379)".formatted(Passwords.maskUrl(url)));
   }
 
   /** Finds the host and the port of a URI; the port is -1 if either is missing. */

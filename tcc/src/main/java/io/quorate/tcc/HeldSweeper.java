@@ -2,6 +2,7 @@ package io.quorate.tcc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.DataSources;
 import io.quorate.core.internal.concurrent.BackgroundLoop;
 import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.tx.barrier.HeldBranch;
@@ -175,7 +176,7 @@ public final class HeldSweeper implements AutoCloseable {
 
   private List<HeldBranch> page(JdbcBackend participant, @Nullable HeldBranch after)
       throws SQLException {
-    try (Connection connection = participant.dataSource().getConnection()) {
+    try (Connection connection = DataSources.connect(participant.dataSource())) {
       return participant.rows().olderThan(connection, lease, after, PAGE);
     }
   }

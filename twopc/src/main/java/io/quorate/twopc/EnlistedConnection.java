@@ -2,6 +2,7 @@ package io.quorate.twopc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.DataSources;
 import io.quorate.core.tx.sql.SqlFailures;
 import io.quorate.twopc.SqlText.Trait;
 import java.lang.reflect.InvocationHandler;
@@ -88,7 +89,7 @@ final class EnlistedConnection implements InvocationHandler {
 
   /** Borrows a PostgreSQL connection and begins a transaction on it. */
   static EnlistedConnection from(DataSource source) throws SQLException {
-    Connection connection = source.getConnection();
+    Connection connection = DataSources.connect(source);
     try {
       boolean autoCommit = connection.getAutoCommit();
       connection.setAutoCommit(false);

@@ -1,7 +1,9 @@
 package io.quorate.twopc;
 
 import io.quorate.core.internal.Internal;
+import io.quorate.core.internal.Passwords;
 import io.quorate.core.internal.cli.Arguments;
+import io.quorate.core.internal.cli.MaskedOutput;
 import io.quorate.core.internal.cli.Usage;
 import io.quorate.core.internal.tx.IdentityFile;
 import io.quorate.core.internal.tx.console.TimelineEvent;
@@ -83,6 +85,7 @@ public final class InDoubtTool {
 
   /** Runs the tool and ends the process with its exit code. */
   public static void main(String[] args) {
+    System.setErr(MaskedOutput.of(System.err, args));
     System.exit(run(args, System.out, System.err));
   }
 
@@ -115,7 +118,7 @@ public final class InDoubtTool {
       }
       try (FileTransactionLog log = FileTransactionLog.open(directory)) {
         InDoubtTool tool = new InDoubtTool(out, log, name, IdentityFile.read(disk), participants);
-        return list ? tool.list() : tool.finish();
+        return list ? tool.list() : tool.finish(Passwords.of(words));
       } finally {
         Stream.of(participants).forEach(participant -> participant.store().close());
       }
@@ -229,12 +232,14 @@ public final class InDoubtTool {
     return direction == Outcome.Direction.FORWARD ? "commits" : "rolls back";
   }
 
-  private int finish() throws EpochHeldException {
+  private int finish(Passwords passwords) throws EpochHeldException {
     for (Participant participant : participants) {
       try {
         list(participant);
       } catch (SQLException unreachable) {
-        out.printf("%s does not answer yet: %s%n", participant, unreachable.getMessage());
+        out.printf(
+            "%s does not answer yet: %s%n",
+            participant, passwords.mask(String.valueOf(unreachable.getMessage())));
       }
     }
     Ticker ticker = Ticker.system();
@@ -243,7 +248,7 @@ public final class InDoubtTool {
     try (var coordinator = TwoPhaseCoordinator.open(log, config, ticker, participants)) {
       while (true) {
         coordinator.runMaintenance();
-        List<String> unresolved = unresolved(coordinator);
+        List<String> unresolved = unresolved(coordinator, passwords);
         if (unresolved.isEmpty()) {
           out.println("nothing is in doubt");
           return CLEAR;
@@ -257,7 +262,7 @@ public final class InDoubtTool {
     }
   }
 
-  private static List<String> unresolved(TwoPhaseCoordinator coordinator) {
+  private static List<String> unresolved(TwoPhaseCoordinator coordinator, Passwords passwords) {
     List<String> unresolved = new ArrayList<>();
     coordinator
         .operator()
@@ -269,7 +274,9 @@ public final class InDoubtTool {
         unresolved.add("prepared " + each.participant() + " " + each.globalId());
       }
     }
-    inDoubt.silent().forEach((who, why) -> unresolved.add("silent " + who + " " + why));
+    inDoubt
+        .silent()
+        .forEach((who, why) -> unresolved.add("silent " + who + " " + passwords.mask(why)));
     return unresolved;
   }
 }

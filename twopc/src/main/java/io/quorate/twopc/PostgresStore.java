@@ -1,5 +1,6 @@
 package io.quorate.twopc;
 
+import io.quorate.core.internal.DataSources;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.sql.SqlFailures;
 import java.sql.Connection;
@@ -57,7 +58,7 @@ final class PostgresStore implements ResourceManager {
 
   @Override
   public Connection connection() throws SQLException {
-    return source.getConnection();
+    return DataSources.connect(source);
   }
 
   @Override
@@ -79,7 +80,7 @@ final class PostgresStore implements ResourceManager {
 
   /** Runs work on a borrowed connection in autocommit mode, regardless of the pool's settings. */
   private <T> T withAutoCommit(Work<T> work) throws SQLException {
-    try (Connection connection = source.getConnection()) {
+    try (Connection connection = DataSources.connect(source)) {
       boolean autoCommit = connection.getAutoCommit();
       connection.setAutoCommit(true);
       int timeoutMillis = connection.getNetworkTimeout();

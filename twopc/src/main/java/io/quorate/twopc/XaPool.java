@@ -1,5 +1,6 @@
 package io.quorate.twopc;
 
+import io.quorate.core.internal.DataSources;
 import io.quorate.core.time.Ticker;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -70,7 +71,7 @@ final class XaPool {
   }
 
   private Entry open() throws SQLException {
-    Entry opened = new Entry(source.getXAConnection(), false, ticker.nanos());
+    Entry opened = new Entry(DataSources.connectXa(source), false, ticker.nanos());
     try (Connection handle = opened.connection().getConnection()) {
       if (SqlDialect.of(handle) != SqlDialect.MYSQL) {
         return opened;

@@ -1,5 +1,6 @@
 package io.quorate.demo.database;
 
+import io.quorate.core.internal.Passwords;
 import io.quorate.core.tx.barrier.Barrier;
 import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
@@ -30,7 +31,7 @@ public record Databases(String serverUrl, String suffix) {
     if (!isSupported(serverUrl)) {
       throw new IllegalArgumentException(
           "--jdbc-url: %s (expected: jdbc:postgresql://host[:port]/database?user=…)"
-              .formatted(withoutSecrets(serverUrl)));
+              .formatted(Passwords.maskUrl(serverUrl)));
     }
     if (!suffix.matches("[a-z0-9_]*")) {
       throw new IllegalArgumentException("suffix: " + suffix + " (expected: a-z, 0-9 and _)");
@@ -40,11 +41,6 @@ public record Databases(String serverUrl, String suffix) {
   /** Whether a URL has the form that this class can derive others from. */
   public static boolean isSupported(String url) {
     return URL.matcher(url).matches();
-  }
-
-  /** Returns a URL without its parameters, which may hold a password. */
-  public static String withoutSecrets(String url) {
-    return url.replaceAll("\\?.*", "?…");
   }
 
   /** The URL of a department's database. */

@@ -2,6 +2,7 @@ package io.quorate.demo.runtime;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.core.internal.Passwords;
 import io.quorate.demo.database.Databases;
 import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.RegistryConfig;
@@ -33,7 +34,7 @@ public final class Environment {
     if (!Databases.isSupported(url)) {
       throw invalid(
           "SHOP_DATABASE_URL",
-          Databases.withoutSecrets(url),
+          Passwords.maskUrl(url),
           "jdbc:postgresql://host[:port]/database?user=…");
     }
     String password = value("SHOP_DATABASE_PASSWORD", "");

@@ -37,7 +37,7 @@ final class EnvironmentTest {
   @ParameterizedTest
   @CsvSource({
     "SHOP_DATABASE_URL, '', missing",
-    "SHOP_DATABASE_URL, jdbc:mysql://db/x?password=secret, jdbc:mysql://db/x?…",
+    "SHOP_DATABASE_URL, jdbc:mysql://db/x?password=secret, jdbc:mysql://db/x?password=***",
     "SHOP_DATABASE_SUFFIX, ;drop, ;drop",
     "SHOP_ETCD, '', missing",
     "SHOP_PORT, 65536, 65536",

@@ -1,6 +1,7 @@
 package io.quorate.gateway.tool;
 
 import io.quorate.core.internal.cli.Arguments;
+import io.quorate.core.internal.cli.MaskedOutput;
 import io.quorate.core.internal.cli.Usage;
 import io.quorate.gateway.Gateway;
 import io.quorate.gateway.GatewayConfigException;
@@ -53,6 +54,7 @@ public final class GatewayTool {
 
   /** Runs one command. */
   public static void main(String[] arguments) throws InterruptedException {
+    System.setErr(MaskedOutput.of(System.err, arguments));
     setProperties();
     GatewayTool tool =
         new GatewayTool(new PrintStream(System.out, true, StandardCharsets.UTF_8), System.err);

@@ -2,6 +2,7 @@ package io.quorate.registry.grpc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.core.internal.Passwords;
 import io.quorate.registry.Instance;
 import java.net.URI;
 import java.net.URLDecoder;
@@ -19,7 +20,7 @@ record Target(String service, Map<String, String> metadata) {
     String path = String.valueOf(target.getPath());
     if (target.getAuthority() != null || !path.matches("/[^/]+")) {
       throw new IllegalArgumentException(
-          "target: '%s' (expected: registry:///SERVICE)".formatted(target));
+          "target: '%s' (expected: registry:///SERVICE)".formatted(Passwords.maskUrl(target)));
     }
     Map<String, String> metadata = new TreeMap<>();
     String query = target.getRawQuery() == null ? "" : target.getRawQuery();
@@ -28,7 +29,7 @@ record Target(String service, Map<String, String> metadata) {
       if (parts.length < 2 || parts[0].isEmpty()) {
         throw new IllegalArgumentException(
             "target: '%s' (expected: ?name=value, for metadata of the instances)"
-                .formatted(target));
+                .formatted(Passwords.maskUrl(target)));
       }
       metadata.put(URLDecoder.decode(parts[0], UTF_8), URLDecoder.decode(parts[1], UTF_8));
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.grpc.Status;
 import io.quorate.core.internal.Internal;
+import io.quorate.core.internal.cli.MaskedOutput;
 import io.quorate.core.internal.cli.Usage;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.registry.Configuration;
@@ -58,6 +59,7 @@ public final class RegistryTool {
 
   /** Runs one command. */
   public static void main(String[] arguments) {
+    System.setErr(MaskedOutput.of(System.err, arguments));
     Usage usage = new Usage("registry");
     if (usage.printHelpIfAsked(List.of(arguments), System.out)) {
       return;

@@ -2,6 +2,7 @@ package io.quorate.spring;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.quorate.core.internal.DataSources;
 import io.quorate.core.tx.barrier.Barrier;
 import io.quorate.saga.TestSagas;
 import io.quorate.spring.internal.Databases;
@@ -62,7 +63,7 @@ public final class BranchAutoConfiguration {
     String product = Databases.product(dataSource);
     String table = properties.barrier().table();
     Barrier barrier = StrictBinding.validated("quorate.barrier", () -> barrier(product, table));
-    try (Connection connection = Databases.target(dataSource).getConnection();
+    try (Connection connection = DataSources.connect(Databases.target(dataSource));
         Statement statement = connection.createStatement()) {
       if (requireNonNullElse(
               properties.barrier().initializeSchema(), properties.log().initializeSchema())

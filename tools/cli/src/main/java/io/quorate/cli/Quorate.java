@@ -1,6 +1,7 @@
 package io.quorate.cli;
 
 import io.quorate.core.internal.cli.Arguments;
+import io.quorate.core.internal.cli.MaskedOutput;
 import io.quorate.core.internal.cli.Usage;
 import io.quorate.core.tx.log.file.TransactionLogTool;
 import io.quorate.core.wal.WalTool;
@@ -31,6 +32,7 @@ public final class Quorate {
 
   /** See {@code quorate --help}. */
   public static void main(String[] arguments) throws Exception {
+    System.setErr(MaskedOutput.of(System.err, arguments));
     String command = first(arguments, "help");
     String[] rest = rest(arguments);
     if (HELP.contains(command) && rest.length > 0) {

@@ -2,6 +2,7 @@ package io.quorate.core.internal.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.core.internal.Passwords;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -51,9 +52,10 @@ public record Usage(String command) {
 
   /** Prints a mistake as one line, and returns {@link #MISTAKE}. */
   public int reject(IllegalArgumentException mistake, PrintStream err) {
+    String message = Passwords.maskUrlsIn(String.valueOf(mistake.getMessage()));
     err.printf(
         "quorate %s: %s; usage: quorate %s --help%n",
-        command, String.valueOf(mistake.getMessage()).replaceAll("\\R|\\p{Cntrl}", " "), topic());
+        command, message.replaceAll("\\R|\\p{Cntrl}", " "), topic());
     return MISTAKE;
   }
 }

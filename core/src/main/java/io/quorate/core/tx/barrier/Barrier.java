@@ -2,6 +2,7 @@ package io.quorate.core.tx.barrier;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.DataSources;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.BranchRef;
@@ -236,7 +237,7 @@ public final class Barrier {
 
   private Verdict executeOnce(DataSource dataSource, BranchRef ref, SqlWork<byte[]> work)
       throws SQLException {
-    try (Connection connection = dataSource.getConnection()) {
+    try (Connection connection = DataSources.connect(dataSource)) {
       boolean autoCommit = connection.getAutoCommit();
       try {
         if (work instanceof SqlChanges changes && rows.supportsSingleRoundTrip(ref)) {

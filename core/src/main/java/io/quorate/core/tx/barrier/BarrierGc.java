@@ -2,6 +2,7 @@ package io.quorate.core.tx.barrier;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.DataSources;
 import io.quorate.core.tx.sql.SqlFailures;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -107,7 +108,7 @@ public final class BarrierGc {
     if (limit < 1) {
       throw new IllegalArgumentException("limit: " + limit + " (expected: >= 1)");
     }
-    try (Connection connection = dataSource.getConnection()) {
+    try (Connection connection = DataSources.connect(dataSource)) {
       boolean autoCommit = connection.getAutoCommit();
       connection.setAutoCommit(false);
       try {

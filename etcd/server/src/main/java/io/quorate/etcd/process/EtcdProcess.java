@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.grpc.ServerBuilder;
+import io.quorate.core.internal.cli.MaskedOutput;
 import io.quorate.core.internal.cli.Usage;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.wal.WalException;
@@ -151,6 +152,7 @@ public final class EtcdProcess implements AutoCloseable {
    * lists the flags and the exit codes.
    */
   public static void main(String[] arguments) {
+    System.setErr(MaskedOutput.of(System.err, arguments));
     List<String> all = Arrays.asList(arguments);
     Usage usage = new Usage("etcd");
     if (usage.printHelpIfAsked(all, System.out)) {

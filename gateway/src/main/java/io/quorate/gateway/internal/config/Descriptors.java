@@ -4,6 +4,7 @@ import com.google.api.HttpRule;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.grpc.StatusException;
+import io.quorate.core.internal.Passwords;
 import io.quorate.gateway.internal.call.Backend;
 import io.quorate.gateway.internal.call.RouteTable;
 import io.quorate.gateway.internal.json.JsonSettings;
@@ -73,7 +74,11 @@ final class Descriptors {
       Map<String, String> unknown) {
     String place = route.descriptors().orElse(route.target());
     if (route.descriptors().isPresent() && !place.startsWith(GatewayFile.REGISTRY)) {
-      return read(route.name(), Path.of(place));
+      try {
+        return read(route.name(), Path.of(place));
+      } catch (IllegalArgumentException invalid) {
+        throw Passwords.mask(invalid, place);
+      }
     }
     String key = route.name() + " " + place;
     try {
@@ -88,7 +93,7 @@ final class Descriptors {
       known.put(key, now);
       failing.remove(key);
     } catch (IOException | StatusException | IllegalArgumentException e) {
-      String why = why(e);
+      String why = Passwords.of(List.of(place)).mask(why(e));
       unknown.put(route.name(), why);
       if (failing.add(key)) {
         LOG.warn("gateway.descriptor.failed service={} why={}", route.name(), why);

@@ -8,6 +8,7 @@ import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.core.internal.Passwords;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.time.Timers;
 import io.quorate.gateway.GatewayConfigException;
@@ -254,7 +255,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
         target ->
             ClientInterceptors.intercept(
                 open(target, policy, route, file, keys),
-                new UpstreamErrors(target, file.edge().limits().messageBytes()));
+                new UpstreamErrors(Passwords.maskUrl(target), file.edge().limits().messageBytes()));
     Channel stable = to.apply(route.target());
     Channel split =
         route

@@ -3,6 +3,7 @@ package io.quorate.gateway.internal.config;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettySslContextChannelCredentials;
 import io.netty.handler.ssl.SslContext;
+import io.quorate.core.internal.Passwords;
 import io.quorate.gateway.internal.http.ClientTls;
 import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.Registry;
@@ -75,6 +76,6 @@ record RegistryAccess(
   /** Leaves out the password. */
   @Override
   public String toString() {
-    return members.toString();
+    return members.stream().map(Passwords::maskUrl).toList().toString();
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.gateway.internal.config;
 
+import io.quorate.core.internal.Passwords;
 import io.quorate.gateway.internal.call.Canary;
 import io.quorate.gateway.internal.call.HeaderRules;
 import io.quorate.gateway.internal.http.HeaderEdits;
@@ -68,7 +69,9 @@ final class RouteFields {
         List.of(route.items("to"), route.items("descriptors"), canary(route).items("to"))) {
       for (YamlValue target : targets) {
         if (target.text().startsWith(GatewayFile.REGISTRY)) {
-          throw target.problem("\"" + target.text() + "\" without a registry", "etcd: its members");
+          throw target.problem(
+              "\"" + Passwords.maskUrl(target.text()) + "\" without a registry",
+              "etcd: its members");
         }
       }
     }

@@ -5,12 +5,14 @@ import static java.util.Objects.requireNonNull;
 import io.grpc.Channel;
 import io.grpc.LoadBalancerRegistry;
 import io.grpc.ManagedChannel;
+import io.grpc.NameResolverRegistry;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.quorate.core.internal.Passwords;
 import io.quorate.core.time.Timers;
 import io.quorate.gateway.internal.call.ClientDeadline;
 import io.quorate.gateway.internal.call.EndpointCalls;
@@ -139,14 +141,19 @@ final class Upstreams implements AutoCloseable {
   }
 
   Channel channel(ChannelKey key) {
-    return channels.computeIfAbsent(key, this::open);
+    try {
+      return channels.computeIfAbsent(key, this::open);
+    } catch (IllegalArgumentException invalid) {
+      throw Passwords.mask(invalid, key.target());
+    }
   }
 
   private LoopChannels open(ChannelKey key) {
-    Optional<Policy> policy = key.policy().map(config -> Policy.of(key.target(), config));
+    String name = Passwords.maskUrl(key.target());
+    Optional<Policy> policy = key.policy().map(config -> Policy.of(name, config));
     policy.ifPresent(each -> PolicyMeters.report(each, meters));
     Registry registry = key.etcd().map(this::registry).orElse(null);
-    EndpointCalls calls = new EndpointCalls(key.target(), policy.orElse(null));
+    EndpointCalls calls = new EndpointCalls(name, policy.orElse(null));
     return new LoopChannels(
         (loop, budget) -> open(key, calls, registry, loop, budget), control.next());
   }
@@ -158,7 +165,7 @@ final class Upstreams implements AutoCloseable {
       EventLoop loop,
       @Nullable BufferBudget budget) {
     boolean isList = AddressList.isTarget(key.target());
-    String target = isList ? AddressList.URI_FOR_GRPC : key.target();
+    String target = isList ? AddressList.URI_FOR_GRPC : withoutUnusedPassword(key.target());
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget(target)
             .intercept(new ClientDeadline.Restoring(), UpstreamErrors.SIZE_IS_NO_FAILURE, calls)
@@ -184,6 +191,15 @@ final class Upstreams implements AutoCloseable {
       builder.defaultLoadBalancingPolicy(BREAKER);
     }
     return builder.build();
+  }
+
+  /** A channel logs its target. Unlike an application's own resolver, DNS needs no password. */
+  private static String withoutUnusedPassword(String target) {
+    String scheme = target.split(":", 2)[0];
+    return scheme.equals("dns")
+            || NameResolverRegistry.getDefaultRegistry().getProviderForScheme(scheme) == null
+        ? Passwords.maskUrl(target)
+        : target;
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.quorate.gateway.internal.config;
 
+import io.quorate.core.internal.Passwords;
 import io.quorate.gateway.GatewayConfigException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -13,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.Mark;
@@ -27,6 +30,7 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 /** A YAML value with its name and position, for error messages. */
 final class YamlValue {
   private static final String ENV_TAG = "!env";
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{\\w+}");
 
   private final Path file;
   private final Map<String, String> environment;
@@ -190,9 +194,11 @@ final class YamlValue {
       } else if (next instanceof SequenceNode sequence) {
         open.addAll(sequence.getValue());
       } else if (next instanceof ScalarNode scalar && scalar.getValue().contains("${")) {
+        // Only the placeholder is quoted, because the text around it may be a password.
+        Matcher variable = PLACEHOLDER.matcher(scalar.getValue());
         warnings.add(
             "%s\"%s\" is used literally (expected: !env NAME for an environment variable)"
-                .formatted(child(name, next).place(), scalar.getValue()));
+                .formatted(child(name, next).place(), variable.find() ? variable.group() : "${"));
       }
     }
     return warnings;
@@ -209,7 +215,7 @@ final class YamlValue {
     } catch (GatewayConfigException e) {
       throw e;
     } catch (IllegalArgumentException e) {
-      String why = String.valueOf(e.getMessage());
+      String why = Passwords.of(List.of(text())).mask(String.valueOf(e.getMessage()));
       if (isVariable()) {
         // The value may be a secret, so only the rule is repeated.
         int rule = why.lastIndexOf("(expected: ");
@@ -236,7 +242,9 @@ final class YamlValue {
     if (!(node instanceof ScalarNode scalar)) {
       return "no text";
     }
-    return isVariable() ? ENV_TAG + " " + scalar.getValue() : "\"" + scalar.getValue() + "\"";
+    return isVariable()
+        ? ENV_TAG + " " + scalar.getValue()
+        : "\"" + Passwords.maskUrl(scalar.getValue()) + "\"";
   }
 
   GatewayConfigException problem(String found, String expected) {

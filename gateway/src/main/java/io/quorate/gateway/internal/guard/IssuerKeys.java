@@ -5,6 +5,7 @@ import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKMatcher;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.util.DefaultResourceRetriever;
+import io.quorate.core.internal.Passwords;
 import io.quorate.core.time.Ticker;
 import java.io.File;
 import java.io.IOException;
@@ -88,10 +89,14 @@ final class IssuerKeys {
         source = () -> JWKSet.load(new File(place));
       }
       return new IssuerKeys(issuer.name(), source, Ticker.system());
-    } catch (MalformedURLException e) {
-      throw new IllegalArgumentException(place + ": " + e.getMessage() + " (expected: a URL)", e);
+    } catch (MalformedURLException | IllegalArgumentException e) {
+      throw Passwords.mask(
+          new IllegalArgumentException(place + ": " + e.getMessage() + " (expected: a URL)", e),
+          place);
     } catch (IOException | ParseException e) {
-      throw new IllegalArgumentException(place + ": no JSON Web Key Set: " + e.getMessage(), e);
+      throw Passwords.mask(
+          new IllegalArgumentException(place + ": no JSON Web Key Set: " + e.getMessage(), e),
+          place);
     }
   }
 
@@ -162,7 +167,7 @@ final class IssuerKeys {
     Cached before = cached;
     if (keys == null && !before.isFailing) {
       // The message may quote the issuer's response.
-      String why = String.valueOf(failure).replaceAll("\\p{Cntrl}", " ");
+      String why = Passwords.maskUrlsIn(String.valueOf(failure)).replaceAll("\\p{Cntrl}", " ");
       LOG.error("gateway.keys.failed issuer={} why={}", issuer, why);
     } else if (keys != null && before.isFailing) {
       LOG.info("gateway.keys.recovered issuer={}", issuer);

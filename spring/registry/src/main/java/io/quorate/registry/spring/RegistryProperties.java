@@ -1,5 +1,6 @@
 package io.quorate.registry.spring;
 
+import io.quorate.core.internal.Passwords;
 import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.Instance;
 import io.quorate.registry.RegistryConfig;
@@ -85,6 +86,6 @@ record RegistryProperties(
   /** Omits the password. */
   @Override
   public String toString() {
-    return "quorate.registry: %s %s".formatted(etcd, toConfig());
+    return "quorate.registry: %s %s".formatted(Passwords.maskUrlsIn(etcd.toString()), toConfig());
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.spring.internal;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.DataSources;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Set;
@@ -28,7 +29,7 @@ public final class Databases {
 
   /** Returns the name of the database product. */
   public static String product(DataSource dataSource) throws SQLException {
-    try (Connection connection = dataSource.getConnection()) {
+    try (Connection connection = DataSources.connect(dataSource)) {
       return connection.getMetaData().getDatabaseProductName();
     }
   }

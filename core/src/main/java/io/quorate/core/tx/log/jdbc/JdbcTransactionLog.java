@@ -2,6 +2,7 @@ package io.quorate.core.tx.log.jdbc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.DataSources;
 import io.quorate.core.internal.tx.DerivedPool;
 import io.quorate.core.internal.tx.LogSearch;
 import io.quorate.core.internal.tx.Membership;
@@ -187,7 +188,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
    * @throws TableVersionException if a newer release wrote the tables; nothing was changed
    */
   public static void createTables(DataSource dataSource, String tablePrefix) throws SQLException {
-    try (Connection connection = dataSource.getConnection()) {
+    try (Connection connection = DataSources.connect(dataSource)) {
       Schema.create(connection, Dialect.of(connection), tablePrefix);
     }
   }
@@ -202,7 +203,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
    */
   public static void createSearchIndexes(DataSource dataSource, String tablePrefix)
       throws SQLException {
-    try (Connection connection = dataSource.getConnection()) {
+    try (Connection connection = DataSources.connect(dataSource)) {
       Schema.createSearchIndexes(connection, Dialect.of(connection), tablePrefix);
     }
   }

@@ -1,5 +1,6 @@
 package io.quorate.core.tx.log.jdbc;
 
+import io.quorate.core.internal.DataSources;
 import io.quorate.core.time.Timers;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -46,7 +47,7 @@ final class PoolWait implements AutoCloseable {
     Waiter waiter = new Waiter();
     Timers.Timer timer = timers.after(timeout, waiter::interrupt);
     try {
-      return pool.getConnection();
+      return DataSources.connect(pool);
     } catch (SQLException | RuntimeException failed) {
       if (waiter.end()) {
         throw new Exhausted(timeout, failed);

@@ -1,5 +1,6 @@
 package io.quorate.core.tx.log.jdbc;
 
+import io.quorate.core.internal.DataSources;
 import io.quorate.core.tx.internal.SqlScript;
 import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.sql.SqlFailures;
@@ -21,7 +22,7 @@ final class Schema {
 
   /** Checks the database, creates the tables if so configured, and returns their names. */
   static TableNames open(JdbcLogConfig config, boolean requiresPrimary) {
-    try (Connection connection = config.dataSource().getConnection()) {
+    try (Connection connection = DataSources.connect(config.dataSource())) {
       Dialect dialect = Dialect.of(connection);
       if (requiresPrimary) {
         dialect.requireDurable(connection);

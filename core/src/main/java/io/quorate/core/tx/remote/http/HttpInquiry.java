@@ -2,6 +2,7 @@ package io.quorate.core.tx.remote.http;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Passwords;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.remote.Inquiry;
 import io.quorate.core.tx.remote.TxHeaders;
@@ -52,7 +53,7 @@ public final class HttpInquiry implements Inquiry, AutoCloseable {
     }
     if (base.getHost() == null || base.getRawQuery() != null || base.getRawFragment() != null) {
       throw new IllegalArgumentException(
-          "base: " + base + " (expected: a host, and no query or fragment)");
+          "base: " + Passwords.maskUrl(base) + " (expected: a host, and no query or fragment)");
     }
     String text = base.toString();
     return new HttpInquiry(text.endsWith("/") ? text : text + "/", timeout);

@@ -2,6 +2,7 @@ package io.quorate.core.tx.remote.http;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Passwords;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.remote.TraceHeaders;
@@ -38,11 +39,12 @@ public final class HttpParticipantBuilder {
     String scheme = String.valueOf(base.getScheme());
     secure = scheme.equalsIgnoreCase("https");
     if (!secure && !scheme.equalsIgnoreCase("http")) {
-      throw new IllegalArgumentException("base: " + base + " (expected: http:// or https://)");
+      throw new IllegalArgumentException(
+          "base: " + Passwords.maskUrl(base) + " (expected: http:// or https://)");
     }
     if (base.getHost() == null || base.getRawQuery() != null || base.getRawFragment() != null) {
       throw new IllegalArgumentException(
-          "base: " + base + " (expected: a host, and no query or fragment)");
+          "base: " + Passwords.maskUrl(base) + " (expected: a host, and no query or fragment)");
     }
     String text = base.toString();
     this.base = text.endsWith("/") ? text.substring(0, text.length() - 1) : text;

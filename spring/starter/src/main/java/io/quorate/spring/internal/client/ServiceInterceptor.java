@@ -61,7 +61,8 @@ public record ServiceInterceptor(Supplier<Locator> locator, Supplier<Guard> guar
 
   /** Returns the host of a URL, even with an underscore, which {@link URI} does not parse. */
   static String host(URI url) {
-    return requireNonNullElse(url.getHost(), requireNonNullElse(url.getAuthority(), ""));
+    return requireNonNullElse(
+        url.getHost(), requireNonNullElse(url.getAuthority(), "").replaceFirst(".*@", ""));
   }
 
   @Override

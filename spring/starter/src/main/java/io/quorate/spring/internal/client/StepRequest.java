@@ -2,6 +2,7 @@ package io.quorate.spring.internal.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.core.internal.Passwords;
 import io.quorate.core.internal.tx.CurrentCall;
 import io.quorate.core.internal.tx.HttpVerdicts;
 import io.quorate.core.internal.tx.VerdictException;
@@ -50,7 +51,7 @@ record StepRequest(String service, Map<String, String> headers, boolean isFirst)
             || !SingleUse.isChange(method)
             || SingleUse.of(step)
                 .claim(
-                    String.valueOf(url.getAuthority()),
+                    Passwords.maskUrl(String.valueOf(url.getAuthority())),
                     method + " " + url.getRawPath(),
                     new @Nullable Object[] {url.getRawQuery(), body});
     return new StepRequest(

@@ -1,0 +1,53 @@
+package io.quorate.core.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class PasswordsTest {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          jdbc:postgres://db/x?password=a b&ssl=true | jdbc:postgres://db/x?password=***&ssl=true
+          jdbc:h2:mem:x;USER=sa;PASSWORD=p           | jdbc:h2:mem:x;USER=sa;PASSWORD=***
+          jdbc:mysql://db/x?trustStorePassword=p     | jdbc:mysql://db/x?trustStorePassword=***
+          https://me:p@s/s@host:1/x                  | https://me:***@host:1/x
+          http://a:1,http://me:p@b:2                 | http://a:1,http://me:***@b:2
+          redis://:p@host                            | redis://:***@host
+          orders=jdbc:mysql:/me:p@db                 | orders=jdbc:mysql:/me:***@db
+          me:p@host:1                                | me:***@host:1
+          http://me:p                                | http://me:***
+          """)
+  void only_the_password_is_masked(String url, String masked) {
+    assertThat(Passwords.maskUrl(url)).isEqualTo(masked);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "http://[::1]:2379/x?a=b",
+        "a=http://a:2380,b=http://b:99999",
+        "jdbc:postgresql://db:5432/x?user=me@server",
+        "passengers=jdbc:mysql://db/x?password=&ssl=true",
+        "dns:///host:50051",
+        "(expected: http://HOST:PORT or ?password=…)",
+        "Access denied for user 'me'@'host' (using password: YES)"
+      })
+  void text_without_a_password_is_unchanged(String text) {
+    assertThat(Passwords.maskUrlsIn(text)).isEqualTo(text);
+  }
+
+  @Test
+  void fragments_are_masked_as_whole_words_also_if_decoded_or_truncated() {
+    Passwords passwords = Passwords.of(List.of("jdbc:postgresql://me:Postgres/t%41il@db/x"));
+
+    assertThat(passwords.mask("postgresql: port postgres, database tAil@db, or Postg…"))
+        .isEqualTo("postgresql: port ***, database ***@db, or ***…");
+  }
+}
