@@ -43,7 +43,7 @@ final class BuildTest {
 
   @Test
   void ci_runs_the_test_command_of_the_readme_as_it_is_printed() {
-    assertThat(matches(read(".ci/run"), "(?m)^stage verify \\d+ (.*)$"))
+    assertThat(matches(read(".ci/run"), "(?m)^ *stage verify \\d+ (.*)$"))
         .isEqualTo(matches(read("README.md"), "(?m)^(\\./mvnw verify.*?) *#"));
   }
 
