@@ -17,8 +17,10 @@ import java.util.regex.Pattern;
  * @param blocks its fenced code blocks, in order
  * @param links its inline links and images, in order, those inside code left out
  * @param anchors the fragments its headings can be linked by
+ * @param headings its heading lines, with their marks
  */
-record Markdown(String name, List<Block> blocks, List<Link> links, Set<String> anchors) {
+record Markdown(
+    String name, List<Block> blocks, List<Link> links, Set<String> anchors, List<String> headings) {
   private static final Pattern FENCE = Pattern.compile("( *)(`{3,}|~{3,})\\s*(\\S*).*");
   private static final Pattern MARKER = Pattern.compile("\\s*<!--\\s*(.*?)\\s*-->\\s*");
   private static final Pattern LINK =
@@ -44,6 +46,7 @@ record Markdown(String name, List<Block> blocks, List<Link> links, Set<String> a
     List<Block> blocks = new ArrayList<>();
     List<Link> links = new ArrayList<>();
     Set<String> anchors = new HashSet<>();
+    List<String> headings = new ArrayList<>();
     Map<String, Integer> slugs = new HashMap<>();
     List<String> lines = text.lines().toList();
     String marker = "";
@@ -66,6 +69,7 @@ record Markdown(String name, List<Block> blocks, List<Link> links, Set<String> a
       }
       Matcher heading = HEADING.matcher(line);
       if (heading.matches()) {
+        headings.add(line);
         String slug = slug(heading.group(1));
         int before = slugs.merge(slug, 1, Integer::sum) - 1;
         anchors.add(before == 0 ? slug : slug + "-" + before);
@@ -75,7 +79,8 @@ record Markdown(String name, List<Block> blocks, List<Link> links, Set<String> a
         anchors.add(anchor.group(1));
       }
     }
-    return new Markdown(name, List.copyOf(blocks), List.copyOf(links), Set.copyOf(anchors));
+    return new Markdown(
+        name, List.copyOf(blocks), List.copyOf(links), Set.copyOf(anchors), List.copyOf(headings));
   }
 
   private static int closing(List<String> lines, int from, String fence) {

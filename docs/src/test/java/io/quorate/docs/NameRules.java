@@ -104,7 +104,7 @@ final class NameRules {
 
   /** Names that the sources do not have, outside citations. */
   List<Finding> wrong(Text whole) {
-    Text page = ChapterRules.withoutCitations(whole);
+    Text page = TextRules.withoutCitations(whole);
     List<Finding> findings = new ArrayList<>();
     for (CodeOnPage code : CodeOnPage.of(page)) {
       boolean sql = code.language().equals("sql") || QUERY.matcher(code.text()).matches();

@@ -197,6 +197,18 @@ final class SourceRules {
     return findings;
   }
 
+  /** A deprecation names the version that introduced it. */
+  static List<Finding> undatedDeprecations(List<Source> sources) {
+    return each(
+        sources,
+        AnnotationTree.class,
+        (in, annotation) -> {
+          if (annotation.toString().matches("@Deprecated(?!.*\\bsince = ).*")) {
+            in.report(annotation, "a deprecation without since");
+          }
+        });
+  }
+
   private static boolean isAnnotated(ModifiersTree modifiers, Set<String> names) {
     return modifiers.getAnnotations().stream()
         .map(annotation -> annotation.getAnnotationType().toString())

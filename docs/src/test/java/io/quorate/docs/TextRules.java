@@ -8,9 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,12 +38,6 @@ final class TextRules {
   /** Markers of unfinished work, written so that this file does not contain them itself. */
   private static final Pattern UNFINISHED =
       Pattern.compile("\\b(?:TO" + "DO|FIX" + "ME|X" + "XX|HA" + "CK)\\b");
-
-  private static final Pattern ADR_NAME = Pattern.compile("(\\d{4})-[a-z0-9-]+\\.md");
-  private static final Pattern ADR_STATUS =
-      Pattern.compile("(?im)^[-*\\s]*status\\W+(?:proposed|accepted|rejected|superseded)\\b");
-  private static final Pattern ADR_DATE =
-      Pattern.compile("(?im)^[-*\\s]*date\\W+\\d{4}-\\d{2}-\\d{2}\\b");
 
   private TextRules() {}
 
@@ -80,6 +72,11 @@ final class TextRules {
     return texts;
   }
 
+  /** Every Markdown file of the checkout. */
+  static List<Text> pages() {
+    return all().stream().filter(text -> text.name().endsWith(".md")).toList();
+  }
+
   /** Known endings, and scripts, which have none. */
   private static boolean isText(Path file) {
     String name = file.getFileName().toString();
@@ -103,39 +100,17 @@ final class TextRules {
     return findings;
   }
 
-  /** Decision records have a number of their own, a status, a date and the three headings. */
-  static List<Finding> decisions(List<Text> texts) {
-    List<Finding> findings = new ArrayList<>();
-    Map<String, String> numbers = new HashMap<>();
-    for (Text text : texts) {
-      if (!text.name().startsWith("docs/adr/") || !text.name().endsWith(".md")) {
-        continue;
-      }
-      String file = text.name().substring("docs/adr/".length());
-      if (file.equals("README.md")) {
-        continue;
-      }
-      Matcher name = ADR_NAME.matcher(file);
-      if (!name.matches()) {
-        findings.add(new Finding(text.name(), 0, "name (expected: NNNN-title.md)"));
-        continue;
-      }
-      String other = numbers.put(name.group(1), file);
-      if (other != null) {
-        findings.add(new Finding(text.name(), 0, "the number of " + other));
-      }
-      if (!ADR_STATUS.matcher(text.text()).find()) {
-        findings.add(new Finding(text.name(), 0, "no status (expected: Status: accepted)"));
-      }
-      if (!ADR_DATE.matcher(text.text()).find()) {
-        findings.add(new Finding(text.name(), 0, "no date (expected: Date: yyyy-mm-dd)"));
-      }
-      for (String heading : List.of("Context", "Decision", "Consequences")) {
-        if (!Pattern.compile("(?m)^#+ " + heading + "\\s*$").matcher(text.text()).find()) {
-          findings.add(new Finding(text.name(), 0, "no heading " + heading));
-        }
-      }
+  /**
+   * Returns a page with the same line numbers, but without its industry cases and glossary
+   * synonyms, which may quote the names of other systems.
+   */
+  static Text withoutCitations(Text page) {
+    List<String> lines = new ArrayList<>();
+    boolean inCases = false;
+    for (String line : page.text().lines().toList()) {
+      inCases = line.startsWith("## ") ? line.matches("## (Industry cases|业界案例)") : inCases;
+      lines.add(inCases || line.matches("(Also: |又称：).*") ? "" : line);
     }
-    return findings;
+    return new Text(page.name(), String.join("\n", lines));
   }
 }

@@ -182,6 +182,12 @@ final class TidyTest {
   }
 
   @Test
+  void deprecations_name_their_version() {
+    holds("deprecations", SourceRules.undatedDeprecations(main));
+    assertThat(SourceRules.undatedDeprecations(specimen("@Deprecated class A {}"))).hasSize(1);
+  }
+
+  @Test
   void tests_are_sentences() {
     holds("test-names", SourceRules.testNames(tests));
   }
@@ -228,41 +234,6 @@ final class TidyTest {
     Text text = new Text("a.md", "Done.\n// TO" + "DO more\n");
     assertThat(TextRules.unfinished(List.of(text)))
         .containsExactly(new Finding("a.md", 2, "work put off: TO" + "DO"));
-  }
-
-  @Test
-  void decisions_are_dated_and_numbered() {
-    assertThat(texts.stream().filter(text -> text.name().startsWith("docs/adr/"))).isNotEmpty();
-    holds("decisions", TextRules.decisions(texts));
-  }
-
-  @Test
-  void a_decision_without_its_marks_is_found() {
-    String good =
-        "# T\n\n"
-            + "- Status: accepted\n"
-            + "- Date: 2026-11-23\n\n"
-            + "## Context\n"
-            + "## Decision\n"
-            + "## Consequences\n";
-    Text first = new Text("docs/adr/0001-a.md", good);
-    assertThat(TextRules.decisions(List.of(first))).isEmpty();
-    assertThat(
-            TextRules.decisions(
-                List.of(
-                    first,
-                    new Text("docs/adr/0001-b.md", good),
-                    new Text("docs/adr/0002-c.md", good.replace("- Date", "- When")),
-                    new Text("docs/adr/0003-d.md", good.replace("- Status", "- State")),
-                    new Text("docs/adr/0004-e.md", good.replace("## Decision", "## Choice")),
-                    new Text("docs/adr/Notes.md", good))))
-        .extracting(Finding::what)
-        .containsExactly(
-            "the number of 0001-a.md",
-            "no date (expected: Date: yyyy-mm-dd)",
-            "no status (expected: Status: accepted)",
-            "no heading Decision",
-            "name (expected: NNNN-title.md)");
   }
 
   @Test
