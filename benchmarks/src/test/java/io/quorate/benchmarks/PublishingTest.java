@@ -20,10 +20,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A default run can replace its stored result, unless it was measured under bad conditions. */
+@Tag("integration")
 final class PublishingTest {
   private static final long SECOND = 1_000_000_000;
 

@@ -323,6 +323,7 @@ class RouteTest {
     assertThat(get(TEA).statusCode()).isEqualTo(200);
   }
 
+  @Tag("integration")
   @Test
   void upstream_mutual_tls_verifies_both_sides() throws Exception {
     Certificates.make(files, "shop", "dns:shop.example");

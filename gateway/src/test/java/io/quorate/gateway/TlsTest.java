@@ -24,12 +24,14 @@ import java.security.cert.CertificateFactory;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** TLS termination for HTTP/1.1 and HTTP/2, and authentication by client certificate. */
 @Timeout(300)
+@Tag("integration")
 class TlsTest {
 
   @Test

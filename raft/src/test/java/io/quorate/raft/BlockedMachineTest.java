@@ -13,12 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes whose state machine's thread is blocked until the test releases it. */
 @Timeout(300)
+@Tag("integration")
 class BlockedMachineTest {
   private final Semaphore gate = new Semaphore(0);
 

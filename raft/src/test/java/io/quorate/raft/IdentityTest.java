@@ -43,7 +43,7 @@ final class IdentityTest {
   }
 
   private static void openAndClose(long node, Path directory, Transport transport) {
-    RaftServer.open(ServerConfig.of(node, directory), transport).close();
+    RaftServer.open(ServerConfig.of(node, directory), Group.STORAGE, transport).close();
   }
 
   @Test
@@ -210,7 +210,7 @@ final class IdentityTest {
     // Prevents an election until the listeners are registered.
     ReplicaConfig config = Group.steady(ReplicaConfig.of(CoreConfig.defaults(1), 0));
     try (RaftServer server =
-        RaftServer.open(ServerConfig.of(1, root), new LocalNetwork().transport(1))) {
+        RaftServer.open(ServerConfig.of(1, root), Group.STORAGE, new LocalNetwork().transport(1))) {
       RaftNode node = server.join(config, Membership.of(1), machine);
       node.onRoleChange(
           change -> {

@@ -158,6 +158,7 @@ final class SharedLogTest {
     }
   }
 
+  @Tag("integration")
   @Test
   void a_thread_that_ignores_interrupts_is_abandoned_and_cannot_write() {
     CompletableFuture<Thread> writer = new CompletableFuture<>();

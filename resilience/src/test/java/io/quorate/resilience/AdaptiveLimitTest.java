@@ -161,6 +161,7 @@ class AdaptiveLimitTest {
     return ratios;
   }
 
+  @Tag("integration")
   @ParameterizedTest(name = "{0} calls a second, {1} over quota")
   @CsvSource({
     "200,0.08",

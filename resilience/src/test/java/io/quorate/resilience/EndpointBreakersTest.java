@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -183,6 +184,7 @@ class EndpointBreakersTest {
     assertThat(calls.get(0).get() - before).isEqualTo(30);
   }
 
+  @Tag("integration")
   @Test
   void at_most_half_of_the_servers_are_ejected() throws IOException {
     start(4, STAYS_OPEN);

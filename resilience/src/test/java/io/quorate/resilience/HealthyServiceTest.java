@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
  * latencies between 1 ms and 5 s, with or without a thread pool, and traffic of bursts, steady
  * phases and idle periods. One call hangs, and up to 5 % of the callers have short deadlines.
  */
+@Tag("integration")
 class HealthyServiceTest {
   private static final double LATENCY_MIN = 0.001;
   private static final double LATENCY_MAX = 5;

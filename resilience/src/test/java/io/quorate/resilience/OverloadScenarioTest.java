@@ -11,12 +11,14 @@ import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The scenarios of the resilience benchmark in virtual time, with the same defaults as {@link
  * HealthyServiceTest}. Ten threads serve 200 calls per second, and the trouble starts after 8 s.
  */
+@Tag("integration")
 class OverloadScenarioTest {
   private static final String CONFIG = "timeout=3s, attemptTimeout=1s";
   private static final double START = 8;

@@ -154,6 +154,7 @@ class ServerLimitTest {
   }
 
   /** Without a budget, three layers with three attempts each would turn one call into 27. */
+  @Tag("integration")
   @Test
   void layers_of_retries_do_not_multiply() throws Exception {
     AtomicInteger load = new AtomicInteger();

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -28,6 +29,7 @@ class LongRunningCrashTest extends LongRunning {
     assertThat(report.ends()).containsKeys(ends).doesNotContainKeys("pending", "hazard");
   }
 
+  @Tag("integration")
   @Test
   void signals_and_timers_on_both_sides_of_the_pivot() throws Exception {
     assertEnds(

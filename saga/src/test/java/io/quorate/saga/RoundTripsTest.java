@@ -11,6 +11,7 @@ import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.harness.Postgres;
 import io.quorate.harness.RoundTripProxy;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +19,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /** Counts a saga's round trips to PostgreSQL on the wire. */
 @Timeout(300)
+@Tag("integration")
 class RoundTripsTest {
   private static final int SAGAS = 100;
 

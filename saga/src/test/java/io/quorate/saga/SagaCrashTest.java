@@ -7,6 +7,7 @@ import io.quorate.core.retry.Retry;
 import io.quorate.testkit.crash.CrashPoints;
 import io.quorate.testkit.crash.CrashReport;
 import io.quorate.testkit.crash.Verifies;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Injects crashes at every append and message of a saga, and checks the transaction invariants. */
@@ -30,6 +31,7 @@ class SagaCrashTest {
     report(of(shop.named("line").then(shop.hold).then(pay).then(ship()).build()).exhaust());
   }
 
+  @Tag("integration")
   @Test
   void three_steps_in_parallel_survive_every_pair_of_faults() {
     report(of(shop.named("parallel").allOf(shop.hold, shop.authorize).then(pay).build()).exhaust());

@@ -54,6 +54,7 @@ class SearchTest {
     }
   }
 
+  @Tag("integration")
   @ParameterizedTest
   @EnumSource
   void a_database_finds_every_match_once_and_in_order(TagsTest.Database database) throws Exception {

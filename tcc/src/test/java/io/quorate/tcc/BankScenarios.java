@@ -213,6 +213,7 @@ abstract class BankScenarios {
     assertMoney(700, 0);
   }
 
+  @Tag("integration")
   @Test
   void the_reported_outcome_matches_the_data_when_deadline_and_decision_race() throws Exception {
     Participant<Move, String> bankA = a.participant();

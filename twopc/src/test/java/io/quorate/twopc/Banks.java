@@ -5,9 +5,11 @@ import io.quorate.core.tx.commitment.Commitment;
 import io.quorate.core.tx.commitment.Registration;
 import io.quorate.core.tx.log.EpochHeldException;
 import io.quorate.core.tx.log.TransactionLog;
+import io.quorate.core.tx.log.file.FileLogConfig;
 import io.quorate.core.tx.log.file.FileTransactionLog;
 import io.quorate.core.tx.machine.TransactionProtocol;
 import io.quorate.core.tx.runtime.RuntimeConfig;
+import io.quorate.core.wal.WalConfig;
 import io.quorate.harness.Postgres;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -25,6 +27,10 @@ final class Banks implements AutoCloseable {
                   .withPollInterval(Duration.ofMillis(10))
                   .withOwner("bank")
                   .withCloseWait(Duration.ofMillis(100)));
+
+  /** Small segments, because each test would otherwise preallocate 64 MiB. */
+  static final FileLogConfig LOG =
+      FileLogConfig.defaults().withWal(WalConfig.defaults().segmentBytes(1 << 20));
 
   final DataSource a;
   final DataSource b;
@@ -64,7 +70,7 @@ final class Banks implements AutoCloseable {
     participants[0] = atA;
     participants[1] = atB;
     System.arraycopy(more, 0, participants, 2, more.length);
-    log = FileTransactionLog.open(directory);
+    log = FileTransactionLog.open(directory, LOG);
     coordinator = open(log);
   }
 
@@ -82,7 +88,7 @@ final class Banks implements AutoCloseable {
   void reopen() throws EpochHeldException {
     coordinator.close();
     log.close();
-    log = FileTransactionLog.open(directory);
+    log = FileTransactionLog.open(directory, LOG);
     coordinator = open(log);
   }
 

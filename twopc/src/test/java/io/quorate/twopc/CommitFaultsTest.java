@@ -101,6 +101,7 @@ class CommitFaultsTest {
     assertThat(resume.complete(true)).as("closed while the database was still hanging").isTrue();
   }
 
+  @Tag("integration")
   @Test
   void transaction_ids_are_not_trusted_after_failover_to_a_copy() throws Exception {
     Path data = directory.resolve("first");

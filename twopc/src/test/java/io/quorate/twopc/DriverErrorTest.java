@@ -57,7 +57,7 @@ final class DriverErrorTest {
     Participant faulty = faulty(isXa, database, observer.getMetaData().getURL());
     Participant healthy =
         Participant.postgres("healthy", opened.add(Pools.of(observer.getMetaData().getURL())));
-    TransactionLog log = opened.add(FileTransactionLog.open(directory));
+    TransactionLog log = opened.add(FileTransactionLog.open(directory, Banks.LOG));
     var config = Banks.CONFIG.withCommitWait(Duration.ofMinutes(2));
     var coordinator = opened.add(TwoPhaseCoordinator.open(log, config, () -> 0, faulty, healthy));
 

@@ -36,7 +36,7 @@ class EnlistedTest {
 
   @BeforeEach
   void open() throws Exception {
-    log = FileTransactionLog.open(directory);
+    log = FileTransactionLog.open(directory, Banks.LOG);
     coordinator = TwoPhaseCoordinator.open(log, Banks.CONFIG, () -> 0);
   }
 

@@ -52,7 +52,7 @@ abstract class InnoDbBranches {
         "drop table if exists entry",
         "create table entry (id int primary key) engine=innodb");
     Sql.execute(postgres, "create table entry (id int primary key)");
-    log = FileTransactionLog.open(directory);
+    log = FileTransactionLog.open(directory, Banks.LOG);
     coordinator = TwoPhaseCoordinator.open(log, Banks.CONFIG, () -> 0, atMaria, atPostgres);
   }
 

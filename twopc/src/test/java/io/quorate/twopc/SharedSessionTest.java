@@ -142,7 +142,10 @@ class SharedSessionTest {
     TwoPhaseCoordinator coordinator =
         opened.add(
             TwoPhaseCoordinator.open(
-                opened.add(FileTransactionLog.open(directory)), Banks.CONFIG, () -> 0, at));
+                opened.add(FileTransactionLog.open(directory, Banks.LOG)),
+                Banks.CONFIG,
+                () -> 0,
+                at));
     try (TwoPhaseTransaction tx = coordinator.begin()) {
       change(tx.connection(at), how);
     }
@@ -242,6 +245,7 @@ class SharedSessionTest {
     assertThat(banks.cents(banks.b)).isEqualTo(112);
   }
 
+  @Tag("integration")
   @ParameterizedTest
   @EnumSource(Pool.class)
   void an_append_reports_an_exhausted_pool(Pool kind) throws Exception {

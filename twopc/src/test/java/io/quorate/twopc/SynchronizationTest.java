@@ -43,7 +43,7 @@ class SynchronizationTest {
         JtaTransactions.of(
             opened.add(
                 TwoPhaseCoordinator.open(
-                    opened.add(FileTransactionLog.open(directory)), Banks.CONFIG)));
+                    opened.add(FileTransactionLog.open(directory, Banks.LOG)), Banks.CONFIG)));
     jta.begin();
     tx = requireNonNull(jta.getTransaction());
     tx.enlistResource(resource);

@@ -23,6 +23,7 @@ import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
 import javax.transaction.xa.XAException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two-phase coordinators as equal replicas on PostgreSQL. */
 @Timeout(300)
+@Tag("integration")
 class TwoPhaseReplicasTest {
   private static final Duration LONG = Duration.ofMinutes(5);
   private static final TwoPhaseConfig CONFIG =

@@ -39,7 +39,7 @@ class XaDatabaseTest {
     atPostgres = Participant.postgres("postgres", postgres);
     Sql.execute(h2, "create table entry (id int primary key)");
     Sql.execute(postgres, "create table entry (id int primary key)");
-    log = FileTransactionLog.open(directory.resolve("log"));
+    log = FileTransactionLog.open(directory.resolve("log"), Banks.LOG);
     coordinator = TwoPhaseCoordinator.open(log, Banks.CONFIG, () -> 0, atH2, atPostgres);
   }
 

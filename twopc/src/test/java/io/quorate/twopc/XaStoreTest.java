@@ -114,7 +114,7 @@ class XaStoreTest {
   private void open(TwoPhaseConfig config) throws Exception {
     atOne = Participant.xa("one", one.source());
     atTwo = Participant.xa("two", two.source());
-    log = FileTransactionLog.open(directory);
+    log = FileTransactionLog.open(directory, Banks.LOG);
     coordinator = TwoPhaseCoordinator.open(log, config, () -> 0, atOne, atTwo);
   }
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests outcome lookups after a restart, a failover, or a crash that makes PostgreSQL reuse IDs.
  */
 @Timeout(300)
+@Tag("integration")
 class XactIdTest {
   private static final BranchId BRANCH = new BranchId(new TxId("bank.1.zx"), "b");
 
@@ -58,7 +59,6 @@ class XactIdTest {
     }
   }
 
-  @Tag("integration")
   @Test
   void a_commit_under_a_reused_id_is_not_mistaken_for_ours(@TempDir Path directory)
       throws Exception {

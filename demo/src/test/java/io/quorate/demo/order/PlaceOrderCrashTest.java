@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
   "INV-tx-H",
   "INV-tx-I"
 })
+@Tag("integration")
 final class PlaceOrderCrashTest {
   private static final Order ORDER = Order.newBuilder().setId("order-1").build();
 
@@ -73,7 +74,6 @@ final class PlaceOrderCrashTest {
     assertThat(report.ends()).containsKeys("done", "undone");
   }
 
-  @Tag("integration")
   @Test
   void placing_an_order_survives_several_faults_drawn_by_seed() {
     CrashReport report = points(ORDER).faultsMax(4).mishapsMax(2).sample(3_000);

@@ -189,6 +189,7 @@ class EtcdClusterTest {
     return RangeRequest.newBuilder().setKey(bytes(key)).setSerializable(true).build();
   }
 
+  @Tag("integration")
   @Test
   void a_client_of_a_follower_reads_its_own_writes() throws Exception {
     try (EtcdCluster cluster = EtcdCluster.start(3);

@@ -14,6 +14,7 @@ import io.quorate.etcd.api.WatchCreateRequest;
 import io.quorate.etcd.api.WatchGrpc;
 import io.quorate.etcd.api.WatchRequest;
 import io.quorate.etcd.api.WatchResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -29,6 +30,7 @@ class StreamEndTest {
     return stream;
   }
 
+  @Tag("integration")
   @Test
   void all_open_calls_fail_as_unavailable_when_the_node_stops() throws Exception {
     EtcdNode node = EtcdNode.temporary();

@@ -13,6 +13,7 @@ import io.quorate.testkit.disk.FaultPlan;
 import io.quorate.testkit.disk.SimDisk;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * operation in turn. Recovery must then produce a state that the groups actually had, and that
  * includes every write reported as durable.
  */
+@Tag("integration")
 class StoreCrashTest {
 
   private static List<Runnable> workload(StoreWorld world) {

@@ -33,6 +33,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -250,6 +251,7 @@ final class TransactionTableTest {
     assertThat(bytes(target)).as("a rejected snapshot changes nothing").isEqualTo(state);
   }
 
+  @Tag("integration")
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
   void a_repeatedly_restored_table_responds_like_one_that_was_never_restored(long seed)

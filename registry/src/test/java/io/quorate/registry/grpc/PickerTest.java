@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -155,6 +156,7 @@ class PickerTest {
     }
   }
 
+  @Tag("integration")
   @ParameterizedTest(name = "{0} callers")
   @ValueSource(ints = {1, 2, 4, 16, 64, 500})
   void traffic_is_proportional_to_the_weights(int callers) {

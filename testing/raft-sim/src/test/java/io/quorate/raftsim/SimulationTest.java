@@ -82,6 +82,7 @@ final class SimulationTest {
     assertThat(report.operations()).isGreaterThan(100);
   }
 
+  @Tag("integration")
   @Test
   void a_disk_that_falsely_reports_writes_as_durable_is_detected() {
     Faults crashes =

@@ -9,6 +9,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A few dozen seeds; the long tier runs thousands. */
@@ -16,6 +17,7 @@ final class SagaSimulationTest {
   private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
   private final PrintStream out = new PrintStream(printed, true, UTF_8);
 
+  @Tag("integration")
   @Test
   void the_invariants_hold_while_every_fault_and_outcome_occurs() {
     int exitCode = SimulateSaga.run(List.of("--seeds", "36"), out, out);

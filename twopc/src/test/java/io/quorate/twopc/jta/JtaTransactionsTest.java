@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.tx.log.TransactionLog;
+import io.quorate.core.tx.log.file.FileLogConfig;
 import io.quorate.core.tx.log.file.FileTransactionLog;
+import io.quorate.core.wal.WalConfig;
 import io.quorate.harness.Postgres;
 import io.quorate.twopc.Participant;
 import io.quorate.twopc.Sql;
@@ -47,7 +49,10 @@ class JtaTransactionsTest {
   void open() throws Exception {
     Participant atA = Participant.postgres("a", Postgres.shared().newDatabase());
     Participant atB = Participant.postgres("b", Postgres.shared().newDatabase());
-    log = FileTransactionLog.open(directory);
+    log =
+        FileTransactionLog.open(
+            directory,
+            FileLogConfig.defaults().withWal(WalConfig.defaults().segmentBytes(1 << 20)));
     coordinator = TwoPhaseCoordinator.open(log, "jta", atA, atB);
     jta = JtaTransactions.of(coordinator);
     a = jta.dataSource(atA);

@@ -33,7 +33,7 @@ class CoordinatorStateTest {
   private final List<CoordinatorState> notifications = new CopyOnWriteArrayList<>();
   private final RuntimeConfig watched =
       Rig.QUICK
-          .withLease(Duration.ofSeconds(9))
+          .withLease(Duration.ofSeconds(1))
           .withListener(
               state -> {
                 throw new AssertionError("a listener's own");

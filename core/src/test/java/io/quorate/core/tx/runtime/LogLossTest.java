@@ -192,7 +192,7 @@ class LogLossTest {
               return Relay.ok();
             });
     RuntimeConfig config =
-        Rig.QUICK.withLease(Duration.ofSeconds(9)).withPollInterval(Duration.ofMinutes(1));
+        Rig.QUICK.withLease(Duration.ofSeconds(1)).withPollInterval(Duration.ofMinutes(1));
     TransactionRuntime runtime = rig.open(config, stuck);
     var result = start(runtime, "a", "1");
     await(callStarted);

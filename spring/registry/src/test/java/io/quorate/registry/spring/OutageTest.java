@@ -26,6 +26,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Tests applications during an outage of an embedded etcd node. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("integration")
 class OutageTest {
 
   private final Applications applications = new Applications();
@@ -70,7 +71,6 @@ class OutageTest {
     }
   }
 
-  @Tag("integration")
   @Test
   void calls_continue_when_etcd_is_killed() throws IOException {
     EtcdNode etcd = EtcdNode.temporary();

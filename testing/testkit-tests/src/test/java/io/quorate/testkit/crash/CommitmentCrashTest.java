@@ -31,6 +31,7 @@ class CommitmentCrashTest {
     assertThat(report.runs()).isGreaterThan(8_000);
   }
 
+  @Tag("integration")
   @Test
   void three_branches_with_a_deadline_survive_every_fault_and_many_pairs() {
     CrashPoints points = Commitments.of(3, Duration.ofSeconds(5), Registration.FORCED);

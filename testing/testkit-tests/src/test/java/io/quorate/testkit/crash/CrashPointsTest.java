@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -85,6 +86,7 @@ final class CrashPointsTest {
             });
   }
 
+  @Tag("integration")
   @Test
   void sampling_a_correct_protocol_passes_and_is_reproducible() {
     CrashPoints points =

@@ -165,6 +165,7 @@ class FileLogCrashTest {
     assertThat(full).isGreaterThan(20);
   }
 
+  @Tag("integration")
   @Test
   void appends_stay_atomic_when_a_batch_is_torn_at_any_byte() throws Exception {
     int bytes = 4096;

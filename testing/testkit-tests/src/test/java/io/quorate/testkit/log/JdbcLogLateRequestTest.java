@@ -172,6 +172,7 @@ final class JdbcLogLateRequestTest {
   }
 
   /** The request stops before its COMMIT, or in the middle of its statement. */
+  @Tag("integration")
   @ParameterizedTest
   @ValueSource(ints = {20, 200})
   void a_session_that_received_half_a_request_is_terminated(int bytesWithheld) throws Exception {
