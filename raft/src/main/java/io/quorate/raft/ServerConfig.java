@@ -116,7 +116,7 @@ public record ServerConfig(
   /**
    * @deprecated Use {@link #transferTimeout(Duration)}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   public ServerConfig handoverPatience(Duration value) {
     return transferTimeout(value);
   }
@@ -129,7 +129,7 @@ public record ServerConfig(
   /**
    * @deprecated Use {@link #transferTimeout()}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   @Override
   public Duration handoverPatience() {
     return handoverPatience;

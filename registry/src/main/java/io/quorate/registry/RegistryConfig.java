@@ -116,7 +116,7 @@ public record RegistryConfig(
   /**
    * @deprecated Use {@link #watchTimeout(Duration)}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   public RegistryConfig silence(Duration value) {
     return watchTimeout(value);
   }
@@ -129,7 +129,7 @@ public record RegistryConfig(
   /**
    * @deprecated Use {@link #watchTimeout()}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   @Override
   public Duration silence() {
     return silence;
@@ -143,7 +143,7 @@ public record RegistryConfig(
   /**
    * @deprecated Use {@link #reregisterJitter(Duration)}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   public RegistryConfig spread(Duration value) {
     return reregisterJitter(value);
   }
@@ -156,7 +156,7 @@ public record RegistryConfig(
   /**
    * @deprecated Use {@link #reregisterJitter()}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   @Override
   public Duration spread() {
     return spread;
@@ -173,7 +173,7 @@ public record RegistryConfig(
   /**
    * @deprecated Use {@link #selfPreservation(Duration)}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   public RegistryConfig hold(Duration value) {
     return selfPreservation(value);
   }
@@ -186,7 +186,7 @@ public record RegistryConfig(
   /**
    * @deprecated Use {@link #selfPreservation()}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   @Override
   public Duration hold() {
     return hold;

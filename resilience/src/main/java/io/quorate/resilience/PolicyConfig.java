@@ -155,7 +155,7 @@ public record PolicyConfig(
   /**
    * @deprecated Use {@link #backoff()}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   @Override
   public Duration pauseFirst() {
     return pauseFirst;
@@ -169,7 +169,7 @@ public record PolicyConfig(
   /**
    * @deprecated Use {@link #backoffMax()}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   @Override
   public Duration pauseMax() {
     return pauseMax;
@@ -183,7 +183,7 @@ public record PolicyConfig(
   /**
    * @deprecated Use {@link #retryBudget()}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   @Override
   public double retryShare() {
     return retryShare;
@@ -244,7 +244,7 @@ public record PolicyConfig(
     /**
      * @deprecated Use {@link #backoff(Duration)}.
      */
-    @Deprecated
+    @Deprecated(since = "0.1.0")
     public Builder pauseFirst(Duration value) {
       return backoff(value);
     }
@@ -258,7 +258,7 @@ public record PolicyConfig(
     /**
      * @deprecated Use {@link #backoffMax(Duration)}.
      */
-    @Deprecated
+    @Deprecated(since = "0.1.0")
     public Builder pauseMax(Duration value) {
       return backoffMax(value);
     }
@@ -278,7 +278,7 @@ public record PolicyConfig(
     /**
      * @deprecated Use {@link #retryBudget(double)}.
      */
-    @Deprecated
+    @Deprecated(since = "0.1.0")
     public Builder retryShare(double value) {
       return retryBudget(value);
     }

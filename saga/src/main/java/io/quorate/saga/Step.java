@@ -230,7 +230,7 @@ public final class Step<I, R> {
   /**
    * @deprecated Use {@link #retryWindow(Duration)}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   public Step<I, R> patience(Duration value) {
     return retryWindow(value);
   }
@@ -528,7 +528,7 @@ public final class Step<I, R> {
   /**
    * @deprecated Use {@link #retryWindow()}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   public Duration patience() {
     return retryWindow();
   }

@@ -180,7 +180,7 @@ public final class Participant<I, R> {
   /**
    * @deprecated Use {@link #retryWindow(Duration)}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   public Participant<I, R> patience(Duration value) {
     return retryWindow(value);
   }

@@ -25,7 +25,8 @@ public record TccConfig(RuntimeConfig runtime, Duration patience, @Nullable Dura
   /**
    * @deprecated Use {@link #OUTCOME_WAIT_MAX}.
    */
-  @Deprecated public static final Duration PATIENCE_MAX = OUTCOME_WAIT_MAX;
+  @Deprecated(since = "0.1.0")
+  public static final Duration PATIENCE_MAX = OUTCOME_WAIT_MAX;
 
   /** The minimum {@link #lease}. */
   public static final Duration LEASE_MIN = Duration.ofSeconds(1);
@@ -72,7 +73,7 @@ public record TccConfig(RuntimeConfig runtime, Duration patience, @Nullable Dura
   /**
    * @deprecated Use {@link #withOutcomeWait(Duration)}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   public TccConfig withPatience(Duration value) {
     return withOutcomeWait(value);
   }
@@ -85,7 +86,7 @@ public record TccConfig(RuntimeConfig runtime, Duration patience, @Nullable Dura
   /**
    * @deprecated Use {@link #outcomeWait()}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   @Override
   public Duration patience() {
     return patience;

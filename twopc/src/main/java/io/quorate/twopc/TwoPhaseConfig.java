@@ -87,7 +87,7 @@ public record TwoPhaseConfig(
   /**
    * @deprecated Use {@link #withCommitWait(Duration)}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   public TwoPhaseConfig withAnswerWithin(Duration value) {
     return withCommitWait(value);
   }
@@ -100,7 +100,7 @@ public record TwoPhaseConfig(
   /**
    * @deprecated Use {@link #commitWait()}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   @Override
   public Duration answerWithin() {
     return answerWithin;

@@ -77,7 +77,7 @@ public record RaftLogConfig(
   /**
    * @deprecated Use {@link #withTimeout(Duration)}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   public RaftLogConfig withPatience(Duration value) {
     return withTimeout(value);
   }
@@ -90,7 +90,7 @@ public record RaftLogConfig(
   /**
    * @deprecated Use {@link #timeout()}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   @Override
   public Duration patience() {
     return patience;
@@ -104,7 +104,7 @@ public record RaftLogConfig(
   /**
    * @deprecated Use {@link #withBackoff(Duration)}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   public RaftLogConfig withPause(Duration value) {
     return withBackoff(value);
   }
@@ -117,7 +117,7 @@ public record RaftLogConfig(
   /**
    * @deprecated Use {@link #backoff()}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   @Override
   public Duration pause() {
     return pause;

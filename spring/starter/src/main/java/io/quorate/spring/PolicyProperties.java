@@ -64,19 +64,19 @@ record PolicyProperties(
     @Nullable Duration pauseMax,
     @Nullable Double retryShare) {
 
-  @DeprecatedConfigurationProperty(reason = "Renamed to backoff.")
+  @DeprecatedConfigurationProperty(reason = "Renamed to backoff.", since = "0.1.0")
   @Override
   public @Nullable Duration pauseFirst() {
     return pauseFirst;
   }
 
-  @DeprecatedConfigurationProperty(reason = "Renamed to backoff-max.")
+  @DeprecatedConfigurationProperty(reason = "Renamed to backoff-max.", since = "0.1.0")
   @Override
   public @Nullable Duration pauseMax() {
     return pauseMax;
   }
 
-  @DeprecatedConfigurationProperty(reason = "Renamed to retry-budget.")
+  @DeprecatedConfigurationProperty(reason = "Renamed to retry-budget.", since = "0.1.0")
   @Override
   public @Nullable Double retryShare() {
     return retryShare;

@@ -25,7 +25,7 @@ record StepProperties(
     @Nullable Duration replyTimeout,
     @Nullable Duration patience) {
 
-  @DeprecatedConfigurationProperty(reason = "Renamed to retry-window.")
+  @DeprecatedConfigurationProperty(reason = "Renamed to retry-window.", since = "0.1.0")
   @Override
   public @Nullable Duration patience() {
     return patience;

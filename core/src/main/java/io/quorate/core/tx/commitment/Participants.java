@@ -53,7 +53,7 @@ public interface Participants {
   /**
    * @deprecated Call and override {@link #retryWindow}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   default Duration patience(String participant) {
     return Deferral.RETRY_WINDOW;
   }

@@ -153,7 +153,7 @@ public record RuntimeConfig(
   /**
    * @deprecated Use {@link #withEvictAfter(Duration)}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   public RuntimeConfig withPutAsideAfter(Duration value) {
     return withEvictAfter(value);
   }
@@ -166,7 +166,7 @@ public record RuntimeConfig(
   /**
    * @deprecated Use {@link #evictAfter()}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   @Override
   public Duration putAsideAfter() {
     return putAsideAfter;
@@ -195,7 +195,7 @@ public record RuntimeConfig(
   /**
    * @deprecated Use {@link #withObserver(TxObserver)}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   public RuntimeConfig observedBy(TxObserver observer) {
     return withObserver(observer);
   }
@@ -210,7 +210,7 @@ public record RuntimeConfig(
   /**
    * @deprecated Use {@link #withListener(CoordinatorListener)}.
    */
-  @Deprecated
+  @Deprecated(since = "0.1.0")
   public RuntimeConfig watchedBy(CoordinatorListener listener) {
     return withListener(listener);
   }

@@ -6,7 +6,7 @@ package io.quorate.core.tx.log.jdbc;
  * @deprecated no method takes or returns it; the log detects its database
  * @hidden
  */
-@Deprecated
+@Deprecated(since = "0.1.0")
 public enum JdbcDialect {
   /** PostgreSQL. */
   POSTGRESQL,
