@@ -12,12 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Dispatches incoming messages, snapshots and forwarded proposals to their groups.
- *
- * <p>A <em>stamp</em> encodes a group's random identity which, like a cluster id, distinguishes
- * unrelated groups that have the same group id.
- */
+/** Dispatches incoming messages, snapshots and forwarded proposals to their groups. */
 record GroupReceiver(Map<Integer, JoinedGroup> groups, EventLoop loop) implements Receiver {
 
   @Override

@@ -21,9 +21,6 @@ import java.util.List;
  * <p>The node then neither votes nor campaigns until the leader has readmitted it. If a majority of
  * the voters has lost data, there is no leader: see {@link RecoverTool}.
  *
- * <p>The leader <em>readmits</em> a voter that has lost data by demoting it to learner, and
- * promoting it again once it has caught up.
- *
  * @hidden
  */
 @Internal

@@ -34,10 +34,6 @@ import java.util.List;
  * then on it is a configuration like any other. The node becomes leader without the votes of the
  * other nodes, and promotes them to voters once they have started and caught up.
  *
- * <p>The <em>start history</em> ({@code Starts}) lists the restarts of this node and its peers, and
- * is used to detect data loss. A node's <em>non-voter index</em> is a committed log index at which
- * it was not a voter; its votes and acknowledgements from before that index are obsolete.
- *
  * @hidden
  */
 @Internal

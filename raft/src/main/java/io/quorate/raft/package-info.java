@@ -15,6 +15,8 @@
  *
  * <p>{@link io.quorate.raft.MemoryCeiling} computes the maximum memory use of a configuration. The
  * command {@code quorate raft recover} recovers a group that has lost its quorum.
+ *
+ * <p>For terminology, see {@link io.quorate.raft.core} and {@link io.quorate.raft.transport}.
  */
 @NullMarked
 package io.quorate.raft;

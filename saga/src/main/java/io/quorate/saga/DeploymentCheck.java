@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compares the unfinished sagas in the log with the definitions of a coordinator that has just
  * opened.
- *
- * <p>A <i>retired</i> step is one that a migration has removed from the definition. A <i>parked</i>
- * step or saga waits for an operator's decision.
  */
 final class DeploymentCheck {
   private static final Duration RETRY_AFTER = Duration.ofSeconds(5);

@@ -34,8 +34,6 @@ import org.jspecify.annotations.Nullable;
  * Encodes the facts of a record: a format byte (1), a two-byte count, and then for each fact a tag
  * byte followed by its fields, as written by {@link RecordFields}. Decoding rejects an unknown
  * format or tag.
- *
- * <p>A <i>fact</i> is one event in a saga's log.
  */
 final class FactCodec {
   private static final byte FORMAT = 1;

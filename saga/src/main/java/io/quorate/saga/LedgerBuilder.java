@@ -12,9 +12,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies facts to a {@link SagaLedger}. It copies each of the ledger's maps at most once, so that
  * loading a saga is linear in its history.
- *
- * <p>A <i>fact</i> is one event in a saga's log. The <i>ledger</i> is the saga's durable state,
- * computed by replaying its log.
  */
 final class LedgerBuilder {
   private int version;

@@ -19,8 +19,6 @@ import java.util.TreeSet;
  * indexes of its prerequisites. The type holds the kind in bits 0 to 2, whether there is a
  * condition in bit 3, and the role above. A release without conditions and roles rejects those bits
  * and skips the saga.
- *
- * <p>An <i>outline</i> is the stored description of a saga's steps and their dependencies.
  */
 final class OutlineCodec {
 

@@ -11,11 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * The steps of a saga for the console, with the actions that {@link SagaResolution} accepts.
- *
- * <p>The <i>ledger</i> is the saga's durable state, computed by replaying its log.
- */
+/** The steps of a saga for the console, with the actions that {@link SagaResolution} accepts. */
 final class SagaGraph {
   /** The states that a step keeps when its saga is abandoned. */
   private static final Set<State> SETTLED =

@@ -20,10 +20,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A saga's decoded records, from which it is resumed and, if necessary, migrated.
  *
- * <p>A <i>fact</i> is one event in a saga's log. The <i>ledger</i> is the saga's durable state,
- * computed by replaying its log. An <i>outline</i> is the stored description of a saga's steps and
- * their dependencies.
- *
  * @param lastSeq the sequence number of the last record
  * @param parked whether the last record parks the saga
  */

@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The durable state of a saga, computed by applying its facts in order. Immutable.
  *
- * <p>A <i>fact</i> is one event in a saga's log. An <i>outline</i> is the stored description of a
- * saga's steps and their dependencies.
- *
  * @param began the first fact, with the input and outline of the current version
  * @param version the current version of the definition
  * @param steps the state of each step that has one; all others are {@link StepState#NEW}

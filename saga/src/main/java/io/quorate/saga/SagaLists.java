@@ -7,8 +7,6 @@ import java.util.Map;
 /**
  * Computes the items of {@code forEach} steps when the saga reaches them, and limits how many items
  * run in parallel. Each pass of {@link SagaPlan} over the steps uses a new instance.
- *
- * <p>A <i>parked</i> step or saga waits for an operator's decision.
  */
 final class SagaLists<I> {
   private final SagaTransitionBuilder<I> builder;

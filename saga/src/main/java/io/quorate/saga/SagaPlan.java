@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  * compensated only when no step that depends on it has an effect left or a call in flight.
  * Compensations therefore run in reverse dependency order, and never remove an effect that a later
  * step still relies on.
- *
- * <p>A <i>retired</i> step is one that a migration has removed from the definition. A <i>parked</i>
- * step or saga waits for an operator's decision.
  */
 final class SagaPlan<I> {
   private final SagaTransitionBuilder<I> builder;

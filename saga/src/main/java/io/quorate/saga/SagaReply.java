@@ -27,8 +27,6 @@ import java.time.Duration;
  * action whose result cannot be stored is parked immediately. An action that returns during a
  * rollback is compensated if it succeeded or its outcome is unknown. A compensation is retried
  * while its outcome is unknown, and then parked; a refused one is parked immediately.
- *
- * <p>A <i>parked</i> step or saga waits for an operator's decision.
  */
 final class SagaReply<I> {
   private static final Duration POLL_MIN = Duration.ofMillis(10);

@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  * Encodes and applies the requests that a saga receives: signals, replies, and results from an
  * operator. A request is a list of facts that the saga validates before it records anything.
  * Signals and replies are idempotent, because they may be delivered more than once.
- *
- * <p>A <i>fact</i> is one event in a saga's log. The <i>ledger</i> is the saga's durable state,
- * computed by replaying its log.
  */
 final class SagaRequests<I> {
   /** The attempt number of a reply that does not specify which attempt it answers. */

@@ -14,8 +14,6 @@ import io.quorate.core.tx.machine.TxEvent;
  *   parked compensation  yes     no             yes                       no
  *   conflict             yes     going forward  as for parked             as for parked
  * </pre>
- *
- * <p>A <i>parked</i> step or saga waits for an operator's decision.
  */
 final class SagaResolution<I> {
   private final SagaTransitionBuilder<I> builder;

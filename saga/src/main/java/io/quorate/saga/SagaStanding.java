@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts a saga's state into the {@link Standing} and {@link Outcome} that callers and operators
  * see.
- *
- * <p>The <i>ledger</i> is the saga's durable state, computed by replaying its log.
  */
 final class SagaStanding {
   private SagaStanding() {}

@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  * Builds one transition: collects facts and calls, and {@link #finish} turns them into the next
  * state, one record and the effects that wait for it. Lives for one call of the protocol; not
  * thread-safe.
- *
- * <p>A <i>fact</i> is one event in a saga's log.
  */
 final class SagaTransitionBuilder<I> {
   private final Instant now;

@@ -9,12 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/**
- * Starts and completes the steps that call no participant: timers, signals and list ends.
- *
- * <p>A <i>retired</i> step is one that a migration has removed from the definition. A <i>parked</i>
- * step or saga waits for an operator's decision.
- */
+/** Starts and completes the steps that call no participant: timers, signals and list ends. */
 final class SagaWaits<I> {
 
   /**

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A step has two phases: its action and, if the saga rolls back, its compensation ("undo"). An
  * action is <i>in doubt</i> if it may have run but its result is unknown, for example after a
- * timeout. A step is <i>parked</i> when it cannot continue without an operator's decision.
+ * timeout.
  *
  * @param status the step's last established status
  * @param attempts the number of attempts of the current phase that had an unknown outcome

@@ -16,9 +16,6 @@ import org.junit.jupiter.api.Test;
 /**
  * Tests which steps a rollback compensates and in what order, and how an operator resolves a parked
  * saga, which has stopped retrying.
- *
- * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code
- * hold}.
  */
 class CompensationTest {
   private final Shop shop = new Shop();

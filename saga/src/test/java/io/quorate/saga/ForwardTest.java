@@ -25,12 +25,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the forward execution of a saga: ordering, retries, polling, deadlines and locks.
- *
- * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code
- * hold}, and {@code STEP?} is a lazy STEP record, which is written without an fsync.
- */
+/** Tests the forward execution of a saga: ordering, retries, polling, deadlines and locks. */
 class ForwardTest {
   private final Shop shop = new Shop();
 

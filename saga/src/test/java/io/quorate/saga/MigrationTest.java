@@ -12,9 +12,6 @@ import org.junit.jupiter.api.Test;
 /**
  * Tests migrating a running saga to a new version of its definition. Each deployment is simulated
  * as a crash followed by recovery with the new definition.
- *
- * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code
- * hold}.
  */
 class MigrationTest {
   record NewOrder(String id, String sku, long cents, String currency) {}

@@ -16,12 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests the retry window, in which unsent and in-progress calls use no attempts.
- *
- * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code
- * hold}.
- */
+/** Tests the retry window, in which unsent and in-progress calls use no attempts. */
 class PatienceTest {
   private static final Verdict NOT_SENT = Verdict.Unknown.notSent("the circuit breaker is open");
   private static final Verdict IN_PROGRESS = Verdict.Unknown.inProgress("HTTP 409");

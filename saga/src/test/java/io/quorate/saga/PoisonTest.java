@@ -31,9 +31,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Tests poison sagas: those whose call keeps crashing the process, or whose result can never be
  * stored. Both are parked for an operator.
- *
- * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code
- * hold}.
  */
 class PoisonTest extends Running {
   private final Shop shop = new Shop();

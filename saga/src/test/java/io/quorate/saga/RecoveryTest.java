@@ -16,9 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Tests how a saga resumes from its log records after a coordinator crash.
  *
- * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code
- * hold}, and {@code STEP?} is a lazy STEP record, which is written without an fsync. A crash loses
- * the trailing lazy records unless {@code keepLazy} is true.
+ * <p>A crash loses the trailing lazy records unless {@code keepLazy} is true.
  *
  * <p>With {@link Durability#START_DURABLE}, step results are lazy, so a crash can lose the records
  * of a saga that was already reported as done. After a crash, neither a deadline nor a cancellation

@@ -16,9 +16,6 @@ import org.junit.jupiter.api.Test;
  * Tests the idempotency keys of a step that a migration renames from "hold" to "keep". A step that
  * may have run must keep its old key, so that its participant can deduplicate the call. A legacy
  * migration record does not list such steps, so the key that was used can be ambiguous.
- *
- * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code
- * hold}.
  */
 class RenamedStepTest {
   private final Steps<String> steps = Step.on(String.class);

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Drives one saga through its state machine, without a log or threads and with a simulated clock.
- * Calls are named {@code step} for an action and {@code ~step} for a compensation.
+ * Calls are named {@code step} for an action and {@code ~step} for a compensation. A record with a
+ * question mark, such as {@code STEP?}, is lazy: it is written without an fsync.
  */
 final class SagaDriver<I> {
   static final TxId TX = new TxId("tx/1");

@@ -9,12 +9,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the validation of a saga's step graph when its definition is built.
- *
- * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code
- * hold}.
- */
+/** Tests the validation of a saga's step graph when its definition is built. */
 class ShapeTest {
   private final Shop shop = new Shop();
 

@@ -12,12 +12,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that {@code Pending.waitingFor} lists every call in flight.
- *
- * <p>In the notation of {@link SagaDriver}, {@code ~hold} is the compensation of the step {@code
- * hold}.
- */
+/** Tests that {@code Pending.waitingFor} lists every call in flight. */
 class WaitingForTest extends Running {
   private final Shop shop = new Shop();
 

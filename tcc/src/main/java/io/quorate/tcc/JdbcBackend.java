@@ -23,8 +23,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs a participant's code behind a {@link Barrier} in the participant's own database.
  *
- * <p>The barrier keeps one row per branch to make calls idempotent. A parameter named {@code held}
- * is the encoded response of the earlier try, or {@code null} if that is not available.
+ * <p>The barrier keeps one row per branch to make calls idempotent.
  */
 final class JdbcBackend implements Backend {
   private static final Logger LOGGER = LoggerFactory.getLogger(Participant.class);

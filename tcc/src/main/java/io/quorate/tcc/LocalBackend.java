@@ -5,12 +5,7 @@ import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.Verdict;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Calls an in-process {@link Resource} directly, without a barrier.
- *
- * <p>A parameter named {@code held} is the encoded response of the earlier try, or {@code null} if
- * that is not available.
- */
+/** Calls an in-process {@link Resource} directly, without a barrier. */
 record LocalBackend(Payloads<?, ?> code) implements Backend {
 
   @Override

@@ -16,12 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The participants of a coordinator, and the limits on callers' reservations.
- *
- * <p>A parameter named {@code held} is the encoded response of the earlier try, or {@code null} if
- * that is not available.
- */
+/** The participants of a coordinator, and the limits on callers' reservations. */
 final class ParticipantTable implements Participants {
 
   /**

@@ -11,12 +11,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Adapts a typed {@link Resource} to the encoded inputs and responses that the protocol uses.
- *
- * <p>A parameter named {@code held} is the encoded response of the earlier try, or {@code null} if
- * that is not available.
- */
+/** Adapts a typed {@link Resource} to the encoded inputs and responses that the protocol uses. */
 record Payloads<I, R>(Codec<I> input, Codec<R> answer, Resource<I, R> resource) {
   private static final byte[] NOTHING = new byte[0];
 

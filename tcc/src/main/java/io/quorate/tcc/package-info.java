@@ -12,6 +12,9 @@
  * </pre>
  *
  * <p>The protocol is {@link io.quorate.core.tx.commitment}.
+ *
+ * <p>In the implementation, a parameter named {@code held} is the encoded response of the earlier
+ * try, or {@code null} if that is not available.
  */
 @NullMarked
 package io.quorate.tcc;

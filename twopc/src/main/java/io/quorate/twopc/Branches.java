@@ -22,10 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Routes the protocol's calls to the databases. A call uses the branch's original connection if
  * this process still holds it, and otherwise, as after a crash, any connection to the participant.
  *
- * <p>The protocol's try, confirm and cancel phases correspond to prepare, commit and rollback. A
- * branch's <em>evidence</em> is the data, such as a PostgreSQL transaction ID, with which any
- * process can look up its state. A <em>staged</em> commit is reported to the caller once all
- * branches are logged and prepared.
+ * <p>The protocol's try, confirm and cancel phases correspond to prepare, commit and rollback.
  */
 final class Branches implements Participants, PooledCalls {
   /** The participant name of resources that the application enlisted itself. */

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * Concludes a transaction in this process: derives the {@link Outcome} for its caller, and
  * releases, rolls back or hands over its branches accordingly.
  *
- * <p>A <em>hazard</em> is an outcome in which the databases may be inconsistent. <em>Readers</em>
- * are read-only branches, which keep their locks until the others have finished.
+ * <p><em>Readers</em> are read-only branches, which keep their locks until the others have
+ * finished.
  */
 final class OutcomeHandler {
   private static final Logger LOGGER = LoggerFactory.getLogger(TwoPhaseCoordinator.class);

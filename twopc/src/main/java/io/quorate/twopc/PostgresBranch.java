@@ -10,12 +10,7 @@ import java.sql.Statement;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * A PostgreSQL branch, together with the connection on which the application did its work.
- *
- * <p>The verdict {@code NOTHING} means success with an empty result. A branch's <em>evidence</em>
- * is the data, such as a PostgreSQL transaction ID, with which any process can look up its state.
- */
+/** A PostgreSQL branch, together with the connection on which the application did its work. */
 final class PostgresBranch implements Branch {
   /** SQL for the values that reveal a later crash or failover; see {@link XactId}. */
   private static final String ORIGIN = XactId.INCARNATION + ", " + ServerIdentity.START;

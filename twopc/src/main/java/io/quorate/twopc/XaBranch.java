@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  * A branch of an XA resource. It ends the branch on the original connection whenever possible: some
  * databases let no other connection do so while the original is open, and some roll the branch back
  * when the original is closed.
- *
- * <p>The verdict {@code NOTHING} means success with an empty result.
  */
 final class XaBranch implements Branch {
   private static final Verdict VOTE_YES = new Verdict.Ok(new byte[] {1});

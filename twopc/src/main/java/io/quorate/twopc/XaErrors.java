@@ -8,11 +8,7 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Interprets the error codes of XA resources, as far as they are reliable.
- *
- * <p>The verdict {@code NOTHING} means success with an empty result.
- */
+/** Interprets the error codes of XA resources, as far as they are reliable. */
 final class XaErrors {
   private static final String STILL_PREPARED = "still prepared: ";
 

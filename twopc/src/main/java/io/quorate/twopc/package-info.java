@@ -6,6 +6,11 @@
  * io.quorate.twopc.TwoPhaseTransaction} provides the connections of one transaction, and {@link
  * io.quorate.twopc.InDoubt} lists the prepared transactions. The package {@code
  * io.quorate.twopc.jta} adds support for Jakarta Transactions.
+ *
+ * <p>A branch's <em>evidence</em> is the data, such as a PostgreSQL transaction ID, with which any
+ * process can look up its state.
+ *
+ * <p>For other terms, see {@link io.quorate.core.tx} and {@link io.quorate.core.tx.commitment}.
  */
 @NullMarked
 package io.quorate.twopc;

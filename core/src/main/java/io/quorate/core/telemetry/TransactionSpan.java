@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * The span of a transaction in this process, from its begin or recovery until it ends or is parked,
  * and one span for each call that is open. A branch has one call open in each phase, so the number
  * of spans is bounded by the number of branches.
- *
- * <p>A transaction is <em>parked</em> when its retries have stopped and it waits for an operator.
  */
 final class TransactionSpan {
 

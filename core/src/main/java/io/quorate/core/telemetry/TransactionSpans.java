@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * full, the oldest span is ended and evicted. The span of a parked transaction stays in the map
  * after it has ended, so that the next span can link to it. Thread-safe.
  *
- * <p>A transaction is <em>parked</em> when its retries have stopped and it waits for an operator.
- * An evicted span gets the outcome {@code left}, meaning that this process no longer tracks the
+ * <p>An evicted span gets the outcome {@code left}, meaning that this process no longer tracks the
  * transaction.
  */
 final class TransactionSpans {

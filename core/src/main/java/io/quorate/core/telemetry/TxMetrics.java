@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records the metrics that are listed in the package description. Durations are given in
  * nanoseconds.
- *
- * <p>A transaction is <em>parked</em> when its retries have stopped and it waits for an operator.
  */
 final class TxMetrics {
   /** The buckets that the semantic conventions advise for requests. */

@@ -61,6 +61,8 @@
  * <tr><td>{@code quorate.tx.log.append.duration}; its count is the number of appends</td>
  *     <td>histogram</td><td>s</td><td>{@code quorate.tx.force}, error.type; no protocol</td></tr>
  * </table>
+ *
+ * <p>For terminology, see {@link io.quorate.core.tx}.
  */
 @NullMarked
 package io.quorate.core.telemetry;

@@ -12,10 +12,6 @@ import org.jspecify.annotations.Nullable;
  * The double buffer between appenders and the writer. It assigns positions, encodes records into
  * one batch while the writer flushes the other, and blocks appenders when the batch is full. All
  * state is guarded by one lock, which the writer does not hold during I/O.
- *
- * <p>A <em>spare</em> is the preallocated file for the next segment. A <em>seal</em> is an empty
- * frame, written when the log becomes idle, that proves to recovery that the previous batch was
- * durable.
  */
 final class AppendQueue {
   /** Returned instead of blocking when the runtime is inline. The caller flushes and retries. */

@@ -25,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  *       acknowledged.
  * </ul>
  *
- * <p>A <em>seal</em> is an empty frame that proves to recovery that the preceding records were
- * durable.
- *
  * @param segments the segments in order; one with an unreadable header lies entirely in a lost
  *     range, so its salt is never used
  * @param recovery the result of the classification

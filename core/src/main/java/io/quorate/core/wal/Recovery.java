@@ -5,9 +5,6 @@ import java.util.List;
 /**
  * The result of the crash recovery that runs when a log is opened.
  *
- * <p>A <em>seal</em> is an empty frame that proves to recovery that the preceding records were
- * durable.
- *
  * @param verdict the most severe condition found
  * @param firstPosition the oldest position that the log retains
  * @param provenPosition the position up to which later records, a seal or a later segment prove

@@ -8,9 +8,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Iterates over a segment in contiguous units, each of which is an atomic append or an unreadable
  * range. The iteration ends at the limit or, in the last segment, where only zeros follow.
- *
- * <p>A <em>seal</em> is an empty frame that proves to recovery that the preceding records were
- * durable.
  */
 final class SegmentWalk {
 

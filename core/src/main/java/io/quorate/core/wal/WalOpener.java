@@ -10,9 +10,6 @@ import org.jspecify.annotations.Nullable;
  * Opens a log for writing: locks the directory, scans the log, runs the caller's validation, and
  * then repairs or creates the last segment. No segment is modified before the validation has
  * passed.
- *
- * <p>The <em>spare</em> is the preallocated file for the next segment. A <em>seal</em> is an empty
- * frame that proves to recovery that the preceding records were durable.
  */
 final class WalOpener {
   final Disk disk;

@@ -12,6 +12,14 @@
  *
  *   open ──▶ LogScan (reads) ──▶ Recovery ──▶ LogRepair (writes)
  * </pre>
+ *
+ * <h2>Terminology</h2>
+ *
+ * <ul>
+ *   <li>A <em>seal</em> is an empty frame, written when the log becomes idle, that proves to
+ *       recovery that the preceding records were durable.
+ *   <li>The <em>spare</em> is the preallocated file for the next segment.
+ * </ul>
  */
 @NullMarked
 package io.quorate.core.wal;

@@ -34,8 +34,6 @@ import java.nio.ByteBuffer;
  * <p><b>Malicious input.</b> Decoding allocates at most a small multiple of the source's size,
  * whatever the source contains. Stateless and thread-safe.
  *
- * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart.
- *
  * @hidden
  */
 @Internal

@@ -7,11 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Writes, reads and validates the fields of messages, in the format of {@link MessageCodec}.
- *
- * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart.
- */
+/** Writes, reads and validates the fields of messages, in the format of {@link MessageCodec}. */
 final class MessageFields {
   /** The size of an {@link Message.Append} without batches. */
   static final int APPEND_BYTES = MessageCodec.BYTES_MIN + 4 * Long.BYTES + Integer.BYTES;

@@ -14,10 +14,6 @@ import java.nio.ByteBuffer;
  *   kind 16  StartKnown  flag: has no vote    boot, at
  * </pre>
  *
- * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart. In the
- * <em>start handshake</em>, nodes record each other's restarts in order to detect that a node has
- * lost its stored data.
- *
  * @hidden
  */
 @Internal

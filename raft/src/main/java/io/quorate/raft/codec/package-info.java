@@ -5,6 +5,8 @@
  * io.quorate.raft.codec.CommandList} packs many commands into one payload; {@link
  * io.quorate.raft.codec.MessageCodec} writes the messages between nodes. Invalid bytes are refused
  * with a {@link io.quorate.raft.codec.CodecException} before anything is allocated for them.
+ *
+ * <p>For terminology, see {@link io.quorate.raft.core}.
  */
 @NullMarked
 package io.quorate.raft.codec;

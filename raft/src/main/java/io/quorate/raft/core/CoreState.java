@@ -9,8 +9,6 @@ import java.util.random.RandomGenerator;
 /**
  * The state that all parts of the core share: term, vote, role, log, commit index and pending
  * writes.
- *
- * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart.
  */
 final class CoreState {
   /**

@@ -15,11 +15,6 @@ import io.quorate.raft.log.SnapshotMark;
  *
  * <p><b>Messages</b> may be sent immediately, because the core holds each message back until the
  * writes that it depends on are durable.
- *
- * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart. In the
- * <em>start handshake</em>, nodes record each other's restarts in order to detect that a node has
- * lost its stored data. A node is <em>in doubt</em> if its log may lack entries that it has
- * acknowledged; it does not vote until the leader has repaired the log.
  */
 public interface Effects {
 

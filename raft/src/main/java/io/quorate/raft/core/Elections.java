@@ -9,10 +9,6 @@ import io.quorate.raft.quorum.VoteResult;
  *
  * <p>A node first runs a pre-vote (thesis §9.6), so that a node that cannot win does not raise the
  * term of the others. A node that is in contact with a leader ignores candidates (thesis §4.2.3).
- *
- * <p>In the <em>start handshake</em>, nodes record each other's restarts in order to detect that a
- * node has lost its stored data. A node is <em>in doubt</em> if its log may lack entries that it
- * has acknowledged; it does not vote until the leader has repaired the log.
  */
 final class Elections {
   private final CoreState state;

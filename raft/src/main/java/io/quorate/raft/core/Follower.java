@@ -11,11 +11,6 @@ import java.util.List;
  * <p>A follower is {@linkplain Restored#inDoubt in doubt} if it may have lost entries that it had
  * acknowledged. It does not vote until it has recovered, that is, until its log again holds all
  * committed entries.
- *
- * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart. In the
- * <em>start handshake</em>, nodes record each other's restarts in order to detect that a node has
- * lost its stored data. A node's <em>non-voter index</em> is a committed log index at which it was
- * not a voter; its votes and acknowledgements from before that index are obsolete.
  */
 final class Follower {
   private final CoreState state;

@@ -9,14 +9,7 @@ import java.util.Comparator;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The leader's record of the replication progress of all other members, ordered by node id.
- *
- * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart. In the
- * <em>start handshake</em>, nodes record each other's restarts in order to detect that a node has
- * lost its stored data. The leader <em>readmits</em> a voter that has lost data by demoting it to
- * learner, and promoting it again once it has caught up.
- */
+/** The leader's record of the replication progress of all other members, ordered by node id. */
 final class Followers {
   private static final Comparator<Progress> SUCCESSION =
       Comparator.comparing(Followers::canServe)

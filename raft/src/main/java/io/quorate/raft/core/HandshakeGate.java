@@ -5,8 +5,6 @@ import io.quorate.raft.internal.ForwardingEffects;
 /**
  * Forwards all effects, but blocks messages to peers that have not yet recorded this node's boot
  * number. This enforces the invariant of the {@link IncarnationHandshake}.
- *
- * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart.
  */
 final class HandshakeGate implements ForwardingEffects {
   private final IncarnationHandshake handshake;

@@ -36,9 +36,6 @@ import org.jspecify.annotations.Nullable;
  * voter. Votes, acknowledgements and boot numbers from before that index are obsolete.
  *
  * <p>The handshake is disabled on a node whose store keeps no start history.
- *
- * <p>A node is <em>in doubt</em> if its log may lack entries that it has acknowledged; it does not
- * vote until the leader has repaired the log.
  */
 final class IncarnationHandshake {
 

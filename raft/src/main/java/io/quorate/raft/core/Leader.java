@@ -12,14 +12,6 @@ import io.quorate.raft.progress.Progress;
 
 /**
  * The leader's part of the protocol. Created when an election is won, dropped when the term ends.
- *
- * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart. In the
- * <em>start handshake</em>, nodes record each other's restarts in order to detect that a node has
- * lost its stored data. The leader <em>readmits</em> a voter that has lost data by demoting it to
- * learner, and promoting it again once it has caught up. A node's <em>non-voter index</em> is a
- * committed log index at which it was not a voter; its votes and acknowledgements from before that
- * index are obsolete. A <em>turn</em> is one iteration of the event loop, which handles the queued
- * inputs together.
  */
 final class Leader {
   private final CoreState state;

@@ -12,8 +12,6 @@ import java.util.List;
  *
  * <p>Heartbeats and their responses carry no information about logs, so a heartbeat response never
  * counts as an acknowledgement of entries.
- *
- * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart.
  */
 public sealed interface Message {
 

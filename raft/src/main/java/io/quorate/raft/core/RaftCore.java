@@ -33,9 +33,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Errors.</b> No message from another node causes an exception, except {@link
  * InvariantViolatedException}: then the node must stop.
- *
- * <p>In the <em>start handshake</em>, nodes record each other's restarts in order to detect that a
- * node has lost its stored data.
  */
 public final class RaftCore {
   private final CoreState state;

@@ -21,9 +21,6 @@ import java.util.List;
  *
  * <p>All reads of a turn share one heartbeat round. On a follower they share one request to the
  * leader, which is retried until a response arrives.
- *
- * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart. A
- * <em>turn</em> is one iteration of the event loop, which handles the queued inputs together.
  */
 final class Reads {
   /** The origin of a read: this node, or a follower. */

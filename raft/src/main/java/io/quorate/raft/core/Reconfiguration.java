@@ -18,11 +18,6 @@ import java.util.List;
  * therefore goes through joint consensus, in which elections and commits need a majority of both
  * sets (thesis §4.3). Once the joint configuration is committed, the leader appends the final one
  * automatically.
- *
- * <p>The leader <em>readmits</em> a voter that has lost data by demoting it to learner, and
- * promoting it again once it has caught up. A node's <em>non-voter index</em> is a committed log
- * index at which it was not a voter; its votes and acknowledgements from before that index are
- * obsolete.
  */
 final class Reconfiguration {
   private final CoreState state;

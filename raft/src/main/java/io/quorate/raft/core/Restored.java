@@ -8,9 +8,6 @@ import io.quorate.raft.log.SnapshotMark;
 /**
  * The state that a node reads from its disk at startup.
  *
- * <p>The <em>start history</em> ({@code Starts}) lists the restarts of this node and its peers, and
- * is used to detect data loss.
- *
  * @param hardState the durable term and vote
  * @param log the index of the durable batches; the core takes ownership of it
  * @param snapshot the latest durable snapshot; the entries that it covers are committed and applied

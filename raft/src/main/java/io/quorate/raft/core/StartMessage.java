@@ -4,8 +4,6 @@ package io.quorate.raft.core;
  * A message of the start handshake, in which nodes announce their restarts to each other in order
  * to detect data loss; see {@link Starts}. These messages are separate from {@link Message} because
  * older releases do not support the handshake.
- *
- * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart.
  */
 public sealed interface StartMessage {
 

@@ -13,10 +13,6 @@ import java.util.TreeMap;
  * that its peers have recorded, and concludes that it may have lost votes and acknowledged entries.
  * Immutable.
  *
- * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart. The leader
- * <em>readmits</em> a voter that has lost data by demoting it to learner, and promoting it again
- * once it has caught up.
- *
  * @param node the id of the node that stores this history; 0 if it has not been recorded yet
  * @param lost whether data loss was detected and the leader has not yet readmitted the node
  * @param since the non-voter index, before which any information about this node is obsolete: the

@@ -11,6 +11,26 @@
  * <p>Sources: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (2014);
  * Ongaro, "Consensus: Bridging Theory and Practice" (2014), whose sections are cited where they
  * apply.
+ *
+ * <h2>Terminology</h2>
+ *
+ * <ul>
+ *   <li>A <em>start</em> is one launch of a node's process. It is identified by a unique <em>boot
+ *       number</em>, which changes with each restart.
+ *   <li>In the <em>start handshake</em>, a node announces each start to its peers, which record its
+ *       boot number. If the node's own disk has no record of a start that a peer has recorded, the
+ *       node has lost data: its disk was wiped or restored from an older copy.
+ *   <li>The <em>start history</em> ({@code Starts}) holds the boot numbers that a node has stored
+ *       for this purpose: its own and those of its peers.
+ *   <li>The leader <em>readmits</em> a voter that has lost data by demoting it to learner, and
+ *       promoting it again once it has caught up.
+ *   <li>A node's <em>non-voter index</em> is a committed log index at which it was not a voter; its
+ *       votes and acknowledgements from before that index are obsolete.
+ *   <li>A node is <em>in doubt</em> while its log may lack entries that it has acknowledged, for
+ *       example after corruption. It does not vote until a leader has repaired the log.
+ *   <li>A <em>turn</em> is one iteration of the event loop, which handles the queued inputs
+ *       together.
+ * </ul>
  */
 @NullMarked
 package io.quorate.raft.core;

@@ -22,9 +22,6 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * version 1 | group 2 | identity 8, or 0 | index 8, or -1 during a restore | term 8
  * </pre>
- *
- * <p>A <em>stamp</em> encodes a group's random identity which, like a cluster id, distinguishes
- * unrelated groups that have the same group id.
  */
 public final class DurableStore implements StateMachine {
   private static final String POSITION = "raft/position";

@@ -30,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  * Runs one group's replica on the server's consensus thread, the loop. Any thread may queue
  * proposals, messages and reads, up to the configured limits; the loop handles all that are queued
  * in one turn.
- *
- * <p>A <em>turn</em> is one iteration of the event loop, which handles the queued inputs together.
  */
 public final class GroupRunner {
   private static final RoleChange INITIAL_ROLE = new RoleChange(Role.FOLLOWER, 0, 0);

@@ -10,13 +10,6 @@ package io.quorate.raft.progress;
  * </pre>
  *
  * <p>Invariant: {@code 0 <= match < next}. Not thread-safe.
- *
- * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart. In the
- * <em>start handshake</em>, nodes record each other's restarts in order to detect that a node has
- * lost its stored data. The leader <em>readmits</em> a voter that has lost data by demoting it to
- * learner, and promoting it again once it has caught up. A node's <em>non-voter index</em> is a
- * committed log index at which it was not a voter; its votes and acknowledgements from before that
- * index are obsolete.
  */
 public final class Progress {
 

@@ -16,8 +16,6 @@ import java.util.function.IntSupplier;
 /**
  * The pending linearizable reads. Those of one turn are confirmed by the core together, and run
  * once the state machine has applied the entries up to the confirmed index.
- *
- * <p>A <em>turn</em> is one iteration of the event loop, which handles the queued inputs together.
  */
 final class ReadQueue {
   private record Unconfirmed(long atNanos, List<ReadTask<?>> tasks) {}

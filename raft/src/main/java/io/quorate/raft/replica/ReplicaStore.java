@@ -13,9 +13,6 @@ import java.util.List;
  *
  * <p><b>Threads.</b> Called by one thread at a time. The callback passed to {@link #listen} may be
  * invoked from any thread.
- *
- * <p>The <em>start history</em> ({@code Starts}) lists the restarts of this node and its peers, and
- * is used to detect data loss.
  */
 public interface ReplicaStore {
 

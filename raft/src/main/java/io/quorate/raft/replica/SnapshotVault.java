@@ -8,12 +8,7 @@ import io.quorate.raft.transport.SnapshotSink;
 import java.io.IOException;
 import java.io.InputStream;
 
-/**
- * Stores the snapshots of one replica. All methods may block, and may be called by any thread.
- *
- * <p>A <em>mark</em> is the metadata of a snapshot: the index and term of the last entry that it
- * covers, and the membership at that entry.
- */
+/** Stores the snapshots of one replica. All methods may block, and may be called by any thread. */
 public interface SnapshotVault {
 
   /**

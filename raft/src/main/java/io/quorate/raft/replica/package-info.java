@@ -4,6 +4,8 @@
  * io.quorate.raft.replica.SnapshotVault}, sends its messages through a transport, and applies
  * commands to the state machine. It starts no threads: the server, or a simulator, provides the
  * executors ({@link io.quorate.raft.replica.Lanes}).
+ *
+ * <p>For terminology, see {@link io.quorate.raft.core} and {@link io.quorate.raft.storage}.
  */
 @NullMarked
 package io.quorate.raft.replica;

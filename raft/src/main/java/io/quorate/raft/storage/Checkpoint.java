@@ -8,8 +8,6 @@ import java.util.List;
  * before {@code neededFrom} are obsolete, so they may be deleted, and corruption among them is
  * harmless.
  *
- * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart.
- *
  * @param baseIndex the index of the last compacted entry
  * @param baseTerm the term of that entry
  * @param state the term, vote, boot number and flags

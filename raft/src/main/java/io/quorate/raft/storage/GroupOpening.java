@@ -16,12 +16,6 @@ import org.slf4j.LoggerFactory;
 /**
  * Recovers a group from the shared log, its {@link HardStateSlots} and its snapshots, and makes the
  * recovered state durable.
- *
- * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart. The
- * <em>start history</em> ({@code Starts}) lists the restarts of this node and its peers, and is
- * used to detect data loss. A node is <em>in doubt</em> if its log may lack entries that it has
- * acknowledged; it does not vote until the leader has repaired the log. The <em>slots</em> are two
- * small files that hold a second copy of the group's term and vote, in addition to the log.
  */
 final class GroupOpening {
   private static final Logger LOG = LoggerFactory.getLogger(GroupOpening.class);

@@ -47,10 +47,6 @@ import org.slf4j.LoggerFactory;
  * all writes but commands.
  *
  * <p><b>Threads.</b> Used by one thread at a time, the group's.
- *
- * <p>The <em>start history</em> ({@code Starts}) lists the restarts of this node and its peers, and
- * is used to detect data loss. The <em>slots</em> are two small files that hold a second copy of
- * the group's term and vote, in addition to the log.
  */
 public final class GroupStore {
   /** The largest buffer that a group keeps; larger batches get a temporary one. */

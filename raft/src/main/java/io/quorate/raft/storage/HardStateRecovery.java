@@ -17,10 +17,6 @@ import org.jspecify.annotations.Nullable;
  *   <li>If both the log and a slot are corrupt, the term and vote are read from the header of the
  *       log record. If that is unreadable too, the vote is lost ({@link VoteLostException}).
  * </ul>
- *
- * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart. A node is
- * <em>in doubt</em> if its log may lack entries that it has acknowledged; it does not vote until
- * the leader has repaired the log.
  */
 final class HardStateRecovery {
   /**

@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code proven} is the position up to which the log was durable when the slot was written: a
  * log that ends before it has lost records. Used by one thread at a time.
- *
- * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart.
  */
 final class HardStateSlots {
   private static final int MAGIC = 0x71686173;

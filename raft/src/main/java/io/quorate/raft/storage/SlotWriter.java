@@ -10,10 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes a group's state to its {@link HardStateSlots} in the background. Updates are coalesced: if
  * several arrive during a write, only the latest is written next.
- *
- * <p>The <em>start history</em> ({@code Starts}) lists the restarts of this node and its peers, and
- * is used to detect data loss. The <em>slots</em> are two small files that hold a second copy of
- * the group's term and vote, in addition to the log.
  */
 final class SlotWriter {
   private record Pending(long sequence, GroupState state, @Nullable Starts starts) {}

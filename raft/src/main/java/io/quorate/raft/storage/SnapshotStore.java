@@ -37,9 +37,6 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threads.</b> Thread-safe; each writer, reader and receiver is used by one thread. There may
  * be one writer and one receiver at a time.
- *
- * <p>A <em>mark</em> is the metadata of a snapshot: the index and term of the last entry that it
- * covers, and the membership at that entry.
  */
 public final class SnapshotStore {
   /** The default size of a chunk in bytes. */

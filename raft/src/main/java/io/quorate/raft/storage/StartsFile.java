@@ -25,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Flag 1 is {@link Starts#lost} and flag 2 is {@link Starts#alone}. Used by one thread at a
  * time.
- *
- * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart.
  */
 final class StartsFile {
   private static final int MAGIC = 0x71737461;

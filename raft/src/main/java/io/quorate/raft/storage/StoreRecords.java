@@ -31,8 +31,6 @@ import java.util.List;
  *
  * <p>No payload is empty: an unreadable range smaller than {@link #BYTES_MIN} held none of these
  * records.
- *
- * <p>A <em>boot number</em> identifies one run of a node, and changes with each restart.
  */
 final class StoreRecords {
   static final int VERSION = 1;

@@ -25,10 +25,6 @@ import org.jspecify.annotations.Nullable;
  * Implements {@link ReplicaStore} and {@link SnapshotVault} on top of a group's log in a {@link
  * RaftStore} and its snapshots in a {@link SnapshotStore}. Those classes document threading,
  * durability and errors.
- *
- * <p>A <em>stamp</em> encodes a group's random identity which, like a cluster id, distinguishes
- * unrelated groups that have the same group id. A <em>mark</em> is the metadata of a snapshot: the
- * index and term of the last entry that it covers, and the membership at that entry.
  */
 public final class StoredReplica implements ReplicaStore, SnapshotVault {
   private final GroupStore log;

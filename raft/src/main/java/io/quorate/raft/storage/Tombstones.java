@@ -17,9 +17,6 @@ import java.util.regex.Pattern;
  * dropping-GROUP-POSITION} until the group's other files are deleted, then {@code
  * dropped-GROUP-POSITION}. Recovery ignores the group's records before that position. Guarded by
  * the store's lock.
- *
- * <p>The <em>slots</em> are two small files that hold a second copy of the group's term and vote,
- * in addition to the log.
  */
 final class Tombstones {
   private static final Pattern NAME = Pattern.compile("(dropping|dropped)-(\\d{1,5})-(\\d{1,18})");

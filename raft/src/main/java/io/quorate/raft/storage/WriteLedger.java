@@ -7,9 +7,6 @@ import java.util.Arrays;
  * number that it depends on. Implemented as a ring buffer and used only by the group's thread.
  *
  * <p>Invariant: write numbers strictly increase, and positions and sequence numbers never decrease.
- *
- * <p>The <em>slots</em> are two small files that hold a second copy of the group's term and vote,
- * in addition to the log.
  */
 final class WriteLedger {
   private long[] writes = new long[64];

@@ -8,10 +8,6 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Handles the messages, snapshots and calls that arrive from other nodes. The methods are called on
  * the transport's threads and must not block.
- *
- * <p>In the <em>start handshake</em>, nodes record each other's restarts in order to detect that a
- * node has lost its stored data. A <em>stamp</em> encodes a group's random identity which, like a
- * cluster id, distinguishes unrelated groups that have the same group id.
  */
 public interface Receiver {
 

@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Memory.</b> The queue for each peer has a byte limit. Messages that do not fit are dropped,
  * which is reported through {@link Receiver#unreachable}.
- *
- * <p>In the <em>start handshake</em>, nodes record each other's restarts in order to detect that a
- * node has lost its stored data.
  */
 public interface Transport extends AutoCloseable {
 

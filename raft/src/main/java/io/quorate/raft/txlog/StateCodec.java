@@ -15,12 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Encodes and decodes the state; the format is in the package description.
- *
- * <p>An <em>epoch</em> is one coordinator's period of exclusive write access to the transaction
- * log; its number increases with each acquisition.
- */
+/** Encodes and decodes the state; the format is in the package description. */
 final class StateCodec {
   private static final int VERSION = 1;
   private static final int HEAD_BYTES_MAX = 512;

@@ -8,9 +8,6 @@ import java.util.List;
 /**
  * The commands of a {@link TransactionTable}. Each carries a timestamp from the proposer's {@link
  * LogClock}, because a deterministic state machine cannot read a clock itself.
- *
- * <p>An <em>epoch</em> is one coordinator's period of exclusive write access to the transaction
- * log; its number increases with each acquisition.
  */
 sealed interface TableCommand {
 

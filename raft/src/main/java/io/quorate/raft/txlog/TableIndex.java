@@ -13,13 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Indexes of the transactions: by due time, by status, and by the time at which they ended.
- *
- * <p>An <em>epoch</em> is one coordinator's period of exclusive write access to the transaction
- * log; its number increases with each acquisition. A transaction's <em>head</em> ({@code TxHead})
- * summarizes its current state, including its status, last sequence number and due time.
- */
+/** Indexes of the transactions: by due time, by status, and by the time at which they ended. */
 final class TableIndex {
 
   private record Key(Instant at, TxId tx) implements Comparable<Key> {

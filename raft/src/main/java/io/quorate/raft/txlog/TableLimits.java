@@ -14,9 +14,6 @@ import java.time.Duration;
  * records plus {@value Tx#BYTES_FIXED} bytes per transaction and {@value Tx#RECORD_BYTES_FIXED}
  * bytes per record.
  *
- * <p>An <em>epoch</em> is one coordinator's period of exclusive write access to the transaction
- * log; its number increases with each acquisition.
- *
  * @param liveBytesMax the maximum total size of open transactions, beyond which new ones are
  *     rejected, although open ones may still grow; default 256 MiB, at least 64 KiB
  * @param retention how long an ended transaction is retained, so that its id cannot be reused and

@@ -7,9 +7,6 @@ import java.time.Instant;
 /**
  * The reply of a {@link TransactionTable}.
  *
- * <p>An <em>epoch</em> is one coordinator's period of exclusive write access to the transaction
- * log; its number increases with each acquisition.
- *
  * @param latest the table's time
  * @param outcome the outcome of the command
  */

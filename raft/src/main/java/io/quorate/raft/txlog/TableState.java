@@ -29,10 +29,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replicated state: all transactions and the epoch. It must be deterministic: every decision
  * depends on the earlier commands only, and no collection is iterated in hash order.
- *
- * <p>An <em>epoch</em> is one coordinator's period of exclusive write access to the transaction
- * log; its number increases with each acquisition. A transaction's <em>head</em> ({@code TxHead})
- * summarizes its current state, including its status, last sequence number and due time.
  */
 final class TableState {
   /** The maximum number of ended transactions that one command purges, which bounds its latency. */

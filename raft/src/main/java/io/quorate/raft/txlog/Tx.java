@@ -13,12 +13,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One transaction. Immutable, so that a snapshot can keep it while the table changes.
- *
- * <p>A transaction's <em>head</em> ({@code TxHead}) summarizes its current state, including its
- * status, last sequence number and due time.
- */
+/** One transaction. Immutable, so that a snapshot can keep it while the table changes. */
 final class Tx {
   /** The approximate memory of a transaction besides its records, in bytes. */
   static final int BYTES_FIXED = 512;

@@ -11,6 +11,8 @@
  * {@link io.quorate.raft.txlog.TransactionTable} is the replicated state machine. {@link
  * io.quorate.raft.txlog.RaftTransactionLog} gives the coordinators of one node access to it.
  *
+ * <p>For terminology, see {@link io.quorate.core.tx}.
+ *
  * <h2>Format, version 1</h2>
  *
  * Numbers are big-endian, and the sizes below are in bytes. A time is 8 bytes of seconds and 4

@@ -7,13 +7,7 @@ import io.quorate.raftsim.node.SimNode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Checks that the membership has converged after all faults have ended.
- *
- * <p>Each <em>start</em> of a node, that is, each launch of its process, has a unique <em>boot
- * number</em>. Peers record these numbers, so that they can detect a node whose disk was wiped or
- * restored from an older copy.
- */
+/** Checks that the membership has converged after all faults have ended. */
 final class MembershipCheck {
   private MembershipCheck() {}
 

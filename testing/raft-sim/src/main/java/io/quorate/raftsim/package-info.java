@@ -3,6 +3,8 @@
  * state machine with a {@link io.quorate.raftsim.Workload} and injected faults, in virtual time; a
  * seed reproduces the run. {@link io.quorate.raftsim.Simulate} is the command line tool for many
  * seeds.
+ *
+ * <p>For terminology, see {@link io.quorate.raft.core}.
  */
 @NullMarked
 package io.quorate.raftsim;

@@ -12,12 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/**
- * Runs searches on one log. Thread-safe.
- *
- * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time and
- * owner.
- */
+/** Runs searches on one log. Thread-safe. */
 public interface LogSearch {
 
   /** Returns the first {@code limit} matches; fewer only if there are no more. */

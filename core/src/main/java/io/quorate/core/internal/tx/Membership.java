@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. Methods that use the database block, and throw {@link
  * io.quorate.core.tx.log.LogUnavailableException} if it fails; their effect is then unknown.
- *
- * <p>The <i>inbox</i> is the table through which replicas send requests, such as cancellations, to
- * a transaction's owner.
  */
 public interface Membership {
 

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The coordinator's view of one branch. Immutable.
  *
- * <p>A branch is one participant's part of a transaction. A call is <em>deferred</em>, or repeated
- * without using up an attempt, if it was never sent or found an earlier call in progress. Crashes
- * are counted to detect a call that repeatedly kills the coordinator process.
+ * <p>A call is <em>deferred</em>, or repeated without using up an attempt, if it was never sent or
+ * found an earlier call in progress. Crashes are counted to detect a call that repeatedly kills the
+ * coordinator process.
  *
  * @param status the branch's position in the protocol
  * @param attempts the number of attempts in the current phase that had an unknown outcome

@@ -47,12 +47,6 @@ import java.util.function.Consumer;
  * <p>A transaction begins with an {@link Opening}, which lists its first branches. Its caller may
  * then send requests ({@link Ask}), and the events that it logs are {@link Fact}s.
  *
- * <p>A branch (one participant's part of the transaction) is <em>held</em> once its try or prepare
- * has succeeded and it awaits the decision. A <em>staged</em> transaction uses a parallel commit:
- * it counts as committed once its list of branches is durable and all are held. The {@code draft}
- * is a mutable copy of the transaction's state, whose {@code course} is its position in the
- * protocol.
- *
  * @hidden
  */
 public final class Commitment implements TransactionProtocol<CommitmentState>, PooledCalls {

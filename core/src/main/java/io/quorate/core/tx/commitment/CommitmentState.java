@@ -10,9 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a transaction that a coordinator is running. Immutable.
  *
- * <p>A branch (one participant's part of the transaction) is <em>held</em> once its try or prepare
- * has succeeded and it awaits the decision.
- *
  * @param seq the sequence number of the last log record
  * @param deadline when the transaction is cancelled if it is still undecided, or {@code null}
  * @param planned whether all branches were known when the transaction began

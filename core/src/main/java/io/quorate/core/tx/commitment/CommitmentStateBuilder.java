@@ -17,11 +17,6 @@ import org.jspecify.annotations.Nullable;
  * A mutable copy of a {@link CommitmentState}, used for one transition. Logged changes go through
  * {@link #apply}, which recovery also uses to replay the log. Changes that need not survive a crash
  * are made to the fields directly. Not thread-safe.
- *
- * <p>The {@code course} is the transaction's position in the protocol, and a {@link Fact} is a
- * logged event. A branch (one participant's part of the transaction) is <em>held</em> once its try
- * or prepare has succeeded and it awaits the decision. A <em>staged</em> transaction uses a
- * parallel commit: it counts as committed once its list of branches is durable and all are held.
  */
 final class CommitmentStateBuilder {
   private static final byte[] NOTHING = new byte[0];

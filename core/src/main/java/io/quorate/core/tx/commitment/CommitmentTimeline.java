@@ -20,9 +20,7 @@ import java.util.Set;
 /**
  * Derives the timeline of a TCC transaction or a two-phase commit from its records.
  *
- * <p>Each record contains events ({@link Fact}), which are replayed on {@code draft}, a mutable
- * transaction state. A branch (one participant's part of the transaction) is <em>held</em> once its
- * try or prepare has succeeded and it awaits the decision.
+ * <p>Each record contains events ({@link Fact}), which are replayed on a draft of the state.
  *
  * @hidden
  */

@@ -8,9 +8,6 @@ import java.util.List;
 /**
  * A logged event of a transaction. Each log record contains one or more facts, and recovery
  * rebuilds the transaction's state by applying them in order.
- *
- * <p>A branch (one participant's part of the transaction) is <em>held</em> once its try or prepare
- * has succeeded and it awaits the decision.
  */
 sealed interface Fact {
 

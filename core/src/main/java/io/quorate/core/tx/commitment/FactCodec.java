@@ -21,8 +21,6 @@ import java.util.List;
 /**
  * The binary encoding of the facts in a log record: a one-byte format version (1), a two-byte
  * count, and for each fact a one-byte tag followed by its fields, encoded by {@link RecordFields}.
- *
- * <p>A {@link Fact} is one logged event of a TCC transaction or two-phase commit.
  */
 final class FactCodec {
   private static final byte FORMAT = 1;

@@ -12,9 +12,6 @@ import org.jspecify.annotations.Nullable;
  * The input that a transaction begins with: its first branches, its timeout, and whether more
  * branches may be added.
  *
- * <p>A branch (one participant's part of the transaction) is <em>held</em> once its try or prepare
- * has succeeded and it awaits the decision.
- *
  * @param timeout the time after which an undecided transaction is cancelled, or {@code null} for no
  *     limit
  * @param branches the initial branches, which are called immediately

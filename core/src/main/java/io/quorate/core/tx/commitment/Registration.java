@@ -3,9 +3,6 @@ package io.quorate.core.tx.commitment;
 /**
  * Determines whether branches are logged durably before their participants are called.
  *
- * <p>A branch (one participant's part of the transaction) is <em>held</em> once its try or prepare
- * has succeeded and it awaits the decision.
- *
  * @hidden
  */
 public enum Registration {

@@ -28,11 +28,8 @@ import java.time.Duration;
  * <p>If a branch is cancelled while its try is in flight, the cancel is sent after the try returns
  * or times out. It is skipped only if the try certainly had no effect.
  *
- * <p>A branch (one participant's part of the transaction) is <em>held</em> once its try or prepare
- * has succeeded and it awaits the decision. The status {@code ASKED} means that the try is
- * outstanding, and {@code NOTHING} that there is nothing to confirm or cancel. A <em>staged</em>
- * transaction uses a parallel commit: it counts as committed once its list of branches is durable
- * and all are held.
+ * <p>The status {@code ASKED} means that the try is outstanding, and {@code NOTHING} that there is
+ * nothing to confirm or cancel.
  */
 final class ResponseHandler {
   private static final Duration POLL_MIN = Duration.ofMillis(10);

@@ -12,11 +12,6 @@ import java.util.TreeMap;
 
 /**
  * Converts a state into the {@link Standing} and {@link Outcome} that callers and operators see.
- *
- * <p>A <em>standing</em> is a snapshot of the progress of a transaction and its branches. The
- * {@code draft} is a mutable copy of the transaction's state, whose {@code course} is its position
- * in the protocol. A branch (one participant's part of the transaction) is <em>held</em> once its
- * try or prepare has succeeded and it awaits the decision.
  */
 final class Standings {
   private Standings() {}

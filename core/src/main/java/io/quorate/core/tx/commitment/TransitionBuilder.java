@@ -26,12 +26,6 @@ import org.jspecify.annotations.Nullable;
  * {@link #advance} to derive the decisions and calls that follow from it. The result is the next
  * state, at most one log record, and the effects that the runtime executes after writing that
  * record. Each instance is used once.
- *
- * <p>The {@code draft} is a mutable copy of the transaction's state, whose {@code course} is its
- * position in the protocol. A {@link Fact} is a logged change to that state. A branch (one
- * participant's part of the transaction) is <em>held</em> once its try or prepare has succeeded and
- * it awaits the decision. A <em>staged</em> transaction uses a parallel commit: it counts as
- * committed once its list of branches is durable and all are held.
  */
 final class TransitionBuilder {
   private static final byte[] NOTHING = new byte[0];

@@ -1,7 +1,8 @@
 /**
  * The atomic commitment protocol that is shared by TCC, whose branches are reservations, and
  * two-phase commit, whose branches are prepared database transactions. Every branch is first tried
- * or prepared, after which it is <em>held</em>. Then either all are confirmed or all are cancelled.
+ * or prepared; once that has succeeded, it is <em>held</em> and awaits the decision. Then either
+ * all are confirmed or all are cancelled.
  *
  * <pre>
  *            all held, none to be added                 all confirmed
@@ -25,6 +26,17 @@
  *
  * <p>Sources: Gray, Lamport: Consensus on Transaction Commit, 2006, §2; presumed abort: Mohan,
  * Lindsay, Obermarck, 1986; staging: the parallel commits of Taft et al.: CockroachDB, 2020.
+ *
+ * <h2>Terminology</h2>
+ *
+ * <ul>
+ *   <li>A <em>fact</em> is a logged event that changes a transaction's state.
+ *   <li>The <em>draft</em> is a mutable copy of that state.
+ *   <li>A transaction's <em>course</em> is its position in the protocol, as shown in the diagram
+ *       above.
+ * </ul>
+ *
+ * <p>For other terms, see {@link io.quorate.core.tx}.
  */
 @NullMarked
 package io.quorate.core.tx.commitment;

@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
  * Iterates over the messages in a frame written by {@link FrameWriter}. The commands of batches are
  * slices of the frame, so retaining one keeps the whole frame in memory. Used by one thread at a
  * time.
- *
- * <p>A <em>stamp</em> encodes a group's random identity which, like a cluster id, distinguishes
- * unrelated groups that have the same group id.
  */
 final class FrameReader {
   private static final int MESSAGE_BYTES_MIN = Short.BYTES + MessageCodec.BYTES_MIN;

@@ -33,10 +33,6 @@ import java.util.zip.CRC32C;
  * <p>Reused for each frame of a stream, because gRPC copies the bytes during the call. Small fields
  * are encoded into one array that is reused; the commands of batches are not copied until gRPC
  * drains the frame. Not thread-safe.
- *
- * <p>In the <em>start handshake</em>, nodes record each other's restarts in order to detect that a
- * node has lost its stored data. A <em>stamp</em> encodes a group's random identity which, like a
- * cluster id, distinguishes unrelated groups that have the same group id.
  */
 final class FrameWriter extends InputStream implements Drainable, KnownLength {
   /** The size of the header of each message. */

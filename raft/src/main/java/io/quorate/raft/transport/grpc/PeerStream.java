@@ -43,9 +43,6 @@ import org.slf4j.LoggerFactory;
  * queued messages into frames as long as gRPC is ready, and continues when it is ready again: no
  * message waits for a timer. An unreachable node costs one attempt per backoff interval, and none
  * while there are no messages for it.
- *
- * <p>In the <em>start handshake</em>, nodes record each other's restarts in order to detect that a
- * node has lost its stored data.
  */
 final class PeerStream {
   private static final Logger log = LoggerFactory.getLogger(PeerStream.class);

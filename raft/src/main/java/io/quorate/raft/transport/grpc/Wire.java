@@ -21,10 +21,6 @@ import java.nio.ByteBuffer;
  *
  * <p>Version 2 adds the messages of the start handshake, and version 3 adds identity stamps to
  * frames.
- *
- * <p>In the <em>start handshake</em>, nodes record each other's restarts in order to detect that a
- * node has lost its stored data. A <em>stamp</em> encodes a group's random identity which, like a
- * cluster id, distinguishes unrelated groups that have the same group id.
  */
 final class Wire {
   static final String SERVICE = "quorate.raft.Transport";

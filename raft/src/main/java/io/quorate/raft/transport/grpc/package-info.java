@@ -9,6 +9,8 @@
  * <pre>
  *   send ─▶ Peer ─▶ PeerStream ─▶ FrameWriter ═══ gRPC ═══▶ FrameReader ─▶ InboundStream ─▶ receive
  * </pre>
+ *
+ * <p>For terminology, see {@link io.quorate.raft.core} and {@link io.quorate.raft.transport}.
  */
 @NullMarked
 package io.quorate.raft.transport.grpc;

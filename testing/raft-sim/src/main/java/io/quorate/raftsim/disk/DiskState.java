@@ -15,14 +15,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The contents of a node's disk.
  *
- * <p>A node is <em>in doubt</em> while its log may lack entries that it has acknowledged, for
- * example after corruption, until a leader has repaired the log.
- *
- * <p>Each <em>start</em> of a node, that is, each launch of its process, has a unique <em>boot
- * number</em>. Peers record these numbers, so that they can detect a node whose disk was wiped or
- * restored from an older copy. The <em>start history</em> holds the node's own boot numbers and
- * those of its peers.
- *
  * @hidden
  */
 public final class DiskState {

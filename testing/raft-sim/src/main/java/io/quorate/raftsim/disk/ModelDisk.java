@@ -17,10 +17,8 @@ import org.jspecify.annotations.Nullable;
  * A model of a disk: writes become durable in order, after a delay. A crash loses the writes that
  * are not durable, all of them or those from some point on.
  *
- * <p>A node is <em>in doubt</em> while its log may lack entries that it has acknowledged, for
- * example after corruption, until a leader has repaired the log. {@link #rot} simulates such
- * corruption (bit rot). A <em>boot number</em> identifies one launch of the node, and the
- * <em>vault</em> stores its snapshots.
+ * <p>{@link #rot} simulates corruption (bit rot), which can leave the node in doubt. The
+ * <em>vault</em> stores the node's snapshots.
  *
  * @hidden
  */

@@ -9,9 +9,7 @@ import java.io.IOException;
 /**
  * The simulated disk of one node, which survives the node's crashes.
  *
- * <p>A node is <em>in doubt</em> while its log may lack entries that it has acknowledged, for
- * example after corruption, until a leader has repaired the log. <em>Rot</em> means bit rot: the
- * corruption of stored data.
+ * <p><em>Rot</em> means bit rot: the corruption of stored data.
  *
  * @hidden
  */

@@ -10,9 +10,6 @@ import io.quorate.raft.replica.ReplicaStore;
  * Wraps a real store that has no threads, and does its I/O only when the simulation calls its
  * {@code pump} method. The callbacks let {@link WalDisk} schedule those calls and track repairs.
  *
- * <p>A node is <em>in doubt</em> while its log may lack entries that it has acknowledged, for
- * example after corruption, until a leader has repaired the log.
- *
  * @param store the wrapped store
  * @param flushed called after each flush request
  * @param healed called when the log has been repaired and is no longer in doubt

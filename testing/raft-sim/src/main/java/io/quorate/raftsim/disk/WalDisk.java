@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  * down ({@link #rot}).
  *
  * <p>The store has no threads here: it performs its queued I/O when the simulation calls {@code
- * pump}. A node is <em>in doubt</em> while its log may lack entries that it has acknowledged, for
- * example after corruption, until a leader has repaired the log.
+ * pump}.
  *
  * @hidden
  */

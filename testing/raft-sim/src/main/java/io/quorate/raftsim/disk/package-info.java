@@ -1,6 +1,8 @@
 /**
  * Simulated disks, which outlive a node's crashes and track the writes that were reported as
  * durable. {@link io.quorate.raftsim.disk.DiskHabits} configures their delays and fault rates.
+ *
+ * <p>For terminology, see {@link io.quorate.raft.core}.
  */
 @NullMarked
 package io.quorate.raftsim.disk;

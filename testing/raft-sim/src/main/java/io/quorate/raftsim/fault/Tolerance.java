@@ -40,10 +40,6 @@ import java.util.Set;
  * <p><b>A removed node</b> can be wiped at any time. It rejoins without a membership, and does not
  * vote until it has all committed entries.
  *
- * <p>A <em>start</em> is one launch of a node's process, identified by a boot number that both the
- * node and its peers store. A node is <em>in doubt</em> while its log may lack entries that it has
- * acknowledged, for example after corruption, until a leader has repaired the log.
- *
  * @hidden
  */
 public final class Tolerance {

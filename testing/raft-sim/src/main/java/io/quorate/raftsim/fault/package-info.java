@@ -2,6 +2,8 @@
  * Fault injection. {@link io.quorate.raftsim.fault.Faults} and {@link
  * io.quorate.raftsim.fault.OperatorFaults} hold the fault rates, which by default are generated
  * from the seed.
+ *
+ * <p>For terminology, see {@link io.quorate.raft.core}.
  */
 @NullMarked
 package io.quorate.raftsim.fault;

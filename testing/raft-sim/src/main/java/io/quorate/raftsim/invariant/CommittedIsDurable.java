@@ -16,8 +16,6 @@ import java.util.stream.Stream;
  * the disks, not on what nodes report. A disk that held the entry and is known to be corrupt
  * counts, since its node takes part in no election. Source: the Raft paper, §5.3 and §5.4, where
  * "stored" must mean "durable".
- *
- * <p>{@link NodeView#promised} is the data that the store of a node has reported as durable.
  */
 final class CommittedIsDurable implements Invariant {
   @Override

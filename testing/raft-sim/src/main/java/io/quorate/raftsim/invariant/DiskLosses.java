@@ -24,10 +24,6 @@ import org.jspecify.annotations.Nullable;
  * configuration has removed it from the voters. If the configuration that made it a voter was never
  * committed, it may send messages to witnesses that have discarded that configuration, and to all
  * of them once a leader is elected without it.
- *
- * <p>A <em>start</em> is one launch of a node's process. Peers record each start, and detect the
- * loss when the node's own disk has no record of it. {@link NodeView#promised} is the data that the
- * store of a node has reported as durable.
  */
 public final class DiskLosses implements Invariant {
   private static final class Loss {

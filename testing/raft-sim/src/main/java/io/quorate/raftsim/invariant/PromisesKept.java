@@ -11,8 +11,7 @@ import io.quorate.raftsim.disk.StoredLog;
  * persisting the data.
  *
  * <p>{@code promised} is the data that was reported as durable before the crash, and {@code found}
- * is the log that was recovered. A node is <em>in doubt</em> while its log may lack entries that it
- * has acknowledged, for example after corruption, until a leader has repaired the log.
+ * is the log that was recovered.
  */
 final class PromisesKept implements Invariant {
   @Override

@@ -7,10 +7,6 @@ import io.quorate.raft.core.Starts;
  * A node sends Raft messages to a peer only after that peer has durably recorded the node's current
  * start (see {@link Starts}). Otherwise the peer could rely on a vote or an acknowledgement, and be
  * unable to detect it if the node later lost its disk.
- *
- * <p>Each <em>start</em> of a node, that is, each launch of its process, has a unique <em>boot
- * number</em>. Peers record these numbers, so that they can detect a node whose disk was wiped or
- * restored from an older copy.
  */
 final class StartKnownFirst implements Invariant {
   @Override

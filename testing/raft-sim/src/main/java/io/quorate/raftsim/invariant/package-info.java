@@ -2,6 +2,8 @@
  * The invariants that are checked in every run. Each {@link io.quorate.raftsim.invariant.Invariant}
  * is one property from the papers; the {@link io.quorate.raftsim.invariant.Judge} passes each event
  * to all of them.
+ *
+ * <p>For terminology, see {@link io.quorate.raft.core}.
  */
 @NullMarked
 package io.quorate.raftsim.invariant;

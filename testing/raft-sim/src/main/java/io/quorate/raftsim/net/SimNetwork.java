@@ -17,10 +17,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delivers messages between nodes, and loses, repeats, delays and reorders them.
  *
- * <p>In the <em>start handshake</em>, a node announces each launch of its process to its peers,
- * which lets them detect that it has lost data. A <em>stamp</em> identifies the group to which the
- * sender belongs, so that messages from an unrelated group can be rejected.
- *
  * @hidden
  */
 public final class SimNetwork {

@@ -14,10 +14,6 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The transport of a running node in the simulated network.
  *
- * <p>In the <em>start handshake</em>, a node announces each launch of its process to its peers,
- * which lets them detect that it has lost data. A <em>stamp</em> identifies the group to which the
- * sender belongs, so that messages from an unrelated group can be rejected.
- *
  * @hidden
  */
 @Internal

@@ -1,6 +1,8 @@
 /**
  * A simulated network that loses, duplicates, delays and reorders messages. {@link
  * io.quorate.raftsim.net.NetworkHabits} configures its delays and fault rates.
+ *
+ * <p>For terminology, see {@link io.quorate.raft.core} and {@link io.quorate.raft.transport}.
  */
 @NullMarked
 package io.quorate.raftsim.net;

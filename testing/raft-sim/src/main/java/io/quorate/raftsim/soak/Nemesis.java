@@ -20,9 +20,7 @@ import java.util.function.Consumer;
  * Injects faults, ends them, waits until operations succeed again, and continues with the next
  * ones. Not thread-safe.
  *
- * <p>The name is Jepsen's term for a fault injector. A node is <em>in doubt</em> while its log may
- * lack entries that it has acknowledged, for example after corruption, until a leader has repaired
- * the log.
+ * <p>The name is Jepsen's term for a fault injector.
  */
 final class Nemesis {
   /**

@@ -9,9 +9,7 @@ import java.util.Random;
 /**
  * Kills and pauses nodes, slows their disks and corrupts their logs.
  *
- * <p>Each method returns a {@link Healing}, which ends the fault. A node is <em>in doubt</em> while
- * its log may lack entries that it has acknowledged, for example after corruption, until a leader
- * has repaired the log.
+ * <p>Each method returns a {@link Healing}, which ends the fault.
  */
 final class ProcessFaults {
   private static final int SLOW_MILLIS_MIN = 200;

@@ -23,9 +23,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The processes of the nodes, and the links between them. Nodes are numbered from 1; the number of
  * a removed node is never reused. Queries are thread-safe; changes are made by one thread.
- *
- * <p>A node is <em>in doubt</em> while its log may lack entries that it has acknowledged, for
- * example after corruption, until a leader has repaired the log.
  */
 final class SoakGroup implements ClientEndpoints, AutoCloseable {
   private final Links links;

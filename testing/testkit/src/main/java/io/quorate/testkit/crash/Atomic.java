@@ -13,10 +13,6 @@ import io.quorate.core.tx.machine.Standing;
  * <p>Participants that obey the coordinator never report a conflict, so a hazard among them means
  * that the coordinator has sent conflicting decisions. The other checks apply only to protocols
  * whose TRY reserves.
- *
- * <p>A <em>hazard</em> is the outcome in which a participant's state conflicts with the
- * coordinator's decision. A branch (one step at a participant) is <em>in place</em> if its action
- * has taken effect and has not been undone.
  */
 final class Atomic extends Invariant {
   Atomic() {

@@ -6,8 +6,8 @@ import io.quorate.core.tx.Phase;
  * The actual effects at one participant, recorded independently of the log and the protocol. Not
  * thread-safe.
  *
- * <p>A <em>branch</em> is that participant's part of a transaction. TRY performs or reserves the
- * work, CONFIRM makes it final, and CANCEL undoes it.
+ * <p>TRY performs or reserves the work of the participant's branch, CONFIRM makes it final, and
+ * CANCEL undoes it.
  */
 final class BranchFacts {
   private final String name;

@@ -4,9 +4,6 @@ package io.quorate.testkit.crash;
  * Resolves the nondeterminism of a run. Choice points are numbered from 0 in each run, and choice 0
  * means no fault. A run is fully determined by its choices, so the non-zero ones suffice to replay
  * it.
- *
- * <p>A <em>choice point</em> is a place in a simulated run where the simulator selects among
- * alternatives, such as injecting a fault or not.
  */
 abstract class Choices {
   private int point;

@@ -9,9 +9,6 @@ import java.util.Map;
  * Checks {@link Invariants#D}: a durable decision to commit ({@code FORWARD}) or roll back ({@code
  * BACKWARD}) never changes. A decision counts as durable once all records appended so far are
  * durable.
- *
- * <p>A <em>standing</em> is a summary of a transaction's state: its direction (commit or rollback),
- * branches and outcome.
  */
 final class DecisionStands extends Invariant {
   private final Map<TxFacts, Outcome.Direction> durable = new HashMap<>();

@@ -2,12 +2,7 @@ package io.quorate.testkit.crash;
 
 import java.util.Arrays;
 
-/**
- * Enumerates every sequence of choices, depth first.
- *
- * <p>A <em>choice point</em> is a place in a simulated run where the simulator selects among
- * alternatives, such as injecting a fault or not.
- */
+/** Enumerates every sequence of choices, depth first. */
 final class DepthFirst extends Choices {
 
   /** A choice point with more than one alternative. */

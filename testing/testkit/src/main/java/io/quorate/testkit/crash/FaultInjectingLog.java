@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The log as the runtime of one process sees it, with simulated time and a choice point before each
  * append. Faults reach the runtime as the exceptions that a real log throws. Not thread-safe.
- *
- * <p>A <em>choice point</em> is a place in a simulated run where the simulator selects among
- * alternatives, such as injecting a fault or not.
  */
 final class FaultInjectingLog<S> implements TransactionLog {
   /** Shared, because a stack trace costs about as much as a whole run. */

@@ -6,9 +6,6 @@ import io.quorate.core.tx.machine.Standing;
 /**
  * Checks {@link Invariants#H}, the saga guarantee: steps run in dependency order, compensations run
  * in reverse order, and either all steps remain in effect or none.
- *
- * <p>A branch (one step at a participant) is <em>in place</em> if its action has taken effect and
- * has not been undone.
  */
 final class InOrderOrNotAtAll extends Invariant {
   InOrderOrNotAtAll() {

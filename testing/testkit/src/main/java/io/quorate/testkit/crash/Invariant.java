@@ -9,9 +9,6 @@ import io.quorate.core.tx.machine.Standing;
 /**
  * A condition that must hold in every run. An instance receives the events of one run in order, and
  * checks them against the facts that the simulator has recorded.
- *
- * <p>A <em>standing</em> is a summary of a transaction's state: its direction (commit or rollback),
- * branches and outcome.
  */
 abstract class Invariant {
   private final Invariants.Statement statement;

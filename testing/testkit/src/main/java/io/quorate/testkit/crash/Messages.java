@@ -27,8 +27,7 @@ import java.util.concurrent.Future;
  * the coordinator has acknowledged or refused it. Not thread-safe.
  *
  * <p>A <em>signal</em> is an external event for which a saga waits, and a <em>reply</em> is the
- * response to one of its asynchronous requests. A <em>standing</em> is a summary of a transaction's
- * state: its direction (commit or rollback), branches and outcome.
+ * response to one of its asynchronous requests.
  */
 final class Messages<S> {
 

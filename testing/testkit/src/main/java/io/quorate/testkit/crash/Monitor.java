@@ -15,9 +15,6 @@ import java.util.Map;
  * Records the events of one simulated run and passes each to the invariant checkers: log appends,
  * state transitions ({@code moved}), outcomes returned to callers ({@code told}), and the effects
  * and responses of participants. Not thread-safe.
- *
- * <p>A <em>standing</em> is a summary of a transaction's state: its direction (commit or rollback),
- * branches and outcome.
  */
 final class Monitor {
   private final boolean twoPhase;

@@ -4,9 +4,7 @@ package io.quorate.testkit.crash;
  * Checks {@link Invariants#G}: a finished transaction leaks no lock or reservation, and one that
  * never began has no effect.
  *
- * <p>A branch (one step at a participant) is <em>in place</em> if its action has taken effect and
- * has not been undone. A transaction's <em>head</em> is its summary in the log: its status, last
- * sequence number and due time. The head is null if the transaction never began.
+ * <p>A transaction's head is null if it never began.
  */
 final class NothingLeft extends Invariant {
   NothingLeft() {

@@ -8,11 +8,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks {@link Invariants#E}: the outcomes that callers receive agree with each other, the log and
  * the participants.
- *
- * <p>A branch (one step at a participant) is <em>in place</em> if its action has taken effect and
- * has not been undone. A <em>hazard</em> is the outcome in which a participant's state conflicts
- * with the coordinator's decision. A transaction's <em>head</em> is its summary in the log: its
- * status, last sequence number and due time.
  */
 final class OutcomeMatchesLog extends Invariant {
   OutcomeMatchesLog() {

@@ -5,9 +5,6 @@ import io.quorate.core.tx.log.TxHead;
 /**
  * Checks {@link Invariants#F}, liveness: no transaction is still open when no events remain. {@link
  * Run} itself detects a run that never terminates.
- *
- * <p>A transaction's <em>head</em> is its summary in the log: its status, last sequence number and
- * due time.
  */
 final class Progress extends Invariant {
   Progress() {

@@ -26,10 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Executes one simulated run. It injects the faults that its {@link Choices} select, and continues
  * until no event is left. Throws {@link Violated} if an invariant does not hold. Not thread-safe.
  *
- * <p>A <em>choice point</em> is a place in a simulated run where the simulator selects among
- * alternatives, such as injecting a fault or not. A <em>standing</em> is a summary of a
- * transaction's state: its direction (commit or rollback), branches and outcome. <em>Volatile</em>
- * appends are those that are not yet durable.
+ * <p><em>Volatile</em> appends are those that are not yet durable.
  */
 final class Run<S> {
 

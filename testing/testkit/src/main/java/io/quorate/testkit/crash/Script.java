@@ -13,9 +13,6 @@ import java.util.TreeMap;
  * at choice point 4, alternative 1 at point 9, and 0 (no fault) everywhere else. Immutable.
  *
  * <p>Error messages call an alternative a <em>way</em>.
- *
- * <p>A <em>choice point</em> is a place in a simulated run where the simulator selects among
- * alternatives, such as injecting a fault or not.
  */
 final class Script {
   private static final String VERSION = "v1:";

@@ -19,9 +19,8 @@ import org.jspecify.annotations.Nullable;
  * Runs the jobs of one in-memory transaction, with a choice point after each job that made a
  * transition. Replay scripts depend on the number and order of choice points. Not thread-safe.
  *
- * <p>A <em>choice point</em> is a place in a simulated run where the simulator selects among
- * alternatives, such as injecting a fault or not. A <em>job</em> is a task of the coordinator
- * runtime, such as processing a reply or an expired timer (a tick).
+ * <p>A <em>job</em> is a task of the coordinator runtime, such as processing a reply or an expired
+ * timer (a tick).
  */
 final class SimMailbox<S> implements RuntimePort.Mailbox {
   private static final Duration LOG_OUTAGE = Duration.ofSeconds(1);

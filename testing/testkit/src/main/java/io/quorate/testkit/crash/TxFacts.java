@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  * The simulator's record of one transaction, against which the invariants are checked: the effects
  * at each participant (branch), the outcomes returned to callers, and the final state in the log.
  * Not thread-safe.
- *
- * <p>A transaction's <em>head</em> is its summary in the log: its status, last sequence number and
- * due time.
  */
 final class TxFacts {
   private final TxId tx;

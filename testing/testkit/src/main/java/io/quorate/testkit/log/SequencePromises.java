@@ -33,9 +33,6 @@ import org.junit.jupiter.api.Test;
 /**
  * Contract tests for appending and reading records, including the compare-and-set on sequence
  * numbers.
- *
- * <p>A transaction's <em>head</em> is its summary in the log: its status, last sequence number and
- * due time.
  */
 interface SequencePromises extends LogPromises {
 

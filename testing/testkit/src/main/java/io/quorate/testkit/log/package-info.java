@@ -3,6 +3,8 @@
  * io.quorate.testkit.log.TransactionLogContract}, and implement a {@link
  * io.quorate.testkit.log.LogHome}, which provides the log's storage, crashes it and moves its
  * clocks.
+ *
+ * <p>For terminology, see {@link io.quorate.core.tx}.
  */
 @NullMarked
 package io.quorate.testkit.log;

@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  * The storage that several {@link SimTransactionLog}s share, as several processes would: the
  * durable records, and after them the appends of the newest writer that are not durable yet. All
  * access under {@link #guard}.
- *
- * <p>A transaction's <em>head</em> is its summary in the log: its status, last sequence number and
- * due time.
  */
 final class SimLogDisk {
   final ReentrantLock guard = new ReentrantLock();

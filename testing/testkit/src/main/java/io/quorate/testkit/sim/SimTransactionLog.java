@@ -31,9 +31,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each instance represents the log as opened by one process; {@link #openAnother} opens the same
  * storage as another process. Thread-safe.
- *
- * <p>A transaction's <em>head</em> is its summary in the log: its status, last sequence number and
- * due time.
  */
 public final class SimTransactionLog implements TransactionLog {
   private static final Comparator<TxHead> LONGEST_DUE_FIRST =

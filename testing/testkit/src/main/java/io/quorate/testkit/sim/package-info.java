@@ -4,6 +4,8 @@
  * numbers. It records events in a {@link io.quorate.testkit.sim.SimTrace}, whose hash shows whether
  * two runs were identical. {@link io.quorate.testkit.sim.SimTransactionLog} is a transaction log
  * that loses, in a crash, exactly what the contract allows.
+ *
+ * <p>For terminology, see {@link io.quorate.core.tx}.
  */
 @NullMarked
 package io.quorate.testkit.sim;

@@ -14,9 +14,6 @@ import java.util.Optional;
 /**
  * The operations of the public {@code Operator} that the HTTP API, the console and the actuator
  * share.
- *
- * <p>A {@link Standing} is a snapshot of a transaction's status: the state of each branch and the
- * outcome so far.
  */
 public interface CommandTarget {
   /** Returns the details of a transaction, or empty if it is unknown. */

@@ -37,12 +37,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The operator's queries and commands, on whichever engine the coordinator has. Thread-safe.
- *
- * <p>A {@link Standing} is a snapshot of a transaction's status: the state of each branch and the
- * outcome so far.
- */
+/** The operator's queries and commands, on whichever engine the coordinator has. Thread-safe. */
 public final class OperatorCommands {
   /** The maximum number of results per call. */
   public static final int LIMIT_MAX = 10_000;

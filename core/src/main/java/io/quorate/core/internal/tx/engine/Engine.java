@@ -27,10 +27,6 @@ import org.jspecify.annotations.Nullable;
  * Runs transactions under one epoch, until it is fenced or closed. It creates the parts of this
  * package and passes each its collaborators; an {@link Ownership} selects the transactions.
  * Thread-safe.
- *
- * <p>A {@link Standing} is a snapshot of a transaction's status: the state of each branch and the
- * outcome so far. An <i>epoch</i> is the fencing token that a coordinator receives with its lease
- * on the log.
  */
 public final class Engine {
   /** The collaborators that belong to the coordinator, and therefore outlive an engine. */

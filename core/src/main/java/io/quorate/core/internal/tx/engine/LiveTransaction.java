@@ -40,9 +40,6 @@ import org.jspecify.annotations.Nullable;
  * appends its records and then performs its effects. Only jobs change the fields; the volatile ones
  * may be read by any thread. An evicted instance is never reused.
  *
- * <p>A {@link Standing} is a snapshot of a transaction's status: the state of each branch and the
- * outcome so far.
- *
  * @param <S> the protocol's state
  */
 public final class LiveTransaction<S> {

@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * Decides which transactions an engine runs, and under which epoch. The {@code ownership} package
  * implements it for a process that holds the whole log, and for an equal replica. Implementations
  * are thread-safe.
- *
- * <p>An <i>epoch</i> is the fencing token that a coordinator receives with its lease on the log.
  */
 public interface Ownership {
   /** Starts looking for due transactions in the background. */

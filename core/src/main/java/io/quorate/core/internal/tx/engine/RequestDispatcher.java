@@ -16,9 +16,6 @@ import java.util.function.Function;
 /**
  * Delivers requests, such as cancellations and operator decisions, to transactions. If a
  * transaction is evicted before it has processed a request, the request is delivered again.
- *
- * <p>A {@link Standing} is a snapshot of a transaction's status: the state of each branch and the
- * outcome so far.
  */
 public final class RequestDispatcher {
   private final LiveTable live;

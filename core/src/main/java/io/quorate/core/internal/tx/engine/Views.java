@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A transaction is stored as a list of records, its <i>history</i>. This class finds the
  * protocol (the state machine of one definition and version) that can replay a history, and derives
- * a {@link Standing} from it: a status snapshot with the state of each branch and the outcome so
- * far. It also checks that a request to start an existing ID has the same definition and input.
+ * a {@link Standing} from it. It also checks that a request to start an existing ID has the same
+ * definition and input.
  */
 public final class Views {
   private final TransactionLog log;

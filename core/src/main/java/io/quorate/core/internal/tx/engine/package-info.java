@@ -3,6 +3,8 @@
  * Ownership} puts a {@code LiveTransaction} into the {@code LiveTable} of an {@code Engine}. The
  * transaction appends through the {@code LogWriter}, and reaches threads, timers and participants
  * only through the {@code RuntimePort}, which simulators replace.
+ *
+ * <p>For terminology, see {@link io.quorate.core.tx}.
  */
 @NullMarked
 package io.quorate.core.internal.tx.engine;

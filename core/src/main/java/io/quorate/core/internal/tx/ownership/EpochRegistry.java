@@ -14,8 +14,6 @@ import java.util.stream.Stream;
  * The reference-counted {@link SharedEpoch}s of this JVM, and their owner names. The registry is
  * static because coordinators are opened independently, and two that acquired separate epochs on
  * one log would fence each other. Thread-safe.
- *
- * <p>An <i>epoch</i> is the fencing token that a coordinator receives with its lease on the log.
  */
 final class EpochRegistry {
   /** For each epoch, the number of its engines and of the callers that are about to add one. */

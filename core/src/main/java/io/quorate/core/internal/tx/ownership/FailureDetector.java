@@ -11,8 +11,6 @@ import java.util.Map;
  * Finds the members that have not renewed their lease. It counts only time during which this member
  * polled successfully, because the others could not renew either while the database was
  * unavailable. Not thread-safe.
- *
- * <p>A <i>member</i> is one of the coordinator replicas that share the log.
  */
 final class FailureDetector {
   private record Silence(long renewals, long nanos) {}

@@ -28,9 +28,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies the requests in the inbox to this replica's transactions. A request is delivered again
  * until it has a response, possibly to the next owner. Used by the claim loop.
- *
- * <p>The <i>inbox</i> is the table through which replicas send requests, such as cancellations, to
- * a transaction's owner.
  */
 final class RequestReceiver {
   private final TransactionLog log;

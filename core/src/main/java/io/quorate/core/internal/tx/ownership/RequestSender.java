@@ -36,9 +36,6 @@ import java.util.function.Function;
  * Delivers the requests for transactions that are not in this replica's memory, and completes their
  * callers. If this replica can claim the transaction, the request goes straight to it; otherwise it
  * goes through the inbox. Any thread may add a request; only the claim loop accesses the database.
- *
- * <p>The <i>inbox</i> is the table through which replicas send requests, such as cancellations, to
- * a transaction's owner.
  */
 final class RequestSender {
   private record Outgoing(TxId tx, byte[] body, CompletableFuture<Standing> result) {}

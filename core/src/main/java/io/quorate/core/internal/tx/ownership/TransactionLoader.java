@@ -20,12 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Loads transactions from a log that this process owns into the engine that has their protocol.
- *
- * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time and
- * owner.
- */
+/** Loads transactions from a log that this process owns into the engine that has their protocol. */
 final class TransactionLoader {
   /**
    * The number of epochs without progress after which a transaction is suspected of crashing the

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes and decodes one append. The package documentation specifies the format.
  *
- * <p>An append is a group of records of one transaction that are written atomically. A CARRY record
- * is a copy of earlier appends, which a checkpoint writes so that the originals can be deleted.
+ * <p>An append is a group of records of one transaction that are written atomically.
  */
 final class AppendCodec {
   static final int VERSION = 1;

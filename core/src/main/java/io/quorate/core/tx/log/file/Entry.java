@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  * The in-memory state of one transaction, including its encoded appends. All fields except {@link
  * #tx} are guarded by {@link #lock}. The lock is held while a record is written, so a transaction's
  * records have the same order in memory as in the log.
- *
- * <p>A <em>piece</em> is a byte array with one or more consecutive encoded appends. A
- * <em>forgotten</em> entry has been removed from memory.
  */
 final class Entry {
   /** The approximate memory overhead of a transaction, in bytes, excluding its encoded appends. */

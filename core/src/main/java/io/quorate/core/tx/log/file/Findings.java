@@ -19,9 +19,6 @@ import java.util.TreeMap;
 /**
  * Collects all readable transactions of a log for the command-line tool. Unlike {@link Loader}, it
  * continues past corrupt or missing records.
- *
- * <p>A CARRY record is a copy of earlier appends, which a checkpoint writes so that the originals
- * can be deleted.
  */
 final class Findings implements WalVisitor {
 

@@ -17,9 +17,6 @@ import java.util.TreeMap;
  *
  * <p>The exception is a finished transaction that was evicted. Any fragment of it may remain, even
  * one without the END record, in which case a flag in the CARRY record shows that it had finished.
- *
- * <p>A CARRY record is a copy of earlier appends, which a checkpoint writes so that the originals
- * can be deleted.
  */
 final class ReplayedTransaction {
 

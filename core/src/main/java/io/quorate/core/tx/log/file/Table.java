@@ -24,10 +24,6 @@ import org.jspecify.annotations.Nullable;
  * written to the journal and applied in memory under its transaction's lock. Of two appends with
  * the same sequence number only one can therefore succeed, and memory never contains a record that
  * the journal rejected.
- *
- * <p>A <em>piece</em> is a byte array with one or more consecutive encoded appends. A
- * <em>forgotten</em> entry has been removed from memory. A CARRY record is a copy of earlier
- * appends, which a checkpoint writes so that the originals can be deleted.
  */
 final class Table {
   /** The maximum size of the pieces into which a transaction's appends are merged. */

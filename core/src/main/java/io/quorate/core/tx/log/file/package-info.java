@@ -12,6 +12,15 @@
  *   Checkpointer: copies live records out of the older half, then truncates it
  * </pre>
  *
+ * <h2>Terminology</h2>
+ *
+ * <ul>
+ *   <li>A <em>CARRY record</em> is a copy of earlier appends, which a checkpoint writes so that the
+ *       originals can be deleted.
+ *   <li>A <em>piece</em> is a byte array with one or more consecutive encoded appends.
+ *   <li>A <em>forgotten</em> entry has been removed from memory.
+ * </ul>
+ *
  * <h2>Format, version 1</h2>
  *
  * Each record of the write-ahead log has a type. Numbers are big endian. The header words remain
@@ -48,12 +57,11 @@
  *          12 the log's time: seconds 8, nanoseconds 4
  * </pre>
  *
- * A CARRY record repeats earlier records so that they can be deleted; replaying it while they still
- * exist has no effect. It contains consecutive appends of one transaction. A transaction that is
- * too large for one CARRY record is split over several, starting from its first append. Each has a
- * flag for whether the transaction had ended: a crash during a checkpoint followed by a truncation
- * can leave any fragment of a finished and expired transaction, and that fragment must not be
- * mistaken for an open transaction.
+ * Replaying a CARRY record while the originals still exist has no effect. It contains consecutive
+ * appends of one transaction. A transaction that is too large for one CARRY record is split over
+ * several, starting from its first append. Each has a flag for whether the transaction had ended: a
+ * crash during a checkpoint followed by a truncation can leave any fragment of a finished and
+ * expired transaction, and that fragment must not be mistaken for an open transaction.
  */
 @NullMarked
 package io.quorate.core.tx.log.file;

@@ -16,12 +16,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The FIFO queue of appends that wait to be committed. It is bounded in bytes. Thread-safe.
- *
- * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time and
- * owner.
- */
+/** The FIFO queue of appends that wait to be committed. It is bounded in bytes. Thread-safe. */
 final class AppendQueue {
   private final long bytesMax;
   private final int batchRecordsMax;

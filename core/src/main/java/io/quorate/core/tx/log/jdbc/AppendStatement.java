@@ -28,10 +28,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Heads are written before semantic locks, each in the order of their keys, so that concurrent
  * writers do not deadlock. Parts that a batch does not need are left out. Not thread-safe.
- *
- * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time, owner
- * (column {@code held}) and fencing token (column {@code epoch}). A <i>member</i> is one of the
- * coordinator replicas that share the log.
  */
 final class AppendStatement {
 

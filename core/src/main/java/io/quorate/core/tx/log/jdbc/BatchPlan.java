@@ -27,9 +27,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Appends are validated in order, each against the snapshot and the appends accepted before it,
  * so a batch has the same result as committing its appends one by one. A rejected append changes
  * nothing, and therefore does not affect the other transactions in the batch.
- *
- * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time, owner
- * (column {@code held}) and fencing token (column {@code epoch}).
  */
 final class BatchPlan {
   private static final int OPEN = Columns.code(TxHead.Status.OPEN);

@@ -25,9 +25,6 @@ import org.slf4j.LoggerFactory;
  * exception. {@code LAZY} appends that have already returned go back to the front of the queue
  * instead. Dropping them would break the guarantee that a {@code FORCED} append makes all earlier
  * appends durable.
- *
- * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time and
- * owner.
  */
 final class BatchWriter implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);

@@ -13,13 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Claims transactions for a member, and lists those that it owns.
- *
- * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time, owner
- * (column {@code held}) and fencing token (column {@code epoch}). A <i>member</i> is one of the
- * coordinator replicas that share the log.
- */
+/** Claims transactions for a member, and lists those that it owns. */
 final class ClaimQueries {
 
   private final String shard;

@@ -9,12 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Everything in which the log's databases differ. The defaults are standard SQL. Immutable.
- *
- * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time and
- * owner.
- */
+/** Everything in which the log's databases differ. The defaults are standard SQL. Immutable. */
 interface Dialect {
   /** Returns the dialect of a connection, or throws {@link IllegalArgumentException}. */
   static Dialect of(Connection connection) throws SQLException {

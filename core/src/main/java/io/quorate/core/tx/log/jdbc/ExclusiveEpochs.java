@@ -10,11 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The epochs that single coordinators have acquired through one log object. Thread-safe.
- *
- * <p>An <i>epoch</i> is the fencing token that a coordinator receives with its lease on the log.
- */
+/** The epochs that single coordinators have acquired through one log object. Thread-safe. */
 final class ExclusiveEpochs {
   private static final Logger LOG = LoggerFactory.getLogger(JdbcTransactionLog.class);
 

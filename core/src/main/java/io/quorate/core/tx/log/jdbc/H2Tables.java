@@ -19,9 +19,9 @@ import java.util.Set;
 
 /**
  * Commits a batch on H2. {@link #read} locks the shard's epoch row, which blocks a takeover until
- * the database transaction ends. {@link #commit} then writes the heads (one status row per
- * transaction), the records and the semantic locks. These are separate statements, because H2 is
- * usually embedded and round trips are cheap.
+ * the database transaction ends. {@link #commit} then writes the heads, the records and the
+ * semantic locks. These are separate statements, because H2 is usually embedded and round trips are
+ * cheap.
  */
 final class H2Tables implements LogTables {
   private final String shard;

@@ -21,10 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads and purges transactions. A transaction's <i>head</i> is the row that holds its last
- * sequence number, status, due time and owner.
- */
+/** Reads and purges transactions. */
 final class HeadQueries {
   private final String shard;
   private final TableNames names;

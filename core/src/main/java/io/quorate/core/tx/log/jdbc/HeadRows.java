@@ -17,9 +17,6 @@ import org.slf4j.LoggerFactory;
 /**
  * Maps rows to {@link TxHead}s. Listings skip corrupt rows and log each once, so that one corrupt
  * row does not hide all other transactions.
- *
- * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time, owner
- * (column {@code held}) and fencing token (column {@code epoch}).
  */
 final class HeadRows {
   private static final Logger LOG = LoggerFactory.getLogger(HeadRows.class);

@@ -17,13 +17,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
-/**
- * A {@link Membership} in a JDBC log.
- *
- * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time, owner
- * (column {@code held}) and fencing token (column {@code epoch}). A <i>member</i> is one of the
- * coordinator replicas that share the log.
- */
+/** A {@link Membership} in a JDBC log. */
 final class JdbcMembership implements Membership {
   private final String shard;
   private final Database database;

@@ -12,9 +12,6 @@ import java.util.Objects;
 
 /**
  * Inserts a {@code BEGIN} record within the application's local transaction (transactional outbox).
- *
- * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time, owner
- * (column {@code held}) and fencing token (column {@code epoch}).
  */
 final class JoinedBegin {
   private final String shard;

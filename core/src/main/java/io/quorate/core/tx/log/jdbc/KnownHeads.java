@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  * rejects the record when it is written, which is equivalent to losing it in a crash.
  *
  * <p>Guarded by the queue's lock. At most {@value #ENTRIES_MAX} entries, about 3 MiB.
- *
- * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time and
- * owner.
  */
 final class KnownHeads {
   private static final int ENTRIES_MAX = 10_000;

@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The coordinators that hold leases through one log object. It routes each operation on an epoch to
  * the {@link ReplicaGroup} or, for a single coordinator, to {@link ExclusiveEpochs}. Thread-safe.
- *
- * <p>An <i>epoch</i> is the fencing token that a coordinator receives with its lease on the log.
  */
 final class LeaseHolders {
   private final Database database;

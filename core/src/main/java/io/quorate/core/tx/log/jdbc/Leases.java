@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A lease expires by the database's clock, or when this process has seen no renewal for the
  * lease's whole duration on its own monotonic clock. Setting the database's clock back therefore
  * delays a takeover by at most one lease. Safety depends on neither clock.
- *
- * <p>The clock's <i>ceiling</i> is the stored upper bound of the log's time; see {@link LogClock}.
  */
 final class Leases {
 

@@ -7,12 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/**
- * The statement behind {@link ReplicaTables#poll} on MySQL.
- *
- * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time, owner
- * (column {@code held}) and fencing token (column {@code epoch}).
- */
+/** The statement behind {@link ReplicaTables#poll} on MySQL. */
 record MySqlPoll(String shard, TableNames names) {
   void run(Connection connection, ReplicaTables.Wanted wanted, Statements.RowHandler rows)
       throws SQLException {

@@ -18,9 +18,6 @@ import java.util.Optional;
 /**
  * Replicas on MySQL. A member has one row in the member table, which it renews, and one in the
  * fence table, which its batches lock. Both are inserted and deleted together.
- *
- * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time, owner
- * (column {@code held}) and fencing token (column {@code epoch}).
  */
 record MySqlReplicas(String shard, TableNames names) implements ReplicaTables {
   private static final String EXTEND_LEASE =

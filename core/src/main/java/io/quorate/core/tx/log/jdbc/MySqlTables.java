@@ -24,9 +24,7 @@ import java.util.concurrent.locks.LockSupport;
  * Commits a batch of log appends on MySQL, in one database transaction: a locking read, the
  * inserts, and COMMIT. All checks rely on locked rows or unique keys, never on update counts.
  *
- * <p>Each distributed transaction has its records and one <i>head</i> row, which stores its last
- * sequence number, status, due time, owner (column {@code held}) and fencing token (column {@code
- * epoch}). Semantic locks are application-level locks, stored as rows of the lock table.
+ * <p>Semantic locks are application-level locks, stored as rows of the lock table.
  *
  * <p>While a batch is in flight, it must block a takeover by another coordinator but not a lease
  * renewal. Both update the epoch row, which stores the log's lease, and InnoDB has no lock mode

@@ -15,8 +15,6 @@ import java.time.InstantSource;
 /**
  * Implements the writes of {@link JoinableLog}. They bypass the append queue, and insert a first
  * record either within the caller's local transaction or in one of their own. Thread-safe.
- *
- * <p>The clock's <i>ceiling</i> is the stored upper bound of the log's time; see {@link LogClock}.
  */
 final class Outbox {
   private final JoinedBegin joinedBegin;

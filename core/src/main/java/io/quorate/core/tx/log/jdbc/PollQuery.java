@@ -21,12 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The one statement with which a member polls its group, the due transactions and the inbox.
- *
- * <p>A <i>member</i> is one of the coordinator replicas that share the log. The <i>inbox</i> is the
- * table through which replicas send requests, such as cancellations, to a transaction's owner.
- */
+/** The one statement with which a member polls its group, the due transactions and the inbox. */
 final class PollQuery {
   private static final Logger LOG = LoggerFactory.getLogger(JdbcTransactionLog.class);
 

@@ -6,12 +6,7 @@ import io.quorate.core.internal.tx.CurrentVersion;
 import io.quorate.core.tx.machine.ProtocolId;
 import java.util.HexFormat;
 
-/**
- * The statement behind {@link ReplicaTables#poll} on PostgreSQL.
- *
- * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time, owner
- * (column {@code held}) and fencing token (column {@code epoch}).
- */
+/** The statement behind {@link ReplicaTables#poll} on PostgreSQL. */
 final class PostgresPoll {
   private static final int PROTOCOL_BYTES_MAX = 2 * ProtocolId.NAME_BYTES_MAX + 6;
 

@@ -15,10 +15,6 @@ import java.util.Optional;
  * Replicas on PostgreSQL. Each change is one {@link PipelinedTransaction}: a member that freezes
  * keeps no row locked, and READ COMMITTED causes no serialization failures in application
  * transactions that read these rows.
- *
- * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time, owner
- * (column {@code held}) and fencing token (column {@code epoch}). A <i>member</i> is one of the
- * coordinator replicas that share the log.
  */
 final class PostgresReplicas implements ReplicaTables {
   private static final String NOW = "extract(epoch from clock_timestamp())::numeric";

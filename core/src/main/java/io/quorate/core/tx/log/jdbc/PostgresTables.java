@@ -18,9 +18,6 @@ import java.util.Set;
  * Writes the log on PostgreSQL. A batch of appends is committed optimistically with one {@link
  * AppendStatement}; the tables are read only if that is not possible, to find out which appends are
  * valid.
- *
- * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time and
- * owner.
  */
 final class PostgresTables implements LogTables {
 

@@ -17,9 +17,6 @@ import java.util.Optional;
  *
  * <p>The group holds the shard's lease under one name, so single coordinators, including those of
  * earlier releases, wait for it as for any holder.
- *
- * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time and
- * owner.
  */
 interface ReplicaTables {
   /** The number of inbox requests in one poll. */

@@ -14,12 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads heads together with the {@link CurrentVersion} of their definition.
- *
- * <p>A transaction's <i>head</i> is the row with its last sequence number, status, due time, owner
- * (column {@code held}) and fencing token (column {@code epoch}).
- */
+/** Reads heads together with the {@link CurrentVersion} of their definition. */
 record VersionedHeads(String shard, TableNames names) {
   private static final int PROTOCOL_BYTES_MAX = 2 * ProtocolId.NAME_BYTES_MAX + 6;
 

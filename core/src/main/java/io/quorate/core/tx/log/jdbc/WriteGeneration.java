@@ -16,8 +16,6 @@ import java.util.concurrent.ThreadLocalRandom;
  * revocation, or sees the raised counter. No other instance waits for that lock.
  *
  * <p>Used by one writer at a time; a revocation may run on any thread.
- *
- * <p>A <i>member</i> is one of the coordinator replicas that share the log.
  */
 final class WriteGeneration {
 

@@ -10,11 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The writer's connection, kept while there is work. Used by one thread at a time.
- *
- * <p>The clock's <i>ceiling</i> is the stored upper bound of the log's time; see {@link LogClock}.
- */
+/** The writer's connection, kept while there is work. Used by one thread at a time. */
 final class WriterSession implements AutoCloseable {
   private final String shard;
   private final String findRecord;

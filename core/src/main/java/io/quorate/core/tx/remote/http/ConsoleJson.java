@@ -12,11 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The JSON between the console's page and its server. {@code api.js} declares the same types.
- *
- * <p>A transaction is <em>set aside</em> (skipped) if the coordinator cannot load it.
- */
+/** The JSON between the console's page and its server. {@code api.js} declares the same types. */
 final class ConsoleJson {
   static final Codec<Session> SESSION = Codec.json(Session.class);
   static final Codec<Counts> COUNTS = Codec.json(Counts.class);

@@ -24,11 +24,7 @@ import java.util.ServiceLoader;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The console's counts, search results and transaction details, each of bounded size.
- *
- * <p>A transaction is <em>set aside</em> (skipped) if the coordinator cannot load it.
- */
+/** The console's counts, search results and transaction details, each of bounded size. */
 final class ConsoleQueries {
   private static final int PAGE_SIZE = 25;
 

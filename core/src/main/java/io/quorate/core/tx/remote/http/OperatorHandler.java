@@ -21,12 +21,7 @@ import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The operator HTTP API; see {@link TxHttp#operator}.
- *
- * <p>A transaction is <em>set aside</em> (skipped) if the coordinator cannot load it. A transaction
- * is <em>parked</em> when its retries have stopped and it waits for an operator.
- */
+/** The operator HTTP API; see {@link TxHttp#operator}. */
 record OperatorHandler(Operator operator, HttpHandler console) implements HttpHandler {
   private static final Logger LOG = LoggerFactory.getLogger(OperatorHandler.class);
 

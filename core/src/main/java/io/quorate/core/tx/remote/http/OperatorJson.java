@@ -26,10 +26,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The request and response bodies of {@link OperatorHandler}. Responses omit payloads, which may be
  * confidential.
- *
- * <p>A transaction is <em>set aside</em> (skipped) if the coordinator cannot load it. Its
- * <em>head</em> is its status in the log, and its <em>standing</em> is the progress of its
- * branches.
  */
 final class OperatorJson {
 
