@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** In a sound world every promise holds; each violation breaks the promises it must, no others. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("integration")
 final class AuditTest {
   private static final StandingReply AT_REST = StandingReply.getDefaultInstance();
 
