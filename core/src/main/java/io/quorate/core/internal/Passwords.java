@@ -30,8 +30,10 @@ public final class Passwords {
           // The same after a missing or malformed scheme.
           Pattern.compile(
               "(?s)^(?![^/@]*://)(?:[^:]*(?:jdbc:\\w+|https?)[:/]+(?=[^@]*:))?+[^:{]*:(.+)@"),
-          // USER:PASSWORD, cut off from its host by a shell or a list separator.
-          Pattern.compile("(?is)://[^:/\\[@]*:(?!-?\\d+\\b|port\\b|.*@)([^/'\"]+)"));
+          // USER:PASSWORD, cut off from its host by a shell or a list separator. A short typo in
+          // a port is shown.
+          Pattern.compile(
+              "(?is)://[^:/\\[@]*:(?!-?\\d+\\b|(?:port|\\w|\\d\\w{1,4})\\b|.*@)([^/'\"]+)"));
 
   /** The bound keeps the time linear in the length of a text. */
   private static final Pattern WORD = Pattern.compile("\\S{1,4096}");

@@ -22,7 +22,7 @@ final class PasswordsTest {
           redis://:p@host                            | redis://:***@host
           orders=jdbc:mysql:/me:p@db                 | orders=jdbc:mysql:/me:***@db
           me:p@host:1                                | me:***@host:1
-          http://me:p                                | http://me:***
+          http://me:pw                               | http://me:***
           """)
   void only_the_password_is_masked(String url, String masked) {
     assertThat(Passwords.maskUrl(url)).isEqualTo(masked);
@@ -36,6 +36,7 @@ final class PasswordsTest {
         "jdbc:postgresql://db:5432/x?user=me@server",
         "passengers=jdbc:mysql://db/x?password=&ssl=true",
         "dns:///host:50051",
+        "http://etcd:23y9",
         "(expected: http://HOST:PORT or ?password=…)",
         "Access denied for user 'me'@'host' (using password: YES)"
       })
