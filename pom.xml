@@ -96,7 +96,7 @@
     <!-- How many JVMs share the test classes of a module: 2 where tests wait more than they compute. -->
     <test.jvms>1</test.jvms>
 
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.0</awaitility.version>
     <embedded-postgres.version>2.2.2</embedded-postgres.version>
@@ -104,21 +104,21 @@
     <agroal.version>3.2.1</agroal.version>
     <!-- The release that gRPC depends on. Later ones demand a protobuf runtime above our minimum. -->
     <common-protos.version>2.64.1</common-protos.version>
-    <errorprone.version>2.52.0</errorprone.version>
-    <flyway.version>11.14.1</flyway.version>
+    <errorprone.version>2.53.0</errorprone.version>
+    <flyway.version>13.13.0</flyway.version>
     <google-java-format.version>1.37.0</google-java-format.version>
-    <grpc.version>1.85.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <jboss-transaction-spi.version>8.0.0.Final</jboss-transaction-spi.version>
     <!-- The oldest generator that writes the released stubs; see protoc.version. -->
     <grpc-generator.version>1.74.0</grpc-generator.version>
-    <gson.version>2.14.0</gson.version>
+    <gson.version>2.15.0</gson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <h2.version>2.5.252</h2.version>
     <hikari.version>7.1.0</hikari.version>
-    <jackson.version>3.2.0</jackson.version>
-    <jackson2.version>2.22.3</jackson2.version>
+    <jackson.version>3.3.1</jackson.version>
+    <jackson2.version>2.23.0</jackson2.version>
     <jakarta-transaction.version>2.0.1</jakarta-transaction.version>
-    <japicmp.version>0.25.4</japicmp.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jedis.version>8.0.2</jedis.version>
     <jetcd.version>0.8.7</jetcd.version>
@@ -127,19 +127,19 @@
     <junit.version>6.1.3</junit.version>
     <liquibase.version>4.33.0</liquibase.version>
     <mariadb.version>4.0.0</mariadb.version>
-    <micrometer.version>1.18.0</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <mybatis.version>3.6.0</mybatis.version>
     <mybatis-spring.version>4.1.0</mybatis-spring.version>
     <mysql.version>9.7.0</mysql.version>
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <nimbus.version>10.10</nimbus.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <opentelemetry.version>1.67.0</opentelemetry.version>
-    <opentelemetry-proto.version>1.9.0-alpha</opentelemetry-proto.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <picocli.version>4.7.7</picocli.version>
-    <postgresql.version>42.7.14</postgresql.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <!--
       Generated code refuses a runtime that is older than its protoc, so this is the minimum for applications. It is
       the oldest protoc that keeps the released API: earlier outer classes do not extend GeneratedFile.
@@ -148,7 +148,7 @@
     <resilience4j.version>2.4.0</resilience4j.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>3.2</snakeyaml.version>
-    <spring.version>6.2.15</spring.version>
+    <spring.version>6.2.19</spring.version>
     <teavm.version>0.16.0</teavm.version>
     <testcontainers.version>2.0.5</testcontainers.version>
   </properties>
@@ -454,17 +454,17 @@
       <dependency>
         <groupId>commons-codec</groupId>
         <artifactId>commons-codec</artifactId>
-        <version>1.21.0</version>
+        <version>1.23.0</version>
       </dependency>
       <dependency>
         <groupId>commons-io</groupId>
         <artifactId>commons-io</artifactId>
-        <version>2.21.0</version>
+        <version>2.22.0</version>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-lang3</artifactId>
-        <version>3.20.0</version>
+        <version>3.22.0</version>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>
@@ -697,7 +697,7 @@
         <plugin>
           <groupId>org.jacoco</groupId>
           <artifactId>jacoco-maven-plugin</artifactId>
-          <version>0.8.15</version>
+          <version>0.8.16</version>
           <executions>
             <execution>
               <id>agent</id>
@@ -766,7 +766,7 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>5.1.11</version>
+          <version>5.1.12</version>
           <configuration>
             <protoc>${protoc.version}</protoc>
             <sourceDirectories>

@@ -6,7 +6,7 @@
   <version>1</version>
 
   <properties>
-    <fabric8.version>7.5.2</fabric8.version>
+    <fabric8.version>7.9.0</fabric8.version>
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
@@ -15,7 +15,7 @@
     <dependency>
       <groupId>io.javaoperatorsdk</groupId>
       <artifactId>operator-framework-core</artifactId>
-      <version>5.2.3</version>
+      <version>5.3.2</version>
     </dependency>
     <dependency>
       <groupId>io.fabric8</groupId>

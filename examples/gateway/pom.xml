@@ -55,7 +55,7 @@
         <!-- Writes the classes of greeter.proto. -->
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <version>5.1.11</version>
+        <version>5.1.12</version>
         <configuration>
           <protoc>4.36.2</protoc>
           <sourceDirectories>

@@ -9,8 +9,8 @@
     <main.class>com.example.kv.ShortRun</main.class>
     <seconds>300</seconds>
     <seed>random</seed>
-    <grpc.version>1.85.1</grpc.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <grpc.version>1.86.0</grpc.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
@@ -24,7 +24,7 @@
     <dependency>
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
-      <version>10.2.1</version>
+      <version>11.8.1</version>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -88,7 +88,7 @@
         <!-- Generates the classes of kv.proto. -->
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <version>5.1.11</version>
+        <version>5.1.12</version>
         <configuration>
           <protoc>${protobuf.version}</protoc>
           <sourceDirectories>

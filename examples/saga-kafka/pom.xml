@@ -33,7 +33,7 @@
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
-      <version>42.7.14</version>
+      <version>42.7.15</version>
     </dependency>
     <dependency>
       <!-- A Kafka broker for this program. The services need neither this nor kafka-server. -->

@@ -37,7 +37,7 @@
     <dependency>
       <groupId>io.zonky.test.postgres</groupId>
       <artifactId>embedded-postgres-binaries-${postgres.platform}</artifactId>
-      <version>17.5.0</version>
+      <version>18.6.0</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
