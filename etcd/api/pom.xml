@@ -34,6 +34,16 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>${house.root}</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
+          <include>LICENSE</include>
+          <include>NOTICE</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>io.github.ascopes</groupId>
