@@ -14,7 +14,19 @@
       <source>../../LICENSE</source>
       <fileMode>0644</fileMode>
     </file>
+    <file>
+      <source>../../NOTICE</source>
+      <fileMode>0644</fileMode>
+    </file>
   </files>
+  <fileSets>
+    <fileSet>
+      <directory>${project.build.directory}/notices</directory>
+      <outputDirectory/>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+  </fileSets>
   <dependencySets>
     <dependencySet>
       <outputDirectory>lib</outputDirectory>

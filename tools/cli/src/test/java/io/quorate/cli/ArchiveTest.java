@@ -1,15 +1,22 @@
 package io.quorate.cli;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
+import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
 import io.quorate.harness.ChildProcess;
 import io.quorate.harness.Command;
 import io.quorate.harness.Command.Result;
 import io.quorate.harness.Ports;
+import io.quorate.harness.Postgres;
 import java.io.IOException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,7 +41,11 @@ final class ArchiveTest {
   }
 
   private static Command quorate(Object... arguments) {
-    return Command.of(directory.resolve("quorate"), arguments)
+    return launch(directory.resolve("quorate"), arguments);
+  }
+
+  private static Command launch(Path script, Object... arguments) {
+    return Command.of(script, arguments)
         .in(directory)
         .withoutVariables("QUORATE_")
         .environment(
@@ -43,6 +54,73 @@ final class ArchiveTest {
                 System.getProperty("java.home"),
                 "JAVA_OPTS",
                 String.join(" ", Command.SHORT_LIVED)));
+  }
+
+  private static Path file(String name) {
+    return directory
+        .resolve("with space/quorate-" + System.getProperty("quorate.version"))
+        .resolve(name);
+  }
+
+  private static List<String> jars(String pattern) throws IOException {
+    try (Stream<Path> files = Files.list(file("lib"))) {
+      return files
+          .map(jar -> jar.getFileName().toString())
+          .filter(name -> name.matches(pattern))
+          .map(name -> "lib/" + name)
+          .toList();
+    }
+  }
+
+  private static List<String> notices() throws IOException {
+    return Stream.of(Files.readString(file("THIRD-PARTY.txt")).split("\n\n")).skip(1).toList();
+  }
+
+  @Test
+  void every_third_party_jar_has_its_notice_and_license_texts() throws IOException {
+    assertThat(notices().stream().flatMap(notice -> notice.lines().limit(1)))
+        .isNotEmpty()
+        .containsExactlyInAnyOrderElementsOf(jars("(?!quorate-).*"));
+    for (String notice : notices()) {
+      assertThat(notice.lines().filter(line -> line.startsWith("  Text: ")))
+          .as(notice)
+          .isNotEmpty()
+          .allSatisfy(line -> assertThat(file(line.replace("  Text: ", ""))).isNotEmptyFile());
+    }
+  }
+
+  @Test
+  void the_archive_and_the_api_jar_credit_etcd() throws IOException {
+    assertThat(file("NOTICE")).content().contains("The etcd Authors");
+    try (var jar = FileSystems.newFileSystem(file(jars("quorate-etcd-api-.*").getFirst()))) {
+      assertThat(jar.getPath("META-INF/NOTICE")).hasSameTextualContentAs(file("NOTICE"));
+    }
+  }
+
+  @Test
+  void connector_j_can_be_deleted_as_its_notice_states(@TempDir Path copy) throws Exception {
+    String connector = jars("mysql-connector-j-.*").getFirst();
+    assertThat(notices())
+        .filteredOn(notice -> notice.startsWith(connector))
+        .singleElement()
+        .asString()
+        .contains("General Public License", "FOSS Exception", "Source: https://", "can delete");
+    Command.of("cp", "-R", file("bin"), file("lib"), copy).runSuccessfully();
+    Files.delete(copy.resolve(connector));
+
+    var database = Postgres.shared().newDatabase();
+    JdbcTransactionLog.open(JdbcLogConfig.builder(database).createTables(true).build()).close();
+    String url = Postgres.shared().url(requireNonNull(database.getDatabaseName()));
+    Command check =
+        launch(
+            copy.resolve("bin/quorate"),
+            "inventory",
+            "check",
+            url,
+            "order",
+            "1",
+            "--allow-unknown");
+    assertThat(check.runSuccessfully()).contains("can be removed");
   }
 
   @Test
