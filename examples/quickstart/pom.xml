@@ -84,5 +84,36 @@
         <exit.code>137</exit.code>
       </properties>
     </profile>
+    <profile>
+      <!-- ./mvnw -q -Pmodule runs the program as a named module, on the module path. -->
+      <id>module</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/module/java</root>
+              </compileSourceRoots>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <configuration>
+              <!-- Each run starts with an empty log. -->
+              <workingDirectory>${project.build.directory}</workingDirectory>
+              <arguments combine.self="override">
+                <argument>-Dorg.slf4j.simpleLogger.defaultLogLevel=warn</argument>
+                <argument>--module-path</argument>
+                <modulepath/>
+                <argument>--module=com.example.trips/com.example.trips.BookTrip</argument>
+              </arguments>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

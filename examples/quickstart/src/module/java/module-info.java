@@ -1,0 +1,6 @@
+module com.example.trips {
+  requires io.quorate.core;
+  requires io.quorate.saga;
+  requires java.sql;
+  requires org.slf4j;
+}
