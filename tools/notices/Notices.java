@@ -34,6 +34,7 @@ import org.w3c.dom.NodeList;
  * <p>It runs on Maven's own JDK, which may be Java 17.
  */
 @NullMarked
+@SuppressWarnings("DefaultPackage") // A single-file program.
 final class Notices {
   private static final Pattern LEGAL_FILE =
       Pattern.compile("(?i)(?!.*(\\.class|/)$).*(licen[cs]e|notice|copying|copyright).*");
