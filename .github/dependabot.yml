@@ -34,6 +34,8 @@ updates:
       - dependency-name: "com.mysql:mysql-connector-j"
         update-types: ["version-update:semver-major"]
       # Later versions need Maven 3.9.
+      - dependency-name: "org.apache.maven.plugins:maven-enforcer-plugin"
+        update-types: ["version-update:semver-major", "version-update:semver-minor"]
       - dependency-name: "org.codehaus.mojo:flatten-maven-plugin"
         update-types: ["version-update:semver-major", "version-update:semver-minor"]
       # Version 5 is not open source.
