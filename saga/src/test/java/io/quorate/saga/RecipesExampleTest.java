@@ -49,7 +49,7 @@ class RecipesExampleTest {
   private final Step<String, String> pickup = steps.await("pickup", String.class, ofDays(2));
 
   // #region saga-child
-  Step<String, Boolean> shipped = steps.await("shipped", Boolean.class);
+  Step<String, Boolean> shipped = steps.await("shipped", Boolean.class, ofDays(3));
   SagaDefinition<String> child =
       SagaDefinition.named("shipment", 1, String.class)
           .then(pickup)
