@@ -113,6 +113,28 @@ final class RollingUpgradeTest {
         });
   }
 
+  static List<Release> withWireVersion3() throws IOException, URISyntaxException {
+    return Release.since("8bbf46f1", UpgradeNode.class);
+  }
+
+  /** A group gets no identity if its members have negotiated an older wire version. */
+  @ParameterizedTest
+  @MethodSource("withWireVersion3")
+  void a_mixed_version_group_agrees_on_its_identity(Release earlier) throws Exception {
+    try (UpgradeGroup group = new UpgradeGroup(directory, 3)) {
+      for (long node = 1; node <= 3; node++) {
+        group.start(node, node == 3 ? Release.current() : earlier);
+      }
+      UpgradeGroup.until(
+          "the same identity on both releases",
+          () -> {
+            String identity = group.node(1).ask("identity");
+            return identity.matches("done .+") && identity.equals(group.node(3).ask("identity"));
+          });
+      assertNothingMalformed(group);
+    }
+  }
+
   /** Downgrades a follower to the earlier release, and upgrades it again. */
   private static void downgradeAndUpgrade(Upgrade upgrade, long node, long leader, Release earlier)
       throws IOException {

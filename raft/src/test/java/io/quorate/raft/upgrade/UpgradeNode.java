@@ -138,11 +138,20 @@ final class UpgradeNode {
       case "join" -> done(node.changeMembership(List.of(new MembershipChange.Join(number))));
       case "remove" -> done(node.changeMembership(List.of(new MembershipChange.Remove(number))));
       case "status" -> node.status().thenApply(this::words);
+      case "identity" -> identity();
       case "numbers" ->
           CompletableFuture.completedFuture(
               "done " + Base64.getEncoder().encodeToString(numbers.contents().array()));
       default -> throw new IllegalArgumentException("request: " + word);
     };
+  }
+
+  /**
+   * Works only on releases with group identities. The others lack the type that a lambda would
+   * name.
+   */
+  private CompletableFuture<String> identity() {
+    return CompletableFuture.completedFuture("done " + node.health().join().identity());
   }
 
   private static CompletableFuture<String> done(CompletableFuture<?> result) {

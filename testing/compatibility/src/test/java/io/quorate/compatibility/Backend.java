@@ -1,5 +1,6 @@
 package io.quorate.compatibility;
 
+import com.mysql.cj.jdbc.MysqlDataSource;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.file.FileLogConfig;
 import io.quorate.core.tx.log.file.FileTransactionLog;
@@ -24,6 +25,7 @@ enum Backend {
   FILE,
   H2,
   POSTGRESQL,
+  MYSQL,
   RAFT;
 
   /** Small segments are quick to create, and make checkpoints frequent. */
@@ -66,6 +68,11 @@ enum Backend {
       var postgres = new PGSimpleDataSource();
       postgres.setURL(fixture.postgresUrl);
       return postgres;
+    }
+    if (this == MYSQL) {
+      var mysql = new MysqlDataSource();
+      mysql.setURL(fixture.mysqlUrl);
+      return mysql;
     }
     var h2 = new JdbcDataSource();
     h2.setURL("jdbc:h2:" + fixture.directory.resolve("h2") + ";WRITE_DELAY=0");

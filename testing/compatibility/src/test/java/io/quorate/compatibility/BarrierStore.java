@@ -27,7 +27,12 @@ record BarrierStore(Backend backend) implements Store {
   private static final Instant COLLECTED = Instant.parse("2023-01-02T03:04:05Z");
 
   private Barrier barrier() {
-    return backend == Backend.H2 ? Barrier.h2() : Barrier.postgres();
+    return switch (backend) {
+      case H2 -> Barrier.h2();
+      case POSTGRESQL -> Barrier.postgres();
+      case MYSQL -> Barrier.mysql();
+      case FILE, RAFT -> throw new IllegalStateException(backend + ": has no barrier");
+    };
   }
 
   private static BranchRef ref(String tx, Phase phase, long epoch, Instant started) {

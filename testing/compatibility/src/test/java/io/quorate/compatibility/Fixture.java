@@ -31,6 +31,7 @@ final class Fixture implements AutoCloseable {
   final boolean isWriting;
   final Path directory;
   final String postgresUrl;
+  final String mysqlUrl;
   final int port;
   private final Map<String, String> remembered = new HashMap<>();
   private final Queue<String> report = new ConcurrentLinkedQueue<>();
@@ -38,10 +39,11 @@ final class Fixture implements AutoCloseable {
   private final Semaphore stalled = new Semaphore(0);
   private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
-  Fixture(boolean isWriting, Path directory, String postgresUrl, int port) {
+  Fixture(boolean isWriting, Path directory, String postgresUrl, String mysqlUrl, int port) {
     this.isWriting = isWriting;
     this.directory = directory;
     this.postgresUrl = postgresUrl;
+    this.mysqlUrl = mysqlUrl;
     this.port = port;
   }
 

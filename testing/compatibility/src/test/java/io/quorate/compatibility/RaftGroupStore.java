@@ -29,6 +29,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** A Raft group with commands, a session and a learner both in its snapshot and in its log. */
 final class RaftGroupStore implements Store {
@@ -58,6 +59,11 @@ final class RaftGroupStore implements Store {
 
   /** Starts the only voter of a group. The reader's node holds no election until {@link #elect}. */
   static RaftNode join(Fixture fixture, StateMachine machine) {
+    return join(fixture, machine, config -> config);
+  }
+
+  static RaftNode join(
+      Fixture fixture, StateMachine machine, UnaryOperator<ReplicaConfig> options) {
     var config = ServerConfig.of(NODE, fixture.directory.resolve("raft"));
     var store = new RaftStoreConfig(WalConfig.defaults().segmentBytes(8 << 20), 2L << 20);
     var server =
@@ -68,7 +74,9 @@ final class RaftGroupStore implements Store {
             .electionTimeout(fixture.isWriting ? Duration.ofMillis(200) : Fixture.LONG)
             .build();
     return server.join(
-        ReplicaConfig.of(core, 5).commandBytesMax(64 << 10), Membership.of(NODE), machine);
+        options.apply(ReplicaConfig.of(core, 5).commandBytesMax(64 << 10)),
+        Membership.of(NODE),
+        machine);
   }
 
   static void elect(Fixture fixture, RaftNode node) {
@@ -93,10 +101,14 @@ final class RaftGroupStore implements Store {
     append(fixture, node, "in-log", 9);
   }
 
-  /** Also remembers the session's encoded command, which the reader repeats. */
   private static void append(Fixture fixture, RaftNode node, String name, long learner) {
     node.propose(SessionMachine.plain(bytes("plain " + name))).join();
     node.changeMembership(List.of(new MembershipChange.AddLearner(learner))).join();
+    callInSession(fixture, node, name);
+  }
+
+  /** Makes two calls, and remembers the last encoded command, which the reader repeats. */
+  static void callInSession(Fixture fixture, RaftNode node, String name) {
     Function<byte[], CompletableFuture<byte[]>> propose =
         command -> {
           fixture.remember(name, HexFormat.of().formatHex(command));
@@ -125,7 +137,7 @@ final class RaftGroupStore implements Store {
     fixture.report("state", SessionMachine.plainResult(reply));
   }
 
-  private static String members(Membership members) {
+  static String members(Membership members) {
     return "voters %s learners %s"
         .formatted(
             Arrays.toString(members.voters().toArray()),

@@ -4,20 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.harness.Command;
+import io.quorate.harness.MySql;
 import io.quorate.harness.Ports;
 import io.quorate.harness.Postgres;
 import io.quorate.harness.Release;
-import io.quorate.testsupport.Await;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,20 +32,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("compatibility")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class StoredDataTest {
-  private static final Pattern RELEASES = Pattern.compile("(?m)^releases=\\(([^)]+)\\)");
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{(.+?)}");
 
-  static Stream<Arguments> storesAndReleases() throws Exception {
-    List<Release> releases = Release.earlier(Stores.class);
-    String script = Files.readString(Path.of(System.getProperty("quorate.root"), ".ci/releases"));
-    String listed = RELEASES.matcher(script).results().findAny().orElseThrow().group(1);
-    assertThat(releases).extracting(Release::name).contains(listed.strip().split("\\s+"));
-    return Stores.all().stream()
-        .flatMap(
-            store ->
-                releases.stream()
-                    .filter(release -> !store.lackedBy().contains(release.name()))
-                    .map(release -> Arguments.of(store, release)));
+  static List<Arguments> storesAndReleases() throws Exception {
+    assertThat(Release.earlier(Stores.class))
+        .extracting(Release::name)
+        .containsAll(Release.listed());
+    List<Arguments> all = new ArrayList<>();
+    for (Stores.Entry store : Stores.all()) {
+      Release.since(store.since(), Stores.class)
+          .forEach(release -> all.add(Arguments.of(store, release)));
+    }
+    return all;
   }
 
   @ParameterizedTest(name = "{0} of {1}")
@@ -57,15 +52,10 @@ class StoredDataTest {
       Stores.Entry store, Release release, @TempDir Path directory) throws Exception {
     Postgres postgres = Postgres.shared();
     String url = postgres.url(requireNonNull(postgres.newDatabase().getDatabaseName()));
-    try (var fixture = new Fixture(false, directory, url, Ports.reserve())) {
-      // The writer waits with Await, whose module depends on no library of Quorate.
-      Path support =
-          Path.of(Await.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-      String classPath = release.classPath() + File.pathSeparator + support;
+    String mysql = MySql.shared(MySql.Product.MYSQL).newDatabase();
+    try (var fixture = new Fixture(false, directory, url, mysql, Ports.reserve())) {
       fixture.load(
-          Command.java(classPath, Stores.class.getName(), Command.SHORT_LIVED)
-              .with(store.name(), directory, url, fixture.port)
-              .runSuccessfully());
+          ChildJvm.run(release, Stores.class, store.name(), directory, url, mysql, fixture.port));
 
       store.store().get().read(fixture);
 

@@ -3,7 +3,6 @@ package io.quorate.compatibility;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -14,55 +13,76 @@ final class Stores {
    * A store under test.
    *
    * @param name its expected report is the resource with this name up to the first slash
-   * @param lackedBy the releases without this format; all others, including future ones, write it
+   * @param since the first release with this format; all later ones write it too
    * @param store creates it lazily, because an earlier release may lack the classes that it uses; a
    *     constructor reference would load them immediately
    */
-  record Entry(String name, Set<String> lackedBy, Supplier<Store> store) {
+  record Entry(String name, String since, Supplier<Store> store) {
     @Override
     public String toString() {
       return name;
     }
   }
 
-  private static final Set<String> NONE = Set.of();
-  private static final Set<String> FIRST = Set.of("33e62f3");
-  private static final Set<String> FIRST_TWO = Set.of("33e62f3", "8c030db5");
+  private static final String FIRST = "33e62f3";
+  private static final String SECOND = "8c030db5";
+  private static final String THIRD = "3db5b5dc";
+  private static final String FOURTH = "8bbf46f1";
 
   private Stores() {}
 
   static List<Entry> all() {
     List<Entry> all = new ArrayList<>();
-    all.add(new Entry("wal", NONE, () -> new WalStore()));
+    all.add(new Entry("wal", FIRST, () -> new WalStore()));
     for (Backend backend : Backend.values()) {
-      all.add(new Entry("log/" + backend, NONE, () -> new LogStore(backend)));
-      all.add(new Entry("saga/" + backend, NONE, () -> new SagaStore(backend)));
-      all.add(new Entry("tcc/" + backend, NONE, () -> new TccStore(backend)));
-      all.add(new Entry("two-phase/" + backend, NONE, () -> new TwoPhaseStore(backend)));
-      all.add(new Entry("waits/" + backend, FIRST_TWO, () -> new WaitingSagaStore(backend)));
+      all.add(new Entry("log/" + backend, since(FIRST, backend), () -> new LogStore(backend)));
+      all.add(new Entry("saga/" + backend, since(FIRST, backend), () -> new SagaStore(backend)));
+      all.add(new Entry("tcc/" + backend, since(FIRST, backend), () -> new TccStore(backend)));
+      all.add(
+          new Entry(
+              "two-phase/" + backend, since(FIRST, backend), () -> new TwoPhaseStore(backend)));
+      all.add(
+          new Entry(
+              "waits/" + backend, since(THIRD, backend), () -> new WaitingSagaStore(backend)));
+      all.add(new Entry("choices/" + backend, FOURTH, () -> new ChoosingSagaStore(backend)));
     }
-    for (Backend backend : List.of(Backend.H2, Backend.POSTGRESQL)) {
-      all.add(new Entry("barrier/" + backend, NONE, () -> new BarrierStore(backend)));
+    for (Backend backend : List.of(Backend.FILE, Backend.POSTGRESQL, Backend.MYSQL)) {
+      all.add(new Entry("log-identity/" + backend, FOURTH, () -> new LogIdentityStore(backend)));
     }
-    all.add(new Entry("raft", NONE, () -> new RaftGroupStore()));
-    all.add(new Entry("raft-identity", FIRST, () -> new RaftIdentityStore()));
-    all.add(new Entry("etcd", FIRST, () -> new EtcdStore()));
-    all.add(new Entry("etcd-lineage", FIRST_TWO, () -> new EtcdLineageStore()));
-    all.add(new Entry("registry", FIRST, () -> new RegistryStore()));
-    all.add(new Entry("configuration", FIRST_TWO, () -> new ConfigurationStore()));
-    all.add(new Entry("spring-branch", FIRST_TWO, () -> new SpringBranchStore()));
+    for (Backend backend : List.of(Backend.H2, Backend.POSTGRESQL, Backend.MYSQL)) {
+      all.add(
+          new Entry("barrier/" + backend, since(FIRST, backend), () -> new BarrierStore(backend)));
+    }
+    all.add(new Entry("raft", FIRST, () -> new RaftGroupStore()));
+    all.add(new Entry("raft-identity", SECOND, () -> new RaftIdentityStore()));
+    all.add(new Entry("raft-durable", FOURTH, () -> new DurableGroupStore()));
+    all.add(new Entry("etcd", SECOND, () -> new EtcdStore()));
+    all.add(new Entry("etcd-lineage", THIRD, () -> new EtcdLineageStore()));
+    all.add(new Entry("registry", SECOND, () -> new RegistryStore()));
+    all.add(new Entry("configuration", THIRD, () -> new ConfigurationStore()));
+    all.add(new Entry("spring-branch", THIRD, () -> new SpringBranchStore()));
     return all;
   }
 
-  /** Takes the name of a store, a directory, the URL of a PostgreSQL database and a free port. */
+  private static String since(String release, Backend backend) {
+    return backend == Backend.MYSQL ? FOURTH : release;
+  }
+
+  /**
+   * Takes the name of a store, a directory, the URLs of a PostgreSQL and a MySQL database, and a
+   * free port.
+   */
   public static void main(String[] arguments) {
     // A writer that hangs must not outlive its test.
     CompletableFuture.delayedExecutor(4, TimeUnit.MINUTES)
         .execute(() -> Runtime.getRuntime().halt(2));
     try {
       Entry entry = all().stream().filter(e -> e.name().equals(arguments[0])).findAny().get();
-      int port = Integer.parseInt(arguments[3]);
-      entry.store().get().write(new Fixture(true, Path.of(arguments[1]), arguments[2], port));
+      int port = Integer.parseInt(arguments[4]);
+      entry
+          .store()
+          .get()
+          .write(new Fixture(true, Path.of(arguments[1]), arguments[2], arguments[3], port));
       Runtime.getRuntime().halt(0);
     } catch (Throwable failure) {
       failure.printStackTrace();

@@ -26,7 +26,7 @@ import org.postgresql.xa.PGXADataSource;
  * one with a commit decision in the log, and one without.
  */
 record TwoPhaseStore(Backend backend) implements Store {
-  private static List<Participant> participants(Fixture fixture) {
+  static List<Participant> participants(Fixture fixture) {
     var xa = new PGXADataSource();
     xa.setURL(fixture.postgresUrl);
     return List.of(
@@ -34,7 +34,7 @@ record TwoPhaseStore(Backend backend) implements Store {
         Participant.xa("checking", xa));
   }
 
-  private static TwoPhaseCoordinator open(TransactionLog log, List<Participant> participants)
+  static TwoPhaseCoordinator open(TransactionLog log, List<Participant> participants)
       throws EpochHeldException {
     var config =
         TwoPhaseConfig.named("bank").withTimeout(Fixture.LONG).withRuntime(Backend.runtime());

@@ -19,8 +19,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Tagged sagas that wait for a signal, a reply or a timer. On PostgreSQL they belong to a replica,
- * which the reader has to remove before it can continue the interrupted one.
+ * Tagged sagas that wait for a signal, a reply or a timer. On PostgreSQL and MySQL they belong to a
+ * replica, which the reader has to remove before it can continue the interrupted one.
  */
 record WaitingSagaStore(Backend backend) implements Store {
   private static final Step<String, String> APPROVAL =
@@ -59,18 +59,18 @@ record WaitingSagaStore(Backend backend) implements Store {
         .build();
   }
 
-  private static SagaCoordinator open(Fixture fixture, TransactionLog log, SagaDefinition<?> saga)
+  static SagaCoordinator open(Fixture fixture, TransactionLog log, SagaDefinition<?>... sagas)
       throws EpochHeldException {
     // The reader has to wait for the writer's lease.
     var shared = Backend.runtime().withLease(Duration.ofSeconds(fixture.isWriting ? 3 : 300));
     return fixture.closing(
         log instanceof JoinableLog joinable
-            ? SagaCoordinator.share(joinable, shared, saga)
-            : SagaCoordinator.open(log, Backend.runtime(), saga));
+            ? SagaCoordinator.share(joinable, shared, sagas)
+            : SagaCoordinator.open(log, Backend.runtime(), sagas));
   }
 
   /** Waits until the saga has nothing to do for a long time, and returns when that time ends. */
-  private static Instant awaitIdle(TransactionLog log, String id, Instant after) {
+  static Instant awaitIdle(TransactionLog log, String id, Instant after) {
     return await(id)
         .until(() -> log.head(new TxId(id)).orElseThrow().due(), due -> due.isAfter(after));
   }

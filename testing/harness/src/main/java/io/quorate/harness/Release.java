@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
  */
 public record Release(String name, String classPath) {
   private static final String FOLDER = "quorate.released";
+  private static final Pattern LISTED = Pattern.compile("(?m)^releases=\\(([^)]+)\\)");
 
   /** The classes under test. */
   public static Release current() {
@@ -29,12 +31,7 @@ public record Release(String name, String classPath) {
    * @throws IllegalStateException if the property is not set, or the folder has no releases
    */
   public static List<Release> earlier(Class<?> main) throws IOException, URISyntaxException {
-    String folder = System.getProperty(FOLDER, "");
-    if (folder.isBlank()) {
-      throw new IllegalStateException(
-          FOLDER + ": not set (expected: a folder with RELEASE/jars; run .ci/long compatibility)");
-    }
-    return earlier(Path.of(folder), main);
+    return earlier(folder(), main);
   }
 
   /**
@@ -56,6 +53,35 @@ public record Release(String name, String classPath) {
       throw new IllegalStateException(folder + ": no RELEASE/jars in it");
     }
     return found;
+  }
+
+  /** Returns those of {@link #earlier(Class)} that are not {@link #listed} before {@code first}. */
+  public static List<Release> since(String first, Class<?> main)
+      throws IOException, URISyntaxException {
+    List<String> listed = listed();
+    List<String> older = listed.subList(0, listed.indexOf(first));
+    return earlier(main).stream().filter(release -> !older.contains(release.name)).toList();
+  }
+
+  /** Returns the names in {@code .ci/releases}, oldest first. */
+  public static List<String> listed() throws IOException {
+    String script = Files.readString(Path.of(System.getProperty("quorate.root"), ".ci/releases"));
+    String names = LISTED.matcher(script).results().findAny().orElseThrow().group(1);
+    return List.of(names.strip().split("\\s+"));
+  }
+
+  /**
+   * Returns the folder {@code quorate.released}.
+   *
+   * @throws IllegalStateException if the property is not set
+   */
+  public static Path folder() {
+    String folder = System.getProperty(FOLDER, "");
+    if (folder.isBlank()) {
+      throw new IllegalStateException(
+          FOLDER + ": not set (expected: a folder with RELEASE/jars; run .ci/long compatibility)");
+    }
+    return Path.of(folder);
   }
 
   /** The jars of a release, and in place of today's modules only the classes of these tests. */
