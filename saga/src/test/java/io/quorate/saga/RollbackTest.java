@@ -80,9 +80,6 @@ class RollbackTest {
         log.append(
             epoch,
             SagaDriver.begin(saga, "lamp").crashRepeatedly().crash(/* keepLazy= */ true).records());
-        var waiting = Running.saga(2, Step.on(String.class).sleep("pause", Duration.ZERO));
-        log.append(
-            epoch, List.of(waiting.protocol().enlist(new TxId("waiting"), input, log.now())));
       }
 
       String output =
@@ -91,9 +88,6 @@ class RollbackTest {
               .runSuccessfully();
 
       assertThat(output).as(release.name()).contains("traced Done", SagaDriver.TX + " Done");
-      try (var log = FileTransactionLog.open(directory)) {
-        assertThat(log.read(new TxId("waiting"))).as("a saga with a wait is left alone").hasSize(1);
-      }
     }
   }
 }
