@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compares the jars on this module's class path, so it must depend on every published artifact. */
+/** Compares the public API of today's jars with that of each earlier release. */
 @Tag("long")
 @Tag("compatibility")
 final class ApiTest {
@@ -21,11 +21,11 @@ final class ApiTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void programs_written_against_an_earlier_release_still_compile_and_link(Release earlier) {
+  void programs_written_against_an_earlier_release_still_compile_and_link(Release earlier)
+      throws IOException {
     List<Path> released = earlier.jars();
-    List<Path> current = Release.current().jars();
+    List<Path> current = PublishedJars.current();
     assertThat(released).isNotEmpty();
-    assertThat(current).as("today's jars, which the phase verify provides").isNotEmpty();
 
     assertThat(ApiComparison.breakingChanges(released, current)).isEmpty();
   }

@@ -1,0 +1,122 @@
+package io.quorate.compatibility;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.quorate.gateway.Gateway;
+import io.quorate.resilience.PolicyConfig;
+import java.io.IOException;
+import java.lang.reflect.RecordComponent;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Lists the keys that the gateway on the class path reads from its configuration file.
+ *
+ * <p>Each key in turn gets a mapping with an unknown field as its value. If the key is a section,
+ * the error lists its fields, which are tried next. Otherwise, the error must be about that key,
+ * which shows that its value is read.
+ */
+final class GatewayKeys {
+  private static final Pattern CHOICES =
+      Pattern.compile("unknown: no such \\w+ \\(expected: one of \\[?([\\w, ]+)");
+
+  /**
+   * The fields without which a section is rejected before its other fields are read, by the end of
+   * its path.
+   */
+  private static final Map<String, List<String>> REQUIRED =
+      Map.ofEntries(
+          Map.entry("file", List.of("services: []")),
+          Map.entry(
+              ".services", List.of("name: a.B", "descriptors: absent.pb", "to: '127.0.0.1:1'")),
+          Map.entry(".services.rules", List.of("method: C")),
+          Map.entry(".http", List.of("method: C", "get: /c")),
+          Map.entry(".custom", List.of("kind: HEAD")),
+          Map.entry(".routes", List.of("name: a", "to: 'http://127.0.0.1:1'")),
+          Map.entry(".routes.rules", List.of("path: /a")),
+          Map.entry(".canary", List.of("to: 'dns:///127.0.0.1:1'", "percent: 1")),
+          Map.entry(".tokens", List.of("issuer: a", "audience: b", "keys: c")),
+          Map.entry(".callers.keys", List.of("name: a", "sha256: " + "a".repeat(64))),
+          Map.entry(".etcd", List.of("members: []", "user: a", "password: b")),
+          Map.entry(".tls", List.of("certificates: gateway.crt", "key: gateway.key")),
+          Map.entry(".cors", List.of("origins: []")),
+          Map.entry(".proxies", List.of("addresses: []", "header: forwarded")));
+
+  private final Set<String> keys = new TreeSet<>();
+  private final Path file;
+
+  private GatewayKeys(Path file) {
+    this.file = file;
+  }
+
+  public static void main(String[] arguments) throws IOException {
+    list(Path.of(arguments[0])).forEach(System.out::println);
+  }
+
+  /**
+   * Returns the paths of the keys, and the settings of a policy. The directory must contain {@code
+   * gateway.crt}.
+   */
+  static Set<String> list(Path directory) throws IOException {
+    var found = new GatewayKeys(directory.resolve("gateway.yaml"));
+    found.visit("", value -> value);
+    found.visitPolicy();
+    return found.keys;
+  }
+
+  /**
+   * Tries a key and all keys below it; {@code document} returns a file in which the key has a given
+   * value.
+   */
+  private void visit(String path, UnaryOperator<String> document) throws IOException {
+    Files.writeString(file, document.apply("{unknown: {}}"));
+    String error = String.valueOf(catchThrowable(() -> Gateway.routes(file)));
+    assertThat(error)
+        .as("the error about %s; does its section lack a required field?", path)
+        .contains(": " + path.replaceFirst("\\.", ""));
+    keys.add(path);
+    for (String field : choices(error)) {
+      String others =
+          REQUIRED.entrySet().stream()
+              .filter(section -> ("file" + path).endsWith(section.getKey()))
+              .flatMap(section -> section.getValue().stream())
+              .filter(required -> !required.startsWith(field + ":"))
+              .collect(joining(", "));
+      visit(
+          path + "." + field,
+          value -> document.apply("{%s: %s, %s}".formatted(field, value, others)));
+    }
+  }
+
+  /**
+   * A policy is a text with settings of its own. Its error omits the deprecated names, which the
+   * record still has.
+   */
+  private void visitPolicy() {
+    String unknown = policyError("unknown");
+    Stream.concat(
+            choices(unknown).stream(),
+            Stream.of(PolicyConfig.class.getRecordComponents()).map(RecordComponent::getName))
+        .filter(name -> !policyError(name).equals(unknown.replace("unknown", name)))
+        .forEach(name -> keys.add("policy " + name));
+  }
+
+  private static String policyError(String name) {
+    return String.valueOf(catchThrowable(() -> PolicyConfig.parse(name + "=1")));
+  }
+
+  private static List<String> choices(String error) {
+    Matcher listed = CHOICES.matcher(error);
+    return listed.find() ? List.of(listed.group(1).split(", ")) : List.of();
+  }
+}

@@ -1,0 +1,53 @@
+package io.quorate.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.harness.Release;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Flyway and Liquibase reject a migration whose checksum has changed, so a schema change needs a
+ * new script.
+ */
+@Tag("long")
+@Tag("compatibility")
+final class SqlScriptsTest {
+  /** Some scripts were edited before this release; see {@code docs/upgrading.md}. */
+  static List<Release> releases() throws Exception {
+    return Release.since("8bbf46f1", SqlScriptsTest.class);
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void released_scripts_keep_their_bytes(Release earlier) throws IOException {
+    Map<String, byte[]> released = scripts(earlier.jars());
+    Map<String, byte[]> current = scripts(PublishedJars.current());
+
+    assertThat(released.keySet())
+        .isNotEmpty()
+        .filteredOn(name -> !Arrays.equals(released.get(name), current.get(name)))
+        .as("scripts of %s that were edited or removed", earlier)
+        .isEmpty();
+  }
+
+  private static Map<String, byte[]> scripts(List<Path> jars) throws IOException {
+    Map<String, byte[]> scripts = new TreeMap<>();
+    for (Path jar : jars) {
+      try (var zip = new ZipFile(jar.toFile())) {
+        for (var entry : zip.stream().filter(each -> each.getName().endsWith(".sql")).toList()) {
+          scripts.put(entry.getName(), zip.getInputStream(entry).readAllBytes());
+        }
+      }
+    }
+    return scripts;
+  }
+}
