@@ -4,6 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
 
 permissions:
   contents: read
@@ -23,7 +24,13 @@ jobs:
     steps:
       - run: apt-get update -qq && apt-get install -y -qq ca-certificates curl git procps unzip
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # Without the history, .ci/run skips the comparison with the last release.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/cache@v4
+        with:
+          path: target/releases
+          key: last-release-${{ hashFiles('.ci/releases') }}
       - uses: actions/setup-java@v5
         with:
           distribution: temurin

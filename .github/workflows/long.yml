@@ -4,6 +4,12 @@ on:
   schedule:
     - cron: "17 2 * * *"
   workflow_dispatch:
+  workflow_call:
+    inputs:
+      modules:
+        description: Runs only these modules of .ci/long, given as a JSON array.
+        type: string
+        required: true
 
 permissions:
   contents: read
@@ -13,7 +19,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        module: [core, saga, tcc, twopc, raft, etcd, registry, resilience, gateway, spring, operator, experiments, demo, benchmarks, versions, compatibility, flaky]
+        module: ${{ fromJSON(inputs.modules || '["core", "saga", "tcc", "twopc", "raft", "etcd", "registry", "resilience", "gateway", "spring", "operator", "experiments", "demo", "benchmarks", "versions", "compatibility", "flaky"]') }}
     runs-on: ubuntu-latest
     # The scripts install Debian's servers, and start a Docker daemon of their own.
     container:
@@ -52,6 +58,7 @@ jobs:
             target/flaky/
 
   checks:
+    if: ${{ !inputs.modules }}
     strategy:
       fail-fast: false
       matrix:

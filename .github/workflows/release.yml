@@ -5,10 +5,22 @@ on:
     tags: ["v[0-9]+.[0-9]+.[0-9]+"]
 
 permissions:
-  contents: write
+  contents: read
 
 jobs:
+  # These two check the tagged commit as it is. Only the job that publishes rewrites the version.
+  build:
+    uses: ./.github/workflows/build.yml
+
+  compatibility:
+    uses: ./.github/workflows/long.yml
+    with:
+      modules: '["compatibility"]'
+
   release:
+    needs: [build, compatibility]
+    permissions:
+      contents: write
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
