@@ -39,6 +39,7 @@ class AdaptiveLimitTest {
   }
 
   /** Calls take ten times as long for a while. */
+  @Tag("integration")
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5})
   void a_service_that_becomes_slow_keeps_its_goodput(long seed) {

@@ -53,6 +53,7 @@ class LongRunningCrashTest extends LongRunning {
         "undone");
   }
 
+  @Tag("integration")
   @Test
   void requests_of_every_kind() throws Exception {
     assertEnds(

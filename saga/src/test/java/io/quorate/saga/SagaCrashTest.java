@@ -53,6 +53,7 @@ class SagaCrashTest {
     return shop.named("shop").allOf(shop.hold, shop.authorize).then(pay).then(ship()).build();
   }
 
+  @Tag("integration")
   @Test
   void start_durable_survives_the_loss_of_every_lazy_record() {
     report(

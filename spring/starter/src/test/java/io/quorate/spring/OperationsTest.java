@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -206,6 +207,7 @@ class OperationsTest {
         .startsWith("200 ");
   }
 
+  @Tag("integration")
   @Test
   @SuppressWarnings("unchecked")
   void the_endpoint_moves_a_timer_and_retries_a_search() throws Exception {
