@@ -21,6 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
@@ -218,6 +219,7 @@ abstract class RegistrationScenarios {
     assertThat(renewals).isLessThanOrEqualTo(1 + sinceFirst / world.config().timeout().toNanos());
   }
 
+  @Tag("integration")
   @Test
   void registrations_after_an_outage_are_spread_by_jitter() {
     RegistryConfig config = world.config().reregisterJitter(Duration.ofSeconds(10));

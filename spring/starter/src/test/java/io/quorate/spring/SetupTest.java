@@ -42,6 +42,7 @@ import org.springframework.transaction.annotation.Transactional;
 
 /** Tests that setup mistakes fail the application's start with an explanation. */
 @Timeout(300)
+@Tag("integration")
 class SetupTest {
   private final Applications applications = new Applications();
 
@@ -59,7 +60,6 @@ class SetupTest {
         : found.getDescription() + " => " + found.getAction();
   }
 
-  @Tag("integration")
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -230,6 +230,7 @@ class EtcdProcessTest {
     };
   }
 
+  @Tag("integration")
   @Test
   void a_certificate_for_another_member_is_refused() throws Exception {
     members.scheme = "https";

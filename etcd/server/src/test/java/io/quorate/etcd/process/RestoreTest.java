@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(600)
+@Tag("integration")
 class RestoreTest {
   private static final int NODES = 3;
   @TempDir private Path directory;
@@ -89,7 +90,6 @@ class RestoreTest {
     assertThat(directory.resolve("new")).doesNotExist();
   }
 
-  @Tag("integration")
   @Test
   void a_member_that_is_restored_alone_is_refused_and_can_rejoin_empty() throws Exception {
     restore(bootstrapAndBackUp(), 2);

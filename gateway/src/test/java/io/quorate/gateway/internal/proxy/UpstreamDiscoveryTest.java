@@ -127,6 +127,7 @@ class UpstreamDiscoveryTest {
     }
   }
 
+  @Tag("integration")
   @Test
   void tls_verifies_issuer_and_name_and_presents_the_certificate_of_the_gateway(@TempDir Path files)
       throws Exception {
@@ -176,6 +177,7 @@ class UpstreamDiscoveryTest {
     return listener;
   }
 
+  @Tag("integration")
   @Test
   void post_on_a_new_tls_connection_is_sent_once(@TempDir Path files) throws Exception {
     Certificates.make(files, "web", "dns:web.internal");

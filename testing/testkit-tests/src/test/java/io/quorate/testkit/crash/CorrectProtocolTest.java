@@ -50,6 +50,7 @@ final class CorrectProtocolTest {
     assertThat(report.ends()).containsOnlyKeys("done", "undone", "never begun");
   }
 
+  @Tag("integration")
   @Test
   void parallel_branches_survive_in_every_order() {
     CrashReport report = of(Relay.fan("a", "b")).exhaust();
