@@ -10,7 +10,7 @@ import { text } from './language.js';
  * @typedef {{ id: string, family: string, definition: string, version: number, tags: Record<string, string>,
  *   state: State, step: string, startedAt: string, changedAt: string }} Row
  * @typedef {{ name: string, kind: keyof Texts['kinds'], after: number[], state: State, attempts: number,
- *   detail: string, until?: string, actions: Action[], options?: Options }} Step
+ *   check?: keyof Texts['checks'], detail: string, until?: string, actions: Action[], options?: Options }} Step
  * @typedef {{ signals: string[], earliest: string, winner?: string }} Options
  * @typedef {{ family: string, definition: string, version: number, unfinished: number, parked: number,
  *   oldestStart: string, runnable?: boolean }} Version

@@ -110,6 +110,7 @@ export const en = {
     RETIRED: 'retired',
     BRANCH: 'branch',
   },
+  checks: { guarded: 'guarded', external: 'external', unchecked: 'unchecked' },
 
   timeline: 'Timeline',
   range: '{}–{} of {}',

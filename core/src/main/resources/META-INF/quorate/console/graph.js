@@ -202,6 +202,6 @@ function node(step, steps, view) {
     },
     element('strong', '', step.name, step.options?.winner && ` → ${step.options.winner}`),
     element('small', 'state', text().states[step.state]),
-    element('small', 'muted', text().kinds[step.kind]),
+    element('small', 'muted', text().kinds[step.kind], step.check && ` · ${text().checks[step.check]}`),
   );
 }

@@ -37,19 +37,11 @@ record Allowance(String rule, String where, String why) {
               "a contract test is made to be extended by authors of other logs"),
           new Allowance(
               "purity",
-              "io.quorate.core.tx.commitment.Commitment",
-              "perform, where the world is touched, keeps an interrupt for its caller"),
-          new Allowance(
-              "purity",
-              "io.quorate.saga.SagaProtocol",
-              "perform, where the world is touched, keeps an interrupt for its caller"),
-          new Allowance(
-              "purity",
               "io.quorate.saga.StepContext",
               "is used by the code of a step, which a cancel interrupts"),
           new Allowance(
               "thread-locals",
-              "io.quorate.core.internal.tx.CurrentCall",
+              "io.quorate.core.internal.tx.call.Attempt",
               "a framework's HTTP client and proxies have no argument for the running step"),
           new Allowance(
               "thread-locals",

@@ -36,7 +36,7 @@ final class Choice {
           "firstOf %s: %d options (expected: 2..%d)".formatted(name, all.size(), OPTIONS_MAX));
     }
     for (Step<?, ?> option : all) {
-      Step.requireName("option", option.name());
+      StepNames.requireValid("option", option.name());
       boolean isWait = option.role() == StepRole.AWAIT || option.role() == StepRole.SLEEP;
       if (!isWait
           || option.isConditional()

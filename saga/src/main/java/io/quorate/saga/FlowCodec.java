@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * Encodes the saga events for waits, conditions, lists and messages, which have the type tags 14 to
- * 19 and 21 to 23 in the format of {@link FactCodec}. Only sagas that use these features write
+ * 19, 21 to 23 and 25 in the format of {@link FactCodec}. Only sagas that use these features write
  * them, so earlier releases can still read all other sagas.
  */
 final class FlowCodec {
@@ -48,6 +48,10 @@ final class FlowCodec {
         remark(out, moved.by());
         remark(out, moved.why());
       }
+      case SagaFact.KeyUsed key -> {
+        phase(out, key.phase());
+        instant(out, key.at());
+      }
       case SagaFact.Items list -> {
         out.writeShort(list.items().size());
         for (byte[] item : list.items()) {
@@ -72,6 +76,7 @@ final class FlowCodec {
       case SagaFact.Expanded list -> 21;
       case SagaFact.Choosing choice -> 22;
       case SagaFact.TimerMoved moved -> 23;
+      case SagaFact.KeyUsed key -> 25;
     };
   }
 
@@ -90,6 +95,7 @@ final class FlowCodec {
               Stream.of(text(in).split(" ")).filter(name -> !name.isEmpty()).toList(),
               text(in));
       case 23 -> new SagaFact.TimerMoved(text(in), instant(in), text(in), text(in));
+      case 25 -> new SagaFact.KeyUsed(text(in), phase(in), instant(in));
       default -> throw new UnreadableHistoryException("saga fact with tag " + tag + " is unknown");
     };
   }

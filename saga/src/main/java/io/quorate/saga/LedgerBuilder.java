@@ -1,5 +1,8 @@
 package io.quorate.saga;
 
+import io.quorate.core.internal.tx.call.Causes;
+import io.quorate.core.internal.tx.call.Causes.Mark;
+import io.quorate.core.internal.tx.call.Failure;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.machine.Resolution;
 import io.quorate.saga.StepState.Status;
@@ -75,6 +78,11 @@ final class LedgerBuilder {
   }
 
   LedgerBuilder apply(SagaFact fact) {
+    if (fact instanceof SagaFact.Parked parked
+        && parked.phase() == Phase.TRY
+        && Causes.decode(parked.why()) instanceof Failure.Unconfirmed) {
+      note(parked.step(), StepEvidence.Action.UNCONFIRMED);
+    }
     switch (fact) {
       case SagaFact.Began again ->
           throw new IllegalStateException("duplicate Began fact at " + again.startedAt());
@@ -129,7 +137,15 @@ final class LedgerBuilder {
                   began.durability(),
                   list.outline(),
                   began.namespace());
+      case SagaFact.KeyUsed key ->
+          put(name, flow.with(flow.evidence().withKey(key.phase(), key.at())));
       case SagaFact.Replied reply -> {}
+    }
+  }
+
+  private void note(String name, StepEvidence.Action action) {
+    if (flow(name).evidence().action() != action) {
+      put(name, flow(name).with(flow(name).evidence().with(action)));
     }
   }
 
@@ -165,6 +181,13 @@ final class LedgerBuilder {
     String name = resolution.branch();
     StepState state = step(name);
     String note = resolution.action() + " by " + resolution.by() + ": " + resolution.why();
+    if (undoing == null) {
+      note(
+          name,
+          resolution.action() == Resolution.Action.TAKE_AS_DONE
+              ? StepEvidence.Action.TAKEN_AS_DONE
+              : StepEvidence.Action.NOTHING_UNUSUAL);
+    }
     switch (resolution.action()) {
       case UNDO -> {}
       case TAKE_AS_DONE -> {
@@ -177,10 +200,11 @@ final class LedgerBuilder {
           put(name, state.to(undoing == null ? Status.REFUSED : Status.UNDONE, note));
       case RETRY -> {
         boolean isForward = build().forward(name);
-        if (state.detail().startsWith(StepNames.AMBIGUOUS)) {
-          put(
-              name,
-              flow(name).with(flow(name).names().confirm(isForward ? Phase.TRY : Phase.CANCEL)));
+        Phase phase = isForward ? Phase.TRY : Phase.CANCEL;
+        if (Mark.AMBIGUOUS_NAME.isOn(state.detail())) {
+          put(name, flow(name).with(flow(name).names().confirm(phase)));
+        } else if (Mark.KEY_EXPIRED.isOn(state.detail())) {
+          put(name, flow(name).with(flow(name).evidence().withKey(phase, null)));
         }
         Status toUndo = state.result() == null ? Status.DOUBTFUL : Status.DONE;
         put(name, state.to(isForward ? Status.IDLE : toUndo, note));

@@ -3,7 +3,9 @@ package io.quorate.saga;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.tx.StoredTags;
+import io.quorate.core.internal.tx.call.Check;
 import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.ExternalApi;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.machine.ProtocolId;
 import java.time.Duration;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +41,7 @@ public final class SagaBuilder<I> {
   private @Nullable Duration deadline;
   private @Nullable Step<I, ?> onEnd;
   private Durability durability = Durability.EVERY_STEP;
+  private SagaChecks checks = SagaChecks.NONE;
 
   SagaBuilder(ProtocolId id, Codec<I> input) {
     this.id = id;
@@ -100,7 +104,7 @@ public final class SagaBuilder<I> {
    */
   public <N> SagaBuilder<I> nested(
       String name, SagaDefinition<N> saga, BiFunction<StepContext, I, N> mapper) {
-    Step.requireName("nested saga", name);
+    StepNames.requireValid("nested saga", name);
     if (saga.shape().hasLists() || saga.shape().onEnd() != null) {
       throw new InvalidSagaException(
           "saga %s: nested saga \"%s\" has a forEach or onEnd (expected: these in the outer saga)"
@@ -114,7 +118,7 @@ public final class SagaBuilder<I> {
       for (String earlier : saga.after(inner.name())) {
         needed.add(name + Nesting.SEPARATOR + earlier);
       }
-      Step<I, ?> adapted = inner.adapted(name, nesting);
+      Step<I, ?> adapted = saga.checks().pin(inner).adapted(name, nesting);
       add(adapted, needed.isEmpty() ? previous : needed);
       exits.removeAll(needed);
       exits.add(adapted.name());
@@ -193,7 +197,7 @@ public final class SagaBuilder<I> {
   private SagaBuilder<I> list(ForEach<I, ?> list) {
     String name = list.name();
     Step<?, ?> step = list.template();
-    Step.requireName("forEach", name);
+    StepNames.requireValid("forEach", name);
     if (ForEach.itemName(name, SagaShape.STEPS_MAX - 1).length() > BranchRef.BRANCH_LENGTH_MAX) {
       throw new IllegalArgumentException(
           "forEach: \"%s\" (expected: at most 60 characters)".formatted(name));
@@ -239,7 +243,7 @@ public final class SagaBuilder<I> {
 
   private void add(Step<I, ?> step, Set<String> needed) {
     if (step.name().equals(Step.ON_END)) {
-      Step.requireName("step", step.name());
+      StepNames.requireValid("step", step.name());
     }
     if (step.parallelism() > 1) {
       throw new InvalidSagaException(
@@ -287,6 +291,29 @@ public final class SagaBuilder<I> {
     return this;
   }
 
+  /** Makes {@link Step#guarded()} the default for this saga's steps. */
+  public SagaBuilder<I> guarded() {
+    return checkedBy(Check.GUARDED);
+  }
+
+  /** Makes {@link Step#external} the default for this saga's steps. */
+  public SagaBuilder<I> external(ExternalApi api) {
+    return checkedBy(new Check.External(requireNonNull(api, "api")));
+  }
+
+  /**
+   * Makes {@link Step#unchecked()} the default for this saga's steps, even where the application
+   * {@linkplain SagaDefinition#guardedByDefault requires receipts}.
+   */
+  public SagaBuilder<I> unchecked() {
+    return checkedBy(Check.UNCHECKED);
+  }
+
+  private SagaBuilder<I> checkedBy(Check check) {
+    checks = new SagaChecks(check, false);
+    return this;
+  }
+
   /** Sets which log records are fsynced. The default is {@link Durability#EVERY_STEP}. */
   public SagaBuilder<I> durability(Durability durability) {
     this.durability = requireNonNull(durability, "durability");
@@ -321,6 +348,13 @@ public final class SagaBuilder<I> {
               .formatted(id, durability));
     }
     migrations.values().forEach(migration -> migration.check(id, shape));
+    Stream.of(
+            steps.stream(),
+            Stream.ofNullable(onEnd),
+            migrations.values().stream()
+                .flatMap(migration -> migration.retired().values().stream()))
+        .<Step<I, ?>>flatMap(group -> group)
+        .forEach(step -> checks.validate(id.toString(), step, durability));
     return new SagaDefinition<>(
         id,
         input,
@@ -329,6 +363,7 @@ public final class SagaBuilder<I> {
         durability,
         migrations,
         new SagaTags<>(tags),
-        KeyNamespace.NONE);
+        KeyNamespace.NONE,
+        checks);
   }
 }

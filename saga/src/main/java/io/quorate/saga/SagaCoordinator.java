@@ -20,6 +20,7 @@ import io.quorate.core.tx.log.SequenceConflictException;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.TxHead;
 import io.quorate.core.tx.machine.Standing;
+import io.quorate.core.tx.remote.BranchReply;
 import io.quorate.core.tx.runtime.CoordinatorState;
 import io.quorate.core.tx.runtime.Operator;
 import io.quorate.core.tx.runtime.OutcomeFutures;
@@ -393,7 +394,7 @@ public final class SagaCoordinator implements AutoCloseable {
    * @throws io.quorate.core.tx.machine.RequestRefusedException if the saga has no such request step
    */
   public boolean reply(String key, Verdict verdict) {
-    return signals.reply(key, SagaRequests.ANY_ATTEMPT, verdict);
+    return signals.reply(key, SagaRequests.ANY_ATTEMPT, verdict, null);
   }
 
   /**
@@ -407,7 +408,16 @@ public final class SagaCoordinator implements AutoCloseable {
     if (attempt < 1) {
       throw new IllegalArgumentException("attempt: " + attempt + " (expected: >= 1)");
     }
-    return signals.reply(key, attempt, verdict);
+    return signals.reply(key, attempt, verdict, null);
+  }
+
+  /**
+   * Passes a reply like {@link #reply(String, int, Verdict)}, with the receipt that a {@linkplain
+   * Step#guarded() guarded} step needs.
+   */
+  public boolean reply(BranchReply reply) {
+    return signals.reply(
+        reply.key(), reply.attempt(), reply.verdict(), reply.receipt().orElse(null));
   }
 
   private <I> CompletableFuture<Outcome<byte[]>> begin(

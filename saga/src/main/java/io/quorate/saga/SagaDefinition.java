@@ -38,6 +38,7 @@ public final class SagaDefinition<I> {
   private final Map<Integer, Migration<I>> migrations;
   private final SagaTags<I> tags;
   private final String namespace;
+  private final SagaChecks checks;
 
   /** Kept because its signature is part of the released jars. */
   SagaDefinition(
@@ -55,7 +56,8 @@ public final class SagaDefinition<I> {
         durability,
         migrations,
         new SagaTags<>(Map.of()),
-        KeyNamespace.NONE);
+        KeyNamespace.NONE,
+        SagaChecks.NONE);
   }
 
   SagaDefinition(
@@ -66,7 +68,8 @@ public final class SagaDefinition<I> {
       Durability durability,
       Map<Integer, Migration<I>> migrations,
       SagaTags<I> tags,
-      String namespace) {
+      String namespace,
+      SagaChecks checks) {
     this.id = id;
     this.input = input;
     this.shape = shape;
@@ -75,6 +78,7 @@ public final class SagaDefinition<I> {
     this.migrations = Map.copyOf(migrations);
     this.tags = tags;
     this.namespace = namespace;
+    this.checks = checks;
   }
 
   /**
@@ -144,7 +148,30 @@ public final class SagaDefinition<I> {
         durability,
         migrations,
         tags,
-        KeyNamespace.requireValid(namespace));
+        KeyNamespace.requireValid(namespace),
+        checks);
+  }
+
+  /**
+   * Returns a copy whose steps are {@linkplain Step#guarded() guarded}, unless they or this
+   * definition have chosen otherwise.
+   */
+  public SagaDefinition<I> guardedByDefault() {
+    return with(checks.orGuarded());
+  }
+
+  /** Returns a copy for tests, which assumes the receipts that mocks do not issue. */
+  SagaDefinition<I> trustingMocks() {
+    return with(checks.trustingMocks());
+  }
+
+  private SagaDefinition<I> with(SagaChecks other) {
+    return new SagaDefinition<>(
+        id, input, shape, deadline, durability, migrations, tags, namespace, other);
+  }
+
+  SagaChecks checks() {
+    return checks;
   }
 
   /** Returns this definition as a pure state machine, for use by coordinators and the test kit. */
@@ -191,7 +218,8 @@ public final class SagaDefinition<I> {
         durability,
         migrations,
         tags,
-        namespace);
+        namespace,
+        checks);
   }
 
   /** Returns the definition of one saga, with a step for each of its recorded items. */
@@ -205,7 +233,8 @@ public final class SagaDefinition<I> {
             durability,
             migrations,
             tags,
-            namespace)
+            namespace,
+            checks)
         : this;
   }
 

@@ -185,6 +185,9 @@ sealed interface SagaFact {
   /** An operator has changed the end of a wait. */
   record TimerMoved(String step, Instant until, String by, String why) implements Flow {}
 
+  /** An external step is about to use the idempotency key of a phase for the first time. */
+  record KeyUsed(String step, Phase phase, Instant at) implements Flow {}
+
   /** A participant's reply. It occurs only in requests; the log records its consequences. */
   record Replied(String step, Phase phase, Verdict verdict) implements Flow {}
 }

@@ -1,6 +1,8 @@
 package io.quorate.saga;
 
 import io.quorate.core.internal.tx.CallbackFailures;
+import io.quorate.core.internal.tx.Deferral;
+import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.machine.ProtocolId;
@@ -144,6 +146,16 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
         }
       }
     }
+    state
+        .ledger()
+        .flows()
+        .forEach(
+            (name, flow) -> {
+              Phase due = state.ledger().forward(name) ? Phase.TRY : Phase.CANCEL;
+              if (flow.evidence().keyPhase() == due && flow.evidence().keyUsedSince() != null) {
+                seen.put(name, seen.step(name).with(Deferral.SENT, seen.step(name).detail()));
+              }
+            });
     if (state.ledger().isEnding()) {
       seen.put(Step.ON_END, seen.step(Step.ON_END).inDoubt(false));
     }
@@ -205,7 +217,7 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
         .toList();
   }
 
-  private <I> SagaDefinition<I> expanded(SagaDefinition<I> definition, SagaLedger seen)
+  <I> SagaDefinition<I> expanded(SagaDefinition<I> definition, SagaLedger seen)
       throws UnreadableHistoryException {
     try {
       return definition.expanded(seen::flow);

@@ -1,10 +1,14 @@
 package io.quorate.saga;
 
+import io.quorate.core.internal.tx.CallbackFailures;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.machine.TxEvent;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Schedules the retries of a step whose semantic lock is held by another saga. */
 final class SagaLocks {
@@ -31,5 +35,25 @@ final class SagaLocks {
     return wait == null
         ? step.lockWait().isZero()
         : !builder.now().isBefore(wait.since().plus(step.lockWait()));
+  }
+
+  /** Computes and validates the name that the step {@code name} locks. */
+  static <I> String nameFor(String name, Function<I, String> lock, I input) {
+    @Nullable String lockName;
+    try {
+      lockName = lock.apply(input);
+    } catch (Throwable raw) {
+      Throwable thrown = CallbackFailures.printable(raw);
+      throw new IllegalArgumentException("step %s: lock: %s".formatted(name, thrown), thrown);
+    }
+    if (lockName == null || lockName.isEmpty() || lockName.length() > LogRecord.LOCK_LENGTH_MAX) {
+      throw new IllegalArgumentException(
+          "step %s: lock: %s (expected: 1..%d characters)"
+              .formatted(
+                  name,
+                  lockName == null ? "null" : lockName.length() + " characters",
+                  LogRecord.LOCK_LENGTH_MAX));
+    }
+    return lockName;
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.saga;
 
 import io.quorate.core.internal.tx.CallbackFailures;
+import io.quorate.core.internal.tx.call.Check;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
@@ -164,12 +165,41 @@ final class SagaPlan<I> {
     if (ambiguity != null) {
       builder.park(step.name(), phase, 0, ambiguity);
     } else if (flow.until() == null) {
-      builder.call(step.name(), phase, step.timeout());
+      call(step, phase);
     } else {
       new SagaReply<>(builder, this)
           .applyReplyMessage(
               step, phase, new Verdict.Unknown("no reply within " + step.waitTime()));
     }
+  }
+
+  /** Calls a step, unless that would repeat a request to an external API without a valid key. */
+  private void call(Step<I, ?> step, Phase phase) {
+    String expiry =
+        builder.state().check(step) instanceof Check.External api ? useKey(step, api, phase) : null;
+    if (expiry == null) {
+      builder.call(step.name(), phase, step.timeout());
+    } else {
+      new SagaReply<>(builder, this)
+          .giveUp(step, phase, builder.state().step(step.name()).attempts(), expiry);
+    }
+  }
+
+  /** Records the first use of a key. Returns why it cannot be used again, or {@code null}. */
+  private @Nullable String useKey(Step<I, ?> step, Check api, Phase phase) {
+    SagaState<I> state = builder.state();
+    StepEvidence evidence = state.ledger().flow(step.name()).evidence();
+    Instant since = evidence.keyPhase() == phase ? evidence.keyUsedSince() : null;
+    if (evidence.keyPhase() != phase && state.situation(step, api, phase).isRepeat()) {
+      since = state.ledger().began().startedAt(); // It was called before it became external.
+    }
+    if (since == null) {
+      builder.note(new SagaFact.KeyUsed(step.name(), phase, builder.now()));
+      return null;
+    }
+    return state.step(step.name()).deferral().isUnsent()
+        ? null
+        : api.expiry(since, builder.now().plus(step.timeout()));
   }
 
   /** Runs {@code onEnd} if there is one, and then ends the saga. */
@@ -186,7 +216,7 @@ final class SagaPlan<I> {
       builder.note(new SagaFact.Selected(Step.ON_END, true));
     }
     if (builder.state().step(Step.ON_END).is(StepState.Status.IDLE) && isReady(Step.ON_END)) {
-      builder.call(Step.ON_END, Phase.TRY, onEnd.timeout());
+      call(onEnd, Phase.TRY);
     }
   }
 

@@ -2,13 +2,14 @@ package io.quorate.saga;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.core.internal.tx.CurrentCall;
 import io.quorate.core.internal.tx.MessageModel;
 import io.quorate.core.internal.tx.MigratingProtocol;
 import io.quorate.core.internal.tx.SignalTarget;
 import io.quorate.core.internal.tx.StoredInputs;
 import io.quorate.core.internal.tx.UnstorableResultException;
-import io.quorate.core.internal.tx.VerdictException;
+import io.quorate.core.internal.tx.call.CallRules;
+import io.quorate.core.internal.tx.call.Check;
+import io.quorate.core.internal.tx.call.DescribedChecks;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.CallLimit;
 import io.quorate.core.tx.Epoch;
@@ -43,6 +44,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +54,10 @@ import org.jspecify.annotations.Nullable;
  * @param <I> the saga's input type
  */
 final class SagaProtocol<I>
-    implements TransactionProtocol<SagaState<I>>, SignalTarget<SagaState<I>>, MigratingProtocol {
+    implements TransactionProtocol<SagaState<I>>,
+        SignalTarget<SagaState<I>>,
+        MigratingProtocol,
+        DescribedChecks {
 
   /**
    * The maximum size of a step's result, in bytes. It is about a quarter of the record size limit.
@@ -344,6 +349,19 @@ final class SagaProtocol<I>
   }
 
   @Override
+  public Map<String, Check> checks(Recovery recovery) throws UnreadableHistoryException {
+    SagaHistory history = SagaHistory.read(recovery.history());
+    Map<String, Check> checks = new HashMap<>();
+    if (history.id().name().equals(id().name()) && history.ledger().version() == id().version()) {
+      SagaShape<I> shape = history.expanded(definition, history.ledger()).shape();
+      Stream.<Step<I, ?>>concat(shape.steps().stream(), Stream.ofNullable(shape.onEnd()))
+          .filter(step -> step.role().hasEffect())
+          .forEach(step -> checks.put(step.name(), definition.checks().of(step)));
+    }
+    return checks;
+  }
+
+  @Override
   public List<Decision> decisions(List<LogRecord> history) throws UnreadableHistoryException {
     List<Decision> decisions = new ArrayList<>();
     // The BEGIN record contains no operator decisions.
@@ -408,10 +426,12 @@ final class SagaProtocol<I>
     boolean isPlain =
         shape.onEnd() == null
             && shape.outline().stream()
-                .allMatch(step -> step.role() == StepRole.CALL && !step.isConditional());
+                .allMatch(step -> step.role() == StepRole.CALL && !step.isConditional())
+            && shape.steps().stream().allMatch(step -> definition.checks().of(step).isUnchecked());
     return isPlain
         ? Optional.empty()
-        : Optional.of(new SagaSimulation<>(new SagaProtocol<>(definition, null, false)));
+        : Optional.of(
+            new SagaSimulation<>(new SagaProtocol<>(definition.trustingMocks(), null, false)));
   }
 
   @Override
@@ -438,33 +458,30 @@ final class SagaProtocol<I>
   public Verdict perform(SagaState<I> state, Call call, Consumer<Throwable> failed) {
     Step<I, ?> step = state.definitionOf(call.ref().branch());
     BranchRef ref = state.forParticipant(call.ref());
-    try {
-      if (ref.phase() == Phase.CANCEL) {
-        for (String name : state.ledger().flow(step.name()).names().perhapsCalledAs()) {
-          BranchRef other = SagaState.renamed(ref, name);
-          Verdict verdict = CurrentCall.run(other, () -> run(state, other, step));
-          boolean isSent = step.role() == StepRole.REQUEST && verdict instanceof Verdict.Ongoing;
-          if (!(verdict instanceof Verdict.Ok) && !isSent) {
-            return verdict;
-          }
+    if (ref.phase() == Phase.CANCEL) {
+      for (String name : state.ledger().flow(step.name()).names().perhapsCalledAs()) {
+        Verdict verdict = attempt(state, SagaState.renamed(ref, name), step, failed);
+        boolean isSent = step.role() == StepRole.REQUEST && verdict instanceof Verdict.Ongoing;
+        if (!(verdict instanceof Verdict.Ok) && !isSent) {
+          return verdict;
         }
       }
-      return ref.phase() == Phase.TRY && state.step(step.name()).wasCalled()
-          ? RepeatedCalls.run(ref, () -> CurrentCall.run(ref, () -> run(state, ref, step)))
-          : CurrentCall.run(ref, () -> run(state, ref, step));
-    } catch (Refusal refusal) {
-      return new Verdict.No(String.valueOf(refusal.getMessage()));
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      failed.accept(interrupted);
-      return new Verdict.Unknown("interrupted");
-    } catch (Throwable thrown) {
-      if (step.refuses(thrown)) {
-        return new Verdict.No(thrown.toString());
-      }
-      failed.accept(thrown);
-      return VerdictException.toVerdict(thrown);
     }
+    return attempt(state, ref, step, failed);
+  }
+
+  private Verdict attempt(
+      SagaState<I> state, BranchRef ref, Step<I, ?> step, Consumer<Throwable> failed) {
+    // A request step's call only publishes a message. Its receipt comes with the reply.
+    Check check = step.role() == StepRole.CALL ? state.check(step) : Check.UNCHECKED;
+    boolean isRepeat = ref.phase() == Phase.TRY && state.step(step.name()).wasCalled();
+    return CallRules.perform(
+        ref,
+        state.situation(step, check, ref.phase()),
+        thrown -> thrown instanceof Refusal || step.refuses(thrown),
+        failed,
+        () ->
+            isRepeat ? RepeatedCalls.run(ref, () -> run(state, ref, step)) : run(state, ref, step));
   }
 
   private <R> Verdict run(SagaState<I> state, BranchRef ref, Step<I, R> step) throws Exception {

@@ -1,8 +1,7 @@
 package io.quorate.saga;
 
-import io.quorate.core.internal.tx.BarrierRetention;
 import io.quorate.core.internal.tx.Deferral;
-import io.quorate.core.internal.tx.UnstorableResultException;
+import io.quorate.core.internal.tx.call.Failure;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Verdict;
@@ -24,9 +23,10 @@ import java.time.Duration;
  * </pre>
  *
  * <p>A call that was not sent, or finds an earlier one in progress, is a {@link Deferral}. An
- * action whose result cannot be stored is parked immediately. An action that returns during a
- * rollback is compensated if it succeeded or its outcome is unknown. A compensation is retried
- * while its outcome is unknown, and then parked; a refused one is parked immediately.
+ * action whose {@link Failure} allows no retry is compensated or parked immediately. An action that
+ * returns during a rollback is compensated if it succeeded or its outcome is unknown. A
+ * compensation is retried while its outcome is unknown, and then parked; a refused one is parked
+ * immediately.
  */
 final class SagaReply<I> {
   private static final Duration POLL_MIN = Duration.ofMillis(10);
@@ -174,8 +174,12 @@ final class SagaReply<I> {
           builder.note(new SagaFact.Refused(step.name(), "conflict: " + fact));
       // Unless it was never sent, the step stays in doubt and is compensated.
       case Verdict.Unknown unknown -> {
-        if (unknown.isNotSent() && !builder.state().step(step.name()).wasCalled()) {
+        if (unknown.isNotSent()
+            && !builder.state().step(step.name()).wasCalled()
+            && !isAlwaysCompensated(step)) {
           builder.note(new SagaFact.Refused(step.name(), unknown.cause()));
+        } else if (Failure.of(unknown) instanceof Failure.Unconfirmed) {
+          builder.park(step.name(), Phase.CANCEL, 0, unknown.cause());
         }
       }
       case Verdict.Ongoing o -> {}
@@ -194,18 +198,33 @@ final class SagaReply<I> {
   }
 
   private void onUnknownOutcome(Call call, Step<I, ?> step, Retry retry, Verdict.Unknown failure) {
-    if (Deferral.appliesTo(failure)) {
-      defer(call, step, retry, failure);
-    } else if (BarrierRetention.isExceededBy(failure)) {
-      park(
-          call,
-          step,
-          "the saga is older than the participant's barrier retention: " + failure.cause());
-    } else if (UnstorableResultException.isReportedBy(failure)) {
-      park(call, step, failure.cause());
-    } else {
-      retryOrGiveUp(call, step, retry, failure);
+    Phase phase = call.ref().phase();
+    switch (Failure.of(failure)) {
+      case Failure.Ordinary ordinary -> retryOrGiveUp(call, step, retry, failure);
+      case Failure.InProgress inProgress -> defer(call, step, retry, failure);
+      case Failure.NotSent notSent -> defer(call, step, retry, failure);
+      case Failure.TooOld tooOld ->
+          park(
+              call,
+              step,
+              "the saga is older than the participant's barrier retention: " + failure.cause());
+      case Failure.Unstorable unstorable -> park(call, step, failure.cause());
+      case Failure.Unconfirmed unconfirmed -> park(call, step, failure.cause());
+      case Failure.Unrepeatable last -> giveUp(step, phase, call.ref().attempt(), failure.cause());
+      case Failure.PartlyRefused(String reason) -> {
+        if (phase == Phase.TRY && step.kind() == StepKind.COMPENSATABLE) {
+          builder.update(step.name(), builder.state().step(step.name()).inDoubt(false));
+          plan.decide(step.name() + " refused: " + reason);
+        } else {
+          park(call, step, failure.cause());
+        }
+      }
     }
+  }
+
+  /** Returns whether a step is compensated even if no request was sent, as its code has run. */
+  private boolean isAlwaysCompensated(Step<I, ?> step) {
+    return step.kind() == StepKind.COMPENSATABLE && !builder.state().check(step).isUnchecked();
   }
 
   /**
@@ -219,7 +238,8 @@ final class SagaReply<I> {
     StepState before = builder.state().step(name);
     Deferral series = before.deferral().plus(failure, builder.now());
     StepState known =
-        (series.wasSent() ? before.inDoubt(false) : before).with(series, failure.cause());
+        (series.wasSent() || isAlwaysCompensated(step) ? before.inDoubt(false) : before)
+            .with(series, failure.cause());
     builder.update(name, known);
     Duration backoff =
         series.backoff(failure, builder.now(), step.retryWindow(), builder.seed(name));
@@ -244,14 +264,24 @@ final class SagaReply<I> {
           new SagaFact.Tried(
               step.name(), call.ref().phase(), attempt, builder.now().plus(delay), cause));
       builder.emit(new TxEvent.RetryScheduled(builder.tx(), call.ref(), delay, cause));
-    } else if (call.ref().phase() == Phase.TRY
+    } else {
+      giveUp(step, call.ref().phase(), attempt, cause);
+    }
+  }
+
+  /**
+   * Stops calling a step whose outcome is unknown: compensates it if possible, or else parks it.
+   */
+  void giveUp(Step<I, ?> step, Phase phase, int attempts, String cause) {
+    if (phase == Phase.TRY
         && step.kind() == StepKind.COMPENSATABLE
         && !builder.state().replaying()) {
-      builder.note(new SagaFact.Tried(step.name(), Phase.TRY, attempt, builder.now(), cause));
+      builder.note(new SagaFact.Tried(step.name(), Phase.TRY, attempts, builder.now(), cause));
       plan.decide(
-          "%s has no known outcome after %d attempts: %s".formatted(step.name(), attempt, cause));
+          "%s has no known outcome after %d attempts: %s".formatted(step.name(), attempts, cause));
     } else {
-      park(call, step, cause);
+      builder.stopAwaitingCall(step.name());
+      builder.park(step.name(), phase, attempts, cause);
     }
   }
 

@@ -1,7 +1,10 @@
 package io.quorate.saga;
 
-import io.quorate.core.internal.tx.UnstorableResultException;
+import io.quorate.core.internal.tx.call.CallRules;
+import io.quorate.core.internal.tx.call.Causes;
+import io.quorate.core.internal.tx.call.Failure;
 import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.Receipt;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.codec.Codec;
@@ -10,6 +13,7 @@ import io.quorate.core.tx.machine.RequestRefusedException;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,10 +40,15 @@ final class SagaRequests<I> {
     return FactCodec.encode(new byte[0], List.of(facts));
   }
 
-  /** Encodes a reply to one attempt. Earlier releases read only the first fact. */
-  static byte[] encodeReply(SagaFact.Replied reply, int attempt) {
+  /**
+   * Encodes a reply to one attempt. The second fact carries the attempt and, in place of a cause,
+   * the receipt. Earlier releases ignore one or both.
+   */
+  static byte[] encodeReply(SagaFact.Replied reply, int attempt, @Nullable Receipt receipt) {
     return encode(
-        reply, new SagaFact.Tried(reply.step(), reply.phase(), attempt, Instant.EPOCH, ""));
+        reply,
+        new SagaFact.Tried(
+            reply.step(), reply.phase(), attempt, Instant.EPOCH, Objects.toString(receipt, "")));
   }
 
   static List<SagaFact> decode(TxId tx, byte[] request) {
@@ -66,11 +75,9 @@ final class SagaRequests<I> {
       case SagaFact.Signaled signal ->
           applySignal(signal.to(builder.state().currentName(signal.step())));
       case SagaFact.Replied reply ->
-          applyReply(
-              builder.state().currentName(reply.step()),
-              reply.phase(),
-              facts.getLast() instanceof SagaFact.Tried tried ? tried.attempt() : ANY_ATTEMPT,
-              reply.verdict());
+          facts.getLast() instanceof SagaFact.Tried tried
+              ? applyReply(reply, tried.attempt(), Causes.receipt(tried.cause()))
+              : applyReply(reply, ANY_ATTEMPT, null);
       case SagaFact.TimerMoved moved -> new SagaWaits<>(builder, plan).move(moved);
       case SagaFact.Resolved resolved when facts.getLast() instanceof SagaFact.Done done -> {
         new SagaResolution<>(builder, plan).takeAsDone(resolved.resolution(), done.result());
@@ -121,8 +128,7 @@ final class SagaRequests<I> {
   }
 
   private static boolean isParkedOnUnreadableSignal(StepState step) {
-    return step.is(StepState.Status.PARKED)
-        && step.detail().startsWith(SagaWaits.UNREADABLE_SIGNAL);
+    return step.is(StepState.Status.PARKED) && Causes.Mark.UNREADABLE_SIGNAL.isOn(step.detail());
   }
 
   /**
@@ -200,8 +206,10 @@ final class SagaRequests<I> {
         "saga %s: signal %s: %s".formatted(tx, signal.step(), reason));
   }
 
-  private boolean applyReply(String name, Phase phase, int attempt, Verdict verdict) {
+  private boolean applyReply(SagaFact.Replied reply, int attempt, @Nullable Receipt receipt) {
     SagaState<I> state = builder.state();
+    String name = state.currentName(reply.step());
+    Phase phase = reply.phase();
     if (state.ledger().ended() != null) {
       return false;
     }
@@ -211,12 +219,15 @@ final class SagaRequests<I> {
           "saga %s: reply to %s (expected: the key of a request step)".formatted(state.tx(), name));
     }
     Step<I, ?> step = state.definitionOf(name);
+    Verdict verdict =
+        CallRules.decideReply(
+            state.situation(step, state.check(step), phase), reply.verdict(), receipt);
     Verdict checked =
         checksValues && phase == Phase.TRY ? SagaProtocol.checked(step, verdict) : verdict;
     boolean isUndecodable =
         verdict instanceof Verdict.Ok
             && checked instanceof Verdict.Unknown unknown
-            && !UnstorableResultException.isReportedBy(unknown);
+            && !(Failure.of(unknown) instanceof Failure.Unstorable);
     if (isUndecodable && plan.storesMessages() && isExpected(step, phase, attempt, verdict)) {
       throw new RequestRefusedException(
           "saga %s: %s".formatted(state.tx(), ((Verdict.Unknown) checked).cause()));

@@ -2,6 +2,8 @@ package io.quorate.saga;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.tx.call.Check;
+import io.quorate.core.internal.tx.call.Situation;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Phase;
@@ -108,6 +110,29 @@ record SagaState<I>(
   Step<I, ?> definitionOf(String name) {
     Step<I, ?> outside = name.equals(Step.ON_END) ? definition.shape().onEnd() : retired.get(name);
     return outside == null ? definition.shape().step(name) : outside;
+  }
+
+  Check check(Step<I, ?> step) {
+    return definition.checks().of(step);
+  }
+
+  /** Returns what the rules for verdicts need to know about the next call of a step. */
+  Situation situation(Step<I, ?> step, Check check, Phase phase) {
+    StepState known = step(step.name());
+    StepFlow flow = ledger.flow(step.name());
+    boolean isUndo = phase == Phase.CANCEL;
+    // A renamed step is compensated under all its names, and its action ran under only one.
+    boolean undoesSuccess =
+        isUndo
+            && flow.evidence().reportedSuccess(known)
+            && flow.names().perhapsCalledAs().isEmpty();
+    return new Situation(
+        check,
+        phase,
+        known.attempts() > 0 || (isUndo ? known.deferral().wasSent() : known.wasCalled()),
+        step.kind() == StepKind.COMPENSATABLE,
+        !(isUndo ? step.undoRetry() : step.retry()).allowsAfter(1),
+        undoesSuccess);
   }
 
   /** Returns the reference for the next call of a step. */

@@ -1,6 +1,7 @@
 package io.quorate.saga;
 
 import io.quorate.core.internal.tx.CallbackFailures;
+import io.quorate.core.internal.tx.call.Causes.Mark;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.machine.RequestRefusedException;
@@ -12,14 +13,6 @@ import java.util.Optional;
 /** Starts and completes the steps that call no participant: timers, signals and list ends. */
 final class SagaWaits<I> {
 
-  /**
-   * The prefix of the stored reason for parking a step whose signal cannot be decoded. Such a step
-   * continues automatically once a release that can decode the signal delivers it.
-   */
-  static final String UNREADABLE_SIGNAL = "waiting for a release that can read the signal: ";
-
-  private static final String TIMED_OUT = "timed out: no signal by ";
-  private static final String NO_END_TIME = "the end of the wait cannot be computed: ";
   private static final Duration PROBE_BACKOFF = Duration.ofMillis(500);
 
   private final SagaTransitionBuilder<I> builder;
@@ -65,7 +58,8 @@ final class SagaWaits<I> {
               builder.state().contextOf(name), builder.state().requireInput(), builder.now());
       until = requireInRange("time", expiry.at(), builder.now());
     } catch (Throwable failed) {
-      builder.park(name, Phase.TRY, 0, NO_END_TIME + CallbackFailures.printable(failed));
+      builder.park(
+          name, Phase.TRY, 0, Mark.NO_END_TIME.with(CallbackFailures.printable(failed).toString()));
       return false;
     }
     Choice choice = step.choice();
@@ -91,7 +85,7 @@ final class SagaWaits<I> {
    * Returns whether a step was parked before its wait began, so that it still accepts its signal.
    */
   static boolean lacksEndTime(StepState step) {
-    return step.is(StepState.Status.PARKED) && step.detail().startsWith(NO_END_TIME);
+    return step.is(StepState.Status.PARKED) && Mark.NO_END_TIME.isOn(step.detail());
   }
 
   /** Applies an operator's request, and returns whether it changed the saga. */
@@ -145,7 +139,11 @@ final class SagaWaits<I> {
         try {
           new SagaRequests<>(builder, plan, true).apply(request);
         } catch (RequestRefusedException undecodable) {
-          builder.park(step.name(), Phase.TRY, 0, UNREADABLE_SIGNAL + undecodable.getMessage());
+          builder.park(
+              step.name(),
+              Phase.TRY,
+              0,
+              Mark.UNREADABLE_SIGNAL.with(String.valueOf(undecodable.getMessage())));
         }
       }
       case Verdict.No closed -> timeOut(step);
@@ -160,7 +158,8 @@ final class SagaWaits<I> {
 
   private void timeOut(Step<I, ?> step) {
     String name = step.name();
-    String reason = TIMED_OUT + builder.state().ledger().flow(name).until();
+    String reason =
+        Mark.TIMED_OUT.with(String.valueOf(builder.state().ledger().flow(name).until()));
     builder.note(new SagaFact.TimedOut(name));
     Choice choice = step.choice();
     byte[] fallback = step.fallback();
@@ -188,6 +187,6 @@ final class SagaWaits<I> {
 
   private boolean isParkedAfterTimeout(String name) {
     StepState step = builder.state().step(name);
-    return step.is(StepState.Status.PARKED) && step.detail().startsWith(TIMED_OUT);
+    return step.is(StepState.Status.PARKED) && Mark.TIMED_OUT.isOn(step.detail());
   }
 }

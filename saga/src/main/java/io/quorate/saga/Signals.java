@@ -8,6 +8,7 @@ import io.quorate.core.internal.tx.SharedLog;
 import io.quorate.core.internal.tx.SignalStore;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.Receipt;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.codec.Codec;
@@ -149,7 +150,7 @@ final class Signals implements SignalPort {
   }
 
   /** Implements {@link SagaCoordinator#reply}. */
-  boolean reply(String key, int attempt, Verdict verdict) {
+  boolean reply(String key, int attempt, Verdict verdict, @Nullable Receipt receipt) {
     int step = requireNonNull(key, "key").lastIndexOf('#');
     Phase phase = key.endsWith("/" + Phase.CANCEL) ? Phase.CANCEL : Phase.TRY;
     if (step < 1
@@ -162,7 +163,7 @@ final class Signals implements SignalPort {
     String name = key.substring(step + 1, key.lastIndexOf('/'));
     var reply = new SagaFact.Replied(name, phase, requireNonNull(verdict, "verdict"));
     if (store == null || (runtime().active().isPresent() && !isLeftToOthers(tx, name))) {
-      byte[] request = SagaRequests.encodeReply(reply, attempt);
+      byte[] request = SagaRequests.encodeReply(reply, attempt, receipt);
       try {
         return deliverIfKnown(tx, request);
       } catch (RequestRefusedException refused) {
@@ -190,7 +191,10 @@ final class Signals implements SignalPort {
                 .map(ledger -> ledger.step(ledger.currentName(name)).attempts() + 1)
                 .orElse(attempt);
     store.putIfAbsent(
-        tx, "#" + UUID.randomUUID(), SagaRequests.encodeReply(reply, named), Duration.ZERO);
+        tx,
+        "#" + UUID.randomUUID(),
+        SagaRequests.encodeReply(reply, named, receipt),
+        Duration.ZERO);
     return true;
   }
 

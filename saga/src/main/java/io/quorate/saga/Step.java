@@ -2,14 +2,14 @@ package io.quorate.saga;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.core.internal.tx.CallbackFailures;
 import io.quorate.core.internal.tx.Deferral;
+import io.quorate.core.internal.tx.call.Check;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.CallLimit;
+import io.quorate.core.tx.ExternalApi;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.codec.Codec;
-import io.quorate.core.tx.log.LogRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashSet;
@@ -145,7 +145,7 @@ public final class Step<I, R> {
       Codec<R> codec,
       Call<I> action,
       @Nullable UndoCall<I, R> compensation) {
-    requireName("step", name);
+    StepNames.requireValid("step", name);
     requireNonNull(action, "action");
     return new Step<>(
         name,
@@ -163,16 +163,6 @@ public final class Step<I, R> {
           throw new IllegalStateException("step " + name + " has no action");
         };
     return create(name, kind, codec, none, null).with(copy -> copy.role = role);
-  }
-
-  static void requireName(String what, String name) {
-    requireNonNull(name, "name");
-    if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]*")
-        || name.length() > BranchRef.BRANCH_LENGTH_MAX) {
-      throw new IllegalArgumentException(
-          "%s: \"%s\" (expected: 1..%d letters, digits, '.', '_' or '-', a letter or digit first)"
-              .formatted(what, name, BranchRef.BRANCH_LENGTH_MAX));
-    }
   }
 
   /** Returns a factory for the steps of a saga with the given input type. */
@@ -282,6 +272,37 @@ public final class Step<I, R> {
   }
 
   /**
+   * Makes this step guarded: its action and its compensation count only if each of their changes
+   * returns a barrier's {@link io.quorate.core.tx.Receipt}. A normal return without one parks the
+   * saga.
+   */
+  public Step<I, R> guarded() {
+    return checkedBy(Check.GUARDED);
+  }
+
+  /** Makes this step external: it calls another party's API, which behaves as {@code api} says. */
+  public Step<I, R> external(ExternalApi api) {
+    return checkedBy(new Check.External(requireNonNull(api, "api")));
+  }
+
+  /**
+   * Makes this step unchecked, whatever its definition's default is: a normal return counts as
+   * success. Use it for local code, reads, and participants that issue no receipts.
+   */
+  public Step<I, R> unchecked() {
+    return checkedBy(Check.UNCHECKED);
+  }
+
+  private Step<I, R> checkedBy(Check check) {
+    require(workRole().hasEffect(), check.label(), "a step with an action");
+    return with(copy -> copy.check = check);
+  }
+
+  @Nullable Check check() {
+    return policy.check;
+  }
+
+  /**
    * Limits the concurrent calls of this step in this process, counting actions and compensations
    * across all sagas that use it. Further calls wait in order of arrival, and their {@link
    * #timeout(Duration)} starts after the wait. By default there is no limit.
@@ -330,7 +351,7 @@ public final class Step<I, R> {
    */
   public Step<I, R> at(String path) {
     if (!requireNonNull(path, "path").equals(ON_END)) {
-      requireName("path", path.replace(Nesting.SEPARATOR, '.'));
+      StepNames.requireValid("path", path.replace(Nesting.SEPARATOR, '.'));
     }
     return new Step<>(path, kind, codec, action, compensation, policy);
   }
@@ -546,25 +567,7 @@ public final class Step<I, R> {
    */
   public Optional<String> lockFor(I input) {
     Function<I, String> lock = policy.lock;
-    if (lock == null) {
-      return Optional.empty();
-    }
-    @Nullable String lockName;
-    try {
-      lockName = lock.apply(input);
-    } catch (Throwable raw) {
-      Throwable thrown = CallbackFailures.printable(raw);
-      throw new IllegalArgumentException("step %s: lock: %s".formatted(name, thrown), thrown);
-    }
-    if (lockName == null || lockName.isEmpty() || lockName.length() > LogRecord.LOCK_LENGTH_MAX) {
-      throw new IllegalArgumentException(
-          "step %s: lock: %s (expected: 1..%d characters)"
-              .formatted(
-                  name,
-                  lockName == null ? "null" : lockName.length() + " characters",
-                  LogRecord.LOCK_LENGTH_MAX));
-    }
-    return Optional.of(lockName);
+    return lock == null ? Optional.empty() : Optional.of(SagaLocks.nameFor(name, lock, input));
   }
 
   /** Returns whether the step takes a semantic lock. */

@@ -1,5 +1,9 @@
 package io.quorate.saga;
 
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.core.internal.tx.call.Causes.Mark;
+import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,11 +31,15 @@ record StepNames(
     @Nullable Phase confirmed) {
   static final StepNames NONE = new StepNames(List.of(), null, List.of(), null);
 
-  /**
-   * The prefix of the stored reason for parking a step with ambiguous names. An operator's {@code
-   * RETRY} of a step with this reason counts as the confirmation to call it.
-   */
-  static final String AMBIGUOUS = "an earlier release renamed this step while it was unfinished";
+  static void requireValid(String what, String name) {
+    requireNonNull(name, "name");
+    if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]*")
+        || name.length() > BranchRef.BRANCH_LENGTH_MAX) {
+      throw new IllegalArgumentException(
+          "%s: \"%s\" (expected: 1..%d letters, digits, '.', '_' or '-', a letter or digit first)"
+              .formatted(what, name, BranchRef.BRANCH_LENGTH_MAX));
+    }
+  }
 
   StepNames migratedFrom(String name, boolean keepsKeys) {
     return new StepNames(
@@ -58,7 +66,7 @@ record StepNames(
     }
     return "%s, so its action may have run as %s or as %s; check the participant. RETRY %s"
         .formatted(
-            AMBIGUOUS,
+            Mark.AMBIGUOUS_NAME.with(""),
             calledAs,
             String.join(" or ", perhapsCalledAs),
             phase == Phase.TRY ? "repeats it as " + calledAs : "compensates it under each name");

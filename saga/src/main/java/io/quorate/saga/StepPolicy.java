@@ -1,6 +1,7 @@
 package io.quorate.saga;
 
 import io.quorate.core.internal.tx.Deferral;
+import io.quorate.core.internal.tx.call.Check;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.CallLimit;
 import java.time.Duration;
@@ -31,6 +32,9 @@ final class StepPolicy<I> {
 
   /** Whether results come from the step's own codec, and not as bytes from a participant. */
   boolean encodesResult;
+
+  /** Overrides the definition's check, if it is set. */
+  @Nullable Check check;
 
   StepRole role = StepRole.CALL;
 
@@ -82,6 +86,7 @@ final class StepPolicy<I> {
     copy.refusals = refusals;
     copy.slots = slots;
     copy.role = role;
+    copy.check = check;
     copy.choice = choice;
     copy.parallelism = parallelism;
     copy.waitTime = waitTime;

@@ -12,6 +12,7 @@ import io.quorate.core.tx.runtime.SteppedRuntime;
 import io.quorate.core.tx.runtime.TransactionReader;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,16 @@ public final class TestSagas implements AutoCloseable {
   /** Opens an empty log for these definitions. The clock starts at 2026-01-01T00:00Z. */
   public static TestSagas open(SagaDefinition<?>... sagas) {
     return new TestSagas(sagas);
+  }
+
+  /**
+   * Opens an empty log like {@link #open}, for steps whose participants are mocks. A guarded or
+   * external step that reports success without a receipt is believed. Receipts that are issued
+   * still count.
+   */
+  public static TestSagas openAssumingReceipts(SagaDefinition<?>... sagas) {
+    return new TestSagas(
+        Arrays.stream(sagas).map(SagaDefinition::trustingMocks).toArray(SagaDefinition<?>[]::new));
   }
 
   /** Runs a saga as far as it gets without time passing; it is {@code Pending} if it then waits. */

@@ -1,9 +1,11 @@
 package io.quorate.tcc;
 
 import io.quorate.core.internal.tx.ExternalWork;
+import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.Receipt;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.barrier.Barrier;
@@ -111,7 +113,7 @@ final class JdbcBackend implements Backend {
         SqlWork<byte[]> code = connection -> encodeRow(input, run(ref, input, null, connection));
         yield unwrapResponse(barrier.execute(dataSource, ref, work(ref, input, null, code)));
       }
-      case EXTERNAL -> reserveExternally(ref, input);
+      case EXTERNAL -> withReceipt(ref, reserveExternally(ref, input));
     };
   }
 
@@ -158,7 +160,7 @@ final class JdbcBackend implements Backend {
    */
   private Verdict reserveExternally(BranchRef ref, byte[] input) throws Exception {
     byte[] attempt = encodeRow(input, null);
-    Verdict begun = barrier.execute(dataSource, ref, connection -> attempt);
+    Verdict begun = mark(ref, Phase.TRY, attempt);
     if (!(begun instanceof Verdict.Ok(byte[] row))) {
       return begun;
     }
@@ -178,7 +180,7 @@ final class JdbcBackend implements Backend {
     }
     // Check the row again, because a cancel may have run in the meantime and found nothing to
     // undo.
-    Verdict recheck = barrier.execute(dataSource, ref, connection -> attempt);
+    Verdict recheck = mark(ref, Phase.TRY, attempt);
     if (recheck instanceof Verdict.No) {
       undoLate(ref, input, response);
     }
@@ -190,7 +192,7 @@ final class JdbcBackend implements Backend {
    */
   private void undoLate(BranchRef ref, byte[] input, byte[] response) throws Exception {
     try {
-      code.run(cancelOf(ref), input, response, null);
+      code.run(copy(ref, Phase.CANCEL), input, response, null);
     } catch (Throwable stranded) {
       LOGGER.error("late reservation not undone: undo it by hand ref={}", ref, stranded);
       throw stranded;
@@ -207,7 +209,7 @@ final class JdbcBackend implements Backend {
       return new Verdict.Unknown(
           "refused after an attempt whose outcome is not known: " + refusal.reason());
     }
-    Verdict closed = barrier.execute(dataSource, cancelOf(ref), connection -> new byte[0]);
+    Verdict closed = mark(ref, Phase.CANCEL, new byte[0]);
     return closed instanceof Verdict.Ok
         ? new Verdict.No(refusal.reason())
         : new Verdict.Unknown("refused, but its row is still open: " + refusal.reason());
@@ -222,9 +224,23 @@ final class JdbcBackend implements Backend {
     return row == attempt;
   }
 
-  private static BranchRef cancelOf(BranchRef ref) {
+  /** Changes only the branch's row. That is not the participant's work, so it issues no receipt. */
+  private Verdict mark(BranchRef ref, Phase phase, byte[] row) {
+    return Attempt.suspend(() -> barrier.execute(dataSource, copy(ref, phase), connection -> row));
+  }
+
+  private static Verdict withReceipt(BranchRef ref, Verdict verdict) {
+    if (verdict instanceof Verdict.Ok) {
+      Receipt.APPLIED.issue(ref);
+    } else if (verdict instanceof Verdict.No) {
+      Receipt.REFUSED.issue(ref);
+    }
+    return verdict;
+  }
+
+  private static BranchRef copy(BranchRef ref, Phase phase) {
     return new BranchRef(
-        ref.tx(), ref.branch(), Phase.CANCEL, ref.attempt(), ref.epoch(), ref.startedAt());
+        ref.tx(), ref.branch(), phase, ref.attempt(), ref.epoch(), ref.startedAt());
   }
 
   /**

@@ -3,9 +3,11 @@ package io.quorate.tcc;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.tx.Deferral;
+import io.quorate.core.internal.tx.call.Check;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.CallLimit;
 import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.ExternalApi;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
@@ -16,6 +18,7 @@ import io.quorate.core.tx.remote.BranchHandler;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A participant in TCC transactions, which reserves resources until the transaction is decided and
@@ -43,6 +46,7 @@ public final class Participant<I, R> {
   private final boolean queriesOutcomes;
   private final Optional<CallLimit> slots;
   private final Duration retryWindow;
+  private final @Nullable Check check;
 
   Participant(
       String name,
@@ -59,7 +63,8 @@ public final class Participant<I, R> {
         backend,
         queriesOutcomes,
         Optional.empty(),
-        Deferral.RETRY_WINDOW);
+        Deferral.RETRY_WINDOW,
+        null);
   }
 
   private Participant(
@@ -70,7 +75,8 @@ public final class Participant<I, R> {
       Backend backend,
       boolean queriesOutcomes,
       Optional<CallLimit> slots,
-      Duration retryWindow) {
+      Duration retryWindow,
+      @Nullable Check check) {
     this.name = name;
     this.input = input;
     this.answer = answer;
@@ -79,6 +85,7 @@ public final class Participant<I, R> {
     this.queriesOutcomes = queriesOutcomes;
     this.slots = slots;
     this.retryWindow = retryWindow;
+    this.check = check;
   }
 
   /**
@@ -136,7 +143,8 @@ public final class Participant<I, R> {
         backend,
         queriesOutcomes,
         slots,
-        retryWindow);
+        retryWindow,
+        check);
   }
 
   /**
@@ -145,7 +153,7 @@ public final class Participant<I, R> {
    * TccConfig#leased} requires this declaration of every participant that it cannot sweep itself.
    */
   public Participant<I, R> asking() {
-    return new Participant<>(name, input, answer, terms, backend, true, slots, retryWindow);
+    return new Participant<>(name, input, answer, terms, backend, true, slots, retryWindow, check);
   }
 
   /**
@@ -163,7 +171,8 @@ public final class Participant<I, R> {
         backend,
         queriesOutcomes,
         Optional.of(new CallLimit(calls)),
-        retryWindow);
+        retryWindow,
+        check);
   }
 
   /**
@@ -174,7 +183,8 @@ public final class Participant<I, R> {
    */
   public Participant<I, R> retryWindow(Duration time) {
     Duration checked = Deferral.requireRetryWindow("participant " + name, time);
-    return new Participant<>(name, input, answer, terms, backend, queriesOutcomes, slots, checked);
+    return new Participant<>(
+        name, input, answer, terms, backend, queriesOutcomes, slots, checked, check);
   }
 
   /**
@@ -183,6 +193,42 @@ public final class Participant<I, R> {
   @Deprecated(since = "0.1.0")
   public Participant<I, R> patience(Duration value) {
     return retryWindow(value);
+  }
+
+  /**
+   * Returns a guarded copy: each phase counts only if its changes return a barrier's {@link
+   * io.quorate.core.tx.Receipt}. A success without one parks the branch, and a try's also cancels
+   * the transaction.
+   */
+  public Participant<I, R> guarded() {
+    return checkedBy(Check.GUARDED);
+  }
+
+  /**
+   * Returns an external copy, which calls another party's API that behaves as {@code api} says. The
+   * age of its idempotency keys counts from the start of the transaction.
+   */
+  public Participant<I, R> external(ExternalApi api) {
+    return checkedBy(new Check.External(requireNonNull(api, "api")));
+  }
+
+  /** Returns an unchecked copy, whose normal return counts as success. This is the default. */
+  public Participant<I, R> unchecked() {
+    return checkedBy(Check.UNCHECKED);
+  }
+
+  /** Returns a copy that is {@link #guarded}, unless it was made external or unchecked. */
+  public Participant<I, R> guardedByDefault() {
+    return check == null ? guarded() : this;
+  }
+
+  private Participant<I, R> checkedBy(Check other) {
+    return new Participant<>(
+        name, input, answer, terms, backend, queriesOutcomes, slots, retryWindow, other);
+  }
+
+  Check check() {
+    return check == null ? Check.UNCHECKED : check;
   }
 
   Duration retryWindow() {

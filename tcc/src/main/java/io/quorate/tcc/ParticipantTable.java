@@ -1,6 +1,8 @@
 package io.quorate.tcc;
 
 import io.quorate.core.internal.tx.StoredInputs;
+import io.quorate.core.internal.tx.call.Check;
+import io.quorate.core.internal.tx.call.CheckedCalls;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.CallLimit;
 import io.quorate.core.tx.Verdict;
@@ -17,7 +19,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The participants of a coordinator, and the limits on callers' reservations. */
-final class ParticipantTable implements Participants {
+final class ParticipantTable implements Participants, CheckedCalls {
 
   /**
    * The maximum number of branches. Even with responses and a return value of the maximum size, the
@@ -71,6 +73,13 @@ final class ParticipantTable implements Participants {
   @Override
   public Terms terms(String participant) {
     return get(participant).terms();
+  }
+
+  @Override
+  public Check check(String participant) {
+    Participant<?, ?> known = byName.get(participant);
+    // An ended transaction may name a participant that is no longer registered.
+    return known == null ? Check.UNCHECKED : known.check();
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.quorate.tcc;
 
 import io.quorate.core.internal.tx.Deferral;
-import io.quorate.core.internal.tx.UnstorableResultException;
+import io.quorate.core.internal.tx.call.Failure;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Refusal;
@@ -104,8 +104,7 @@ final class PendingReservations implements TxObserver {
           cancelScope(branches, scope, branch + " is in conflict: " + fact);
       case Verdict.Unknown unknown -> {
         boolean isLast = !pendingTry.terms.tries().allowsAfter(ref.attempt());
-        if (UnstorableResultException.isReportedBy(unknown)
-            || (isLast && !Deferral.appliesTo(unknown))) {
+        if (!Failure.of(unknown).allowsRetry() || (isLast && !Deferral.appliesTo(unknown))) {
           cancelScope(branches, scope, branch + " has no known outcome: " + unknown.cause());
         }
       }

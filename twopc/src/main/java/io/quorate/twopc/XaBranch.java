@@ -1,5 +1,6 @@
 package io.quorate.twopc;
 
+import io.quorate.core.internal.tx.call.Causes.Mark;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.sql.SqlFailures;
 import java.sql.Connection;
@@ -325,7 +326,7 @@ final class XaBranch implements Branch {
         return endAndDropConnection(NOTHING);
       }
       if (commit && (mayHaveCommitted ? isRolledBack : XaErrors.claimsRollback(failed))) {
-        suspectedConflict = "it was rolled back: " + XaErrors.text(failed);
+        suspectedConflict = Mark.WAS_ROLLED_BACK.with(": " + XaErrors.text(failed));
         return verifyConflict(attempt);
       }
       if (commit && !mayHaveCommitted && XaErrors.isUnknownBranch(failed)) {

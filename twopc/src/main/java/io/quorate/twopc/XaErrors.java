@@ -1,5 +1,6 @@
 package io.quorate.twopc;
 
+import io.quorate.core.internal.tx.call.Causes.Mark;
 import io.quorate.core.tx.Verdict;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -10,13 +11,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Interprets the error codes of XA resources, as far as they are reliable. */
 final class XaErrors {
-  private static final String STILL_PREPARED = "still prepared: ";
 
   private XaErrors() {}
 
   /** Returns whether a verdict of {@link #finish} means that the branch is still prepared. */
   static boolean isStillPrepared(Verdict verdict) {
-    return verdict instanceof Verdict.Unknown(String cause) && cause.startsWith(STILL_PREPARED);
+    return verdict instanceof Verdict.Unknown(String cause) && Mark.STILL_PREPARED.isOn(cause);
   }
 
   /**
@@ -85,7 +85,9 @@ final class XaErrors {
       case XAException.XA_HEURCOM ->
           commit ? forget(resource, xid) : new Verdict.Conflict("it has committed by itself");
       case XAException.XA_HEURRB ->
-          commit ? new Verdict.Conflict("it has rolled back by itself") : forget(resource, xid);
+          commit
+              ? new Verdict.Conflict(Mark.HAS_ROLLED_BACK.with(" by itself"))
+              : forget(resource, xid);
       case XAException.XA_HEURMIX ->
           new Verdict.Conflict("it has committed a part and rolled back a part by itself");
       case XAException.XA_HEURHAZ ->
@@ -150,13 +152,13 @@ final class XaErrors {
       errorText = text(failed);
     }
     if (holds(resource, id)) {
-      return new Verdict.Unknown(STILL_PREPARED + errorText);
+      return new Verdict.Unknown(Mark.STILL_PREPARED.with(errorText));
     }
     if (!commit) {
       return Branch.NOTHING;
     }
     if (rolledBack) {
-      return new Verdict.Conflict("it was rolled back: " + errorText);
+      return new Verdict.Conflict(Mark.WAS_ROLLED_BACK.with(": " + errorText));
     }
     return attempt > 1
         ? Branch.NOTHING

@@ -2,6 +2,7 @@ package io.quorate.twopc;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.quorate.core.internal.tx.call.Causes.Mark;
 import io.quorate.core.tx.Verdict;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +95,7 @@ record XactId(String number, String incarnation, String server) {
       case "aborted" ->
           commit
               ? new Verdict.Conflict(
-                  "it was rolled back outside of this coordinator, transaction " + number)
+                  Mark.WAS_ROLLED_BACK.with(" outside of this coordinator, transaction " + number))
               : Branch.NOTHING;
       // The server has not yet detected that the original connection is lost.
       case "in progress" -> new Verdict.Ongoing(STILL_RUNNING);

@@ -17,6 +17,8 @@ import io.opentelemetry.context.Scope;
 import io.quorate.core.internal.Minimum;
 import io.quorate.core.internal.tx.HandoverObserver;
 import io.quorate.core.internal.tx.StoredTrace;
+import io.quorate.core.internal.tx.call.Causes;
+import io.quorate.core.internal.tx.call.ReceiptMismatch;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.TxId;
@@ -33,8 +35,6 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,16 +52,13 @@ import org.jspecify.annotations.Nullable;
  * #FOLLOWED_MAX} transactions are tracked at a time. Beyond that, the oldest ones lose their spans,
  * durations and protocol names, but are still counted.
  */
-public final class TxTelemetry implements CallScope, HandoverObserver, AutoCloseable {
+public final class TxTelemetry
+    implements CallScope, HandoverObserver, ReceiptMismatch.Observer, AutoCloseable {
 
   /** The maximum number of transactions that are tracked at a time. */
   public static final int FOLLOWED_MAX = 10_000;
 
   private static final String SCOPE = "io.quorate.core";
-
-  private static final Pattern CLASS_NAME =
-      Pattern.compile(
-          "(?:rejected before it was sent: )?([a-z][\\w.]{0,200}\\.[A-Z][\\w$]{0,200})(:|$)");
 
   private final Tracer tracer;
   private final Meter meter;
@@ -249,10 +246,17 @@ public final class TxTelemetry implements CallScope, HandoverObserver, AutoClose
    */
   private static @Nullable String errorType(Verdict verdict) {
     if (verdict instanceof Verdict.Unknown(String cause)) {
-      Matcher thrown = CLASS_NAME.matcher(cause);
-      return thrown.lookingAt() ? thrown.group(1) : "unknown";
+      return Causes.exceptionClass(cause).orElse("unknown");
     }
     return verdict instanceof Verdict.Conflict ? "conflict" : null;
+  }
+
+  /**
+   * @hidden
+   */
+  @Override
+  public void onReceiptMismatch(ProtocolId protocol, BranchRef ref) {
+    metrics.receiptMismatched(protocol, ref);
   }
 
   private static String failed(Span span, String verdict, String why) {

@@ -2,9 +2,9 @@ package io.quorate.core.tx;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.tx.call.Causes;
+import io.quorate.core.internal.tx.call.Failure;
 import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The result of one call to a participant. Only {@link Ok}, {@link No} and {@link Conflict} are
@@ -59,10 +59,7 @@ public sealed interface Verdict {
    * @param cause a human-readable description of the failure
    */
   record Unknown(String cause) implements Verdict {
-    private static final String IN_PROGRESS = "an earlier call may still be in progress: ";
-    private static final String NOT_SENT = "rejected before it was sent: ";
     private static final int CAUSES_MAX = 10;
-    private static final Pattern RETRY_AFTER = Pattern.compile(" \\(retry after (\\d{1,4}) s\\)$");
 
     public Unknown {
       requireNonNull(cause, "cause");
@@ -74,12 +71,12 @@ public sealed interface Verdict {
      * runs out.
      */
     public static Unknown inProgress(String cause) {
-      return new Unknown(IN_PROGRESS + cause);
+      return new Failure.InProgress(cause).toVerdict();
     }
 
     /** Returns whether this verdict was created by {@link #inProgress}. */
     public boolean isInProgress() {
-      return cause.startsWith(IN_PROGRESS);
+      return Failure.of(this) instanceof Failure.InProgress;
     }
 
     /**
@@ -87,12 +84,12 @@ public sealed interface Verdict {
      * without consuming an attempt, until the retry window of its step or participant runs out.
      */
     public static Unknown notSent(String cause) {
-      return new Unknown(NOT_SENT + cause);
+      return new Failure.NotSent(cause).toVerdict();
     }
 
     /** Returns whether this verdict was created by {@link #notSent}. */
     public boolean isNotSent() {
-      return cause.startsWith(NOT_SENT);
+      return Failure.of(this) instanceof Failure.NotSent;
     }
 
     /**
@@ -114,7 +111,7 @@ public sealed interface Verdict {
      * most one hour. The delay is appended to the cause text.
      */
     public Unknown retryAfter(Duration pause) {
-      return new Unknown(cause + " (retry after " + Math.clamp(pause.toSeconds(), 0, 3600) + " s)");
+      return new Unknown(Causes.withDelay(cause, pause));
     }
 
     /**
@@ -122,8 +119,7 @@ public sealed interface Verdict {
      * longer.
      */
     public Duration pause(Duration planned) {
-      Matcher asked = RETRY_AFTER.matcher(cause);
-      Duration least = Duration.ofSeconds(asked.find() ? Long.parseLong(asked.group(1)) : 0);
+      Duration least = Causes.delay(cause);
       return planned.compareTo(least) < 0 ? least : planned;
     }
   }

@@ -199,12 +199,17 @@ public final class CoordinatorAutoConfiguration {
     @Lazy(false)
     @ConditionalOnMissingBean
     TccCoordinator quorateTccCoordinator(
-        JoinableLog log, Wiring wiring, List<io.quorate.tcc.Participant<?, ?>> participants) {
+        JoinableLog log,
+        Wiring wiring,
+        List<io.quorate.tcc.Participant<?, ?>> participants,
+        QuorateProperties properties) {
       TccCoordinator tcc =
           TccCoordinator.share(
               log,
               TccConfig.defaults().withRuntime(wiring.config()),
-              participants.toArray(io.quorate.tcc.Participant<?, ?>[]::new));
+              participants.stream()
+                  .map(each -> properties.requiresReceipts() ? each.guardedByDefault() : each)
+                  .toArray(io.quorate.tcc.Participant<?, ?>[]::new));
       wiring.lifecycle().onStop(tcc::close);
       return tcc;
     }

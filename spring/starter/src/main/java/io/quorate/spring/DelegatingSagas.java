@@ -2,6 +2,7 @@ package io.quorate.spring;
 
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.remote.BranchReply;
 import io.quorate.saga.SagaCoordinator;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.SagaResults;
@@ -96,5 +97,10 @@ abstract class DelegatingSagas implements Sagas {
   @Override
   public Outcome.Direction cancel(String id, String reason) {
     return await(coordinator().cancel(new TxId(id), reason)).direction();
+  }
+
+  @Override
+  public boolean reply(BranchReply reply) {
+    return coordinator().reply(reply);
   }
 }

@@ -4,6 +4,7 @@ import io.quorate.core.internal.tx.UncommittedChange;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogUnavailableException;
+import io.quorate.core.tx.remote.BranchReply;
 import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.saga.SagaCoordinator;
 import io.quorate.saga.SagaDefinition;
@@ -75,6 +76,11 @@ final class InMemorySagas extends DelegatingSagas {
   @Override
   public <R> void signal(String id, Step<?, R> step, @Nullable R value) {
     whenCommitted(sagas.get().prepareSignal(new TxId(id), step, value, join(id)), () -> {});
+  }
+
+  @Override
+  public boolean reply(BranchReply reply) {
+    return detached(() -> super.reply(reply));
   }
 
   @Override

@@ -17,6 +17,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param sagaNamespace Prefix of the ids of new sagas at their participants, unique to this
  *     application.
+ * @param receipts Whether steps and TCC participants are guarded unless they choose otherwise.
  * @param sagas Options of sagas, by the name of their definition.
  * @param policies Resilience policies, by the name of the service that they protect.
  * @param rateLimits Rate limits, by a name of your choice.
@@ -30,9 +31,20 @@ record QuorateProperties(
     @DefaultValue Clients clients,
     @DefaultValue Console console,
     @Nullable String sagaNamespace,
+    @DefaultValue("optional") Receipts receipts,
     @DefaultValue Map<String, Saga> sagas,
     @DefaultValue Map<String, PolicyProperties> policies,
     @DefaultValue Map<String, RateLimitProperties> rateLimits) {
+
+  /** Whether steps need receipts by default. */
+  enum Receipts {
+    OPTIONAL,
+    REQUIRED
+  }
+
+  boolean requiresReceipts() {
+    return receipts == Receipts.REQUIRED;
+  }
 
   /** When missing tables are created. */
   enum Initialization {

@@ -30,6 +30,7 @@ record SagaDefinitions(List<SagaDefinition<?>> all, QuorateProperties properties
             ? original
             : StrictBinding.validated(
                 "quorate.saga-namespace", () -> original.inNamespace(namespace));
+    saga = properties.requiresReceipts() ? saga.guardedByDefault() : saga;
     QuorateProperties.Saga options = properties.sagas().get(saga.id().name());
     if (options == null) {
       return saga;

@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
-import io.quorate.core.internal.tx.CurrentCall;
+import io.quorate.core.internal.tx.call.Attempt;
+import io.quorate.core.internal.tx.call.Check;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Phase;
@@ -54,8 +55,8 @@ public final class SagaTester {
     BranchRef ref = new BranchRef(new TxId(id), step, phase, 1, EPOCH, startedAt);
     return InMemorySagas.detached(
         () -> {
-          try {
-            return CurrentCall.run(ref, code);
+          try (Attempt attempt = Attempt.ofStep(ref, Check.UNCHECKED)) {
+            return attempt.call(code);
           } catch (Exception thrown) {
             throw new CompletionException(thrown);
           }

@@ -2,6 +2,7 @@ package io.quorate.spring;
 
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.remote.BranchReply;
 import io.quorate.saga.SagaCoordinator;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.SagaResults;
@@ -51,6 +52,17 @@ public interface Sagas {
 
   /** Sends a signal. In a transaction, it is delivered if and only if that commits. */
   <R> void signal(String id, Step<?, R> step, @Nullable R value);
+
+  /**
+   * Passes a participant's reply to its request step, typically from a message listener. It is
+   * durable on return and not part of the caller's transaction, so acknowledge the message
+   * afterwards. Duplicates are ignored.
+   *
+   * @return false if the saga is unknown or has expired
+   */
+  default boolean reply(BranchReply reply) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not pass on replies");
+  }
 
   /** Returns the recorded outcome of a saga, or empty if its id is unknown or has expired. */
   Optional<Outcome<SagaResults>> outcome(String id);

@@ -1,6 +1,6 @@
 package io.quorate.spring;
 
-import io.quorate.core.internal.tx.CurrentCall;
+import io.quorate.core.internal.tx.call.Attempt;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,7 @@ public final class SideCalls {
 
   /** Runs code as if it were outside any step, and returns its result. */
   public static <T extends @Nullable Object> T get(Supplier<T> code) {
-    return CurrentCall.suspend(code);
+    return Attempt.suspend(code);
   }
 
   /** Runs code as if it were outside any step. */

@@ -26,6 +26,9 @@ final class TestSagasConfiguration {
           .then(Step.on(String.class).pivot("none", (call, input) -> {}))
           .build();
 
+  /** The bean that {@link AssumeReceipts} adds. */
+  static final class WithMocks {}
+
   @Bean
   static SpringTransactions quorateTestTransactions() {
     return new SpringTransactions();
@@ -44,9 +47,12 @@ final class TestSagasConfiguration {
   }
 
   @Bean
-  TestSagas quorateTestSagas(SagaDefinitions definitions) {
-    return TestSagas.open(
-        definitions.all().isEmpty() ? new SagaDefinition<?>[] {NO_SAGA} : definitions.configured());
+  TestSagas quorateTestSagas(SagaDefinitions definitions, ObjectProvider<WithMocks> mocks) {
+    SagaDefinition<?>[] sagas =
+        definitions.all().isEmpty() ? new SagaDefinition<?>[] {NO_SAGA} : definitions.configured();
+    return mocks.getIfAvailable() == null
+        ? TestSagas.open(sagas)
+        : TestSagas.openAssumingReceipts(sagas);
   }
 
   @Bean(destroyMethod = "")

@@ -1,10 +1,13 @@
 package io.quorate.spring;
 
 import io.opentelemetry.api.OpenTelemetry;
+import io.quorate.core.internal.tx.call.ReceiptMismatch;
 import io.quorate.core.telemetry.TxTelemetry;
+import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.log.JoinableLog;
 import io.quorate.core.tx.log.TxHead;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
+import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.core.tx.machine.TxEvent;
 import io.quorate.core.tx.machine.TxObserver;
 import io.quorate.core.tx.runtime.Operator;
@@ -14,7 +17,7 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 
 /** Reports only the metrics of {@link TxTelemetry}. Tracing is left to {@link TxObservations}. */
-final class TxMeters implements TxObserver {
+final class TxMeters implements TxObserver, ReceiptMismatch.Observer {
   private final TxTelemetry telemetry;
   private volatile TxTelemetry.Watch gauges = () -> {};
 
@@ -25,6 +28,11 @@ final class TxMeters implements TxObserver {
   @Override
   public void on(TxEvent event) {
     telemetry.on(event);
+  }
+
+  @Override
+  public void onReceiptMismatch(ProtocolId protocol, BranchRef ref) {
+    telemetry.onReceiptMismatch(protocol, ref);
   }
 
   /** Reports the gauges of a log, and returns the log with its appends measured. */

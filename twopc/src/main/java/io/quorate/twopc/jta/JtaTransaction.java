@@ -2,6 +2,7 @@ package io.quorate.twopc.jta;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.tx.call.Causes;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.twopc.Participant;
@@ -19,7 +20,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +29,6 @@ import org.slf4j.LoggerFactory;
 /** Adapts a {@link TwoPhaseTransaction} to JTA. Only one thread at a time may use it. */
 final class JtaTransaction implements Transaction {
   private static final Logger LOGGER = LoggerFactory.getLogger(JtaTransactions.class);
-
-  private static final Pattern NOTHING_COMMITTED =
-      Pattern.compile("\\S+ (NOTHING|[A-Z_: ]*it (has|was) rolled back)");
 
   private final TwoPhaseTransaction tx;
   private final List<Synchronization> synchronizations = new ArrayList<>(0);
@@ -168,7 +165,7 @@ final class JtaTransaction implements Transaction {
       ended(Status.STATUS_ROLLEDBACK);
       throw caused(new RollbackException(text(outcome)), cause);
     } else if (outcome instanceof Outcome.Hazard<TxId> hazard
-        && hazard.facts().stream().allMatch(JtaTransaction::committedNothing)) {
+        && hazard.facts().stream().allMatch(Causes::reportsNothingCommitted)) {
       ended(Status.STATUS_ROLLEDBACK);
       JtaTransaction.<RuntimeException>throwUndeclared(
           new HeuristicRollbackException(text(outcome)));
@@ -179,11 +176,6 @@ final class JtaTransaction implements Transaction {
       }
       throw failure(text(outcome), cause);
     }
-  }
-
-  /** Returns whether an entry of a hazard describes a rolled-back or read-only branch. */
-  private static boolean committedNothing(String fact) {
-    return NOTHING_COMMITTED.matcher(fact).lookingAt();
   }
 
   /**

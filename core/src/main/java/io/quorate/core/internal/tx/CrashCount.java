@@ -1,5 +1,6 @@
 package io.quorate.core.internal.tx;
 
+import io.quorate.core.internal.tx.call.Causes.Mark;
 import io.quorate.core.retry.Retry;
 import java.time.Duration;
 
@@ -21,13 +22,13 @@ public record CrashCount(int calls, boolean hasBackedOff) {
   public static final CrashCount NONE = new CrashCount(0, false);
 
   /** The cause in the record before a call. */
-  public static final String CALLING = "called again after a restart";
+  public static final String CALLING = Mark.CALLING.with("");
 
   /** The cause in the record of a backoff. */
-  public static final String BACKING_OFF = "the process stopped during the call";
+  public static final String BACKING_OFF = Mark.BACKING_OFF.with("");
 
   /** The cause in the record that resets the count. */
-  public static final String RETURNED = "the call returned after a restart";
+  public static final String RETURNED = Mark.RETURNED.with("");
 
   /** The reason for parking. */
   public static final String PARKED =
@@ -46,16 +47,15 @@ public record CrashCount(int calls, boolean hasBackedOff) {
 
   /** Whether a record with this cause must be fsynced. */
   public static boolean isForced(String cause) {
-    return cause.equals(CALLING) || cause.equals(RETURNED);
+    return Mark.CALLING.isOn(cause) || Mark.RETURNED.isOn(cause);
   }
 
   /** The count after a retry record with this cause. */
   public CrashCount after(String cause) {
-    return switch (cause) {
-      case CALLING -> new CrashCount(calls + 1, false);
-      case BACKING_OFF -> new CrashCount(calls, true);
-      default -> NONE;
-    };
+    if (Mark.CALLING.isOn(cause)) {
+      return new CrashCount(calls + 1, false);
+    }
+    return Mark.BACKING_OFF.isOn(cause) ? new CrashCount(calls, true) : NONE;
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.quorate.core.internal.tx;
 
+import io.quorate.core.internal.tx.call.Causes.Mark;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.Verdict;
 import java.time.Duration;
@@ -29,9 +30,6 @@ public record Deferral(@Nullable Instant since, int repeats, boolean wasSent) {
   private static final Deferral EXHAUSTED = new Deferral(Instant.MIN, 0, true);
   private static final Duration RETRY_WINDOW_MAX = Duration.ofDays(30);
 
-  /** Stored in the log as the prefix of a cause, so the text must not change. */
-  private static final String GAVE_UP = "out of patience: ";
-
   private static final Retry BACKOFF =
       Retry.exponential(Duration.ofMillis(50), Duration.ofSeconds(2));
 
@@ -52,12 +50,12 @@ public record Deferral(@Nullable Instant since, int repeats, boolean wasSent) {
 
   /** Converts a verdict into an ordinary failed attempt, once the retry window has expired. */
   public static Verdict.Unknown exhausted(Verdict.Unknown verdict) {
-    return new Verdict.Unknown(GAVE_UP + verdict.cause());
+    return new Verdict.Unknown(Mark.WINDOW_EXPIRED.with(verdict.cause()));
   }
 
   /** Returns the state after a failed attempt. An expired retry window does not start again. */
   public static Deferral afterAttempt(String cause) {
-    return cause.startsWith(GAVE_UP) ? EXHAUSTED : SENT;
+    return Mark.WINDOW_EXPIRED.isOn(cause) ? EXHAUSTED : SENT;
   }
 
   /** The series with one more call. */

@@ -2,10 +2,14 @@ package io.quorate.core.internal.tx;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.core.internal.tx.call.Causes;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.remote.ForeignText;
 import io.quorate.core.tx.remote.PollAfter;
 import io.quorate.core.tx.remote.TxHeaders;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,6 +22,7 @@ import java.util.function.Function;
 /** Converts between verdicts and HTTP responses, for any client or server. */
 public final class HttpVerdicts {
   private static final String RETRY_AFTER = "Retry-After";
+  private static final int CAUSES_MAX = 10;
 
   private HttpVerdicts() {}
 
@@ -34,7 +39,7 @@ public final class HttpVerdicts {
           text(409, Map.of(TxHeaders.CONFLICT, "true"), conflict.fact());
       case Verdict.Ongoing ongoing ->
           text(425, Map.of(RETRY_AFTER, seconds(ongoing.pollAfter())), "ongoing");
-      case Verdict.Unknown unknown -> text(500, Map.of(), unknown.cause());
+      case Verdict.Unknown unknown -> text(500, Map.of(), Causes.toWire(unknown.cause()));
     };
   }
 
@@ -75,10 +80,28 @@ public final class HttpVerdicts {
     }
     String cause = ForeignText.reason("HTTP " + status + ": " + text);
     Verdict.Unknown unknown =
-        status == 409 ? Verdict.Unknown.inProgress(cause) : new Verdict.Unknown(cause);
+        switch (status) {
+          case 409 -> Verdict.Unknown.inProgress(cause);
+          case 500 -> Causes.fromWire("HTTP 500", text);
+          default -> new Verdict.Unknown(cause);
+        };
     return headers.apply(RETRY_AFTER).isPresent()
         ? unknown.retryAfter(pollAfter(headers))
         : unknown;
+  }
+
+  /** Returns whether a client's failure shows that its request cannot have arrived. */
+  public static boolean isNotConnected(Throwable failure) {
+    Throwable each = failure;
+    for (int depth = 0; each != null && depth < CAUSES_MAX; depth++, each = each.getCause()) {
+      if (each instanceof ConnectException
+          || each instanceof NoRouteToHostException
+          || each instanceof UnknownHostException
+          || each.getClass().getName().endsWith("ConnectTimeoutException")) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static Duration pollAfter(Function<String, Optional<String>> headers) {

@@ -1,5 +1,6 @@
 package io.quorate.core.internal.tx;
 
+import io.quorate.core.internal.tx.call.Failure;
 import io.quorate.core.tx.Verdict;
 
 /**
@@ -8,7 +9,6 @@ import io.quorate.core.tx.Verdict;
  */
 public final class UnstorableResultException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
-  private static final String PREFIX = "the result cannot be stored: ";
 
   /** Creates the exception with the message of its cause, which names the exceeded limit. */
   public UnstorableResultException(RuntimeException cause) {
@@ -22,11 +22,6 @@ public final class UnstorableResultException extends IllegalArgumentException {
 
   /** Returns the verdict for a call that has taken effect, but whose result cannot be recorded. */
   public Verdict.Unknown toVerdict() {
-    return new Verdict.Unknown(PREFIX + getMessage());
-  }
-
-  /** Whether a verdict was made by {@link #toVerdict}. */
-  public static boolean isReportedBy(Verdict.Unknown verdict) {
-    return verdict.cause().startsWith(PREFIX);
+    return new Failure.Unstorable(String.valueOf(getMessage())).toVerdict();
   }
 }

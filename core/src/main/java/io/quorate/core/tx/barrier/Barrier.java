@@ -3,27 +3,29 @@ package io.quorate.core.tx.barrier;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.DataSources;
+import io.quorate.core.internal.tx.CallbackFailures;
+import io.quorate.core.internal.tx.call.Attempt;
+import io.quorate.core.internal.tx.call.Exchange;
+import io.quorate.core.internal.tx.call.ExchangeLog;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.Receipt;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.internal.SqlScript;
+import io.quorate.core.tx.remote.ForeignText;
 import io.quorate.core.tx.sql.SqlFailures;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import javax.sql.DataSource;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a participant idempotent: its work takes effect at most once per branch and phase, even if
@@ -55,7 +57,6 @@ public final class Barrier {
   /** The default table name. */
   public static final String TABLE = "tx_barrier";
 
-  private static final Logger LOG = LoggerFactory.getLogger(Barrier.class);
   private static final Retry RETRY =
       Retry.exponential(Duration.ofMillis(2), Duration.ofMillis(200)).attempts(12);
 
@@ -68,11 +69,13 @@ public final class Barrier {
   private final String table;
   private final BarrierDialect dialect;
   private final BranchRows rows;
+  private final BranchStates states;
 
   private Barrier(BarrierDialect dialect, String table) {
     this.table = SqlScript.requireIdentifier("table", table);
     this.dialect = dialect;
     this.rows = new BranchRows(table, dialect);
+    this.states = new BranchStates(rows, dialect);
   }
 
   /** Returns a barrier for PostgreSQL 12 or later that uses the table {@value #TABLE}. */
@@ -145,7 +148,8 @@ public final class Barrier {
 
   /**
    * Runs the work within the caller's database transaction, if the state of the branch allows it.
-   * The result takes effect only when the caller commits.
+   * The result takes effect only when the caller commits. It issues no receipt; see {@link
+   * #decide}.
    *
    * <p>If this method throws, it rolls back its own changes, and the caller's transaction can
    * continue as far as the database allows. A serialization failure or deadlock rolls back the
@@ -167,6 +171,26 @@ public final class Barrier {
       Function<byte[], ? extends T> decode,
       SqlWork<? extends T> work)
       throws SQLException {
+    return this.<T>decide(connection, ref, encode, decode, work).result();
+  }
+
+  /**
+   * Runs the work like {@link #run}, and also returns its receipt, which a guarded step needs.
+   * Issue it only after the commit:
+   *
+   * <pre>{@code
+   * var decision = barrier.decide(connection, ref, encode, decode, work);
+   * connection.commit();
+   * decision.receipt().issue(ref);
+   * }</pre>
+   */
+  public <T> BarrierDecision<T> decide(
+      Connection connection,
+      BranchRef ref,
+      Function<? super T, byte[]> encode,
+      Function<byte[], ? extends T> decode,
+      SqlWork<? extends T> work)
+      throws SQLException {
     requireNonNull(ref, "ref");
     if (connection.getAutoCommit()) {
       throw new IllegalArgumentException(
@@ -174,7 +198,7 @@ public final class Barrier {
     }
     Savepoint before = connection.setSavepoint();
     try {
-      return decide(connection, ref, encode, decode, work, /* ownsTransaction= */ false);
+      return apply(connection, ref, encode, decode, work, /* ownsTransaction= */ false);
     } catch (Throwable e) {
       try {
         connection.rollback(before);
@@ -191,9 +215,9 @@ public final class Barrier {
 
   /**
    * Runs the work in a new database transaction, if the state of the branch allows it, and returns
-   * the verdict for the coordinator. Serialization failures, deadlocks and lock timeouts are
-   * retried, up to 12 attempts in total (lock timeouts only during the first 30 s), so the work may
-   * run again after a rollback.
+   * the verdict for the coordinator. It also issues the {@link Receipt}. Serialization failures,
+   * deadlocks and lock timeouts are retried, up to 12 attempts in total (lock timeouts only during
+   * the first 30 s), so the work may run again after a rollback.
    *
    * <p>If the work throws {@link Refusal}, it is rolled back and the result is {@link Verdict.No}.
    * The refusal of a try is stored, so that duplicates receive the same verdict. A database failure
@@ -208,7 +232,28 @@ public final class Barrier {
    *     round trips than a lambda
    */
   public Verdict execute(DataSource dataSource, BranchRef ref, SqlWork<byte[]> work) {
-    requireNonNull(ref, "ref");
+    ExchangeLog.Entry entry =
+        Attempt.begin(requireNonNull(ref, "ref"), Exchange.Request.local(dataSource));
+    try {
+      Ended ended = executeWithRetries(dataSource, ref, work);
+      entry.end(ended.receipt(), ended.verdict());
+      return ended.verdict();
+    } catch (RuntimeException | Error thrown) {
+      entry.end(
+          Receipt.ROLLED_BACK,
+          new Verdict.Unknown(ForeignText.reason(CallbackFailures.printable(thrown))));
+      throw thrown;
+    }
+  }
+
+  /** The result of a transaction that has ended. One whose commit is in doubt has no receipt. */
+  private record Ended(Verdict verdict, @Nullable Receipt receipt) {
+    static Ended notDone(@Nullable String why) {
+      return new Ended(new Verdict.Unknown("not done: " + why), Receipt.ROLLED_BACK);
+    }
+  }
+
+  private Ended executeWithRetries(DataSource dataSource, BranchRef ref, SqlWork<byte[]> work) {
     long startNanos = Ticker.system().nanos();
     for (int attempt = 1; ; attempt++) {
       try {
@@ -222,26 +267,26 @@ public final class Barrier {
                 || kind == SqlFailures.DUPLICATE
                 || SqlFailures.isReadOnly(failure);
         if (!isRetryable || !RETRY.allowsAfter(attempt)) {
-          return new Verdict.Unknown("not done: " + failure.getMessage());
+          return Ended.notDone(failure.getMessage());
         }
         try {
           Thread.sleep(
               RETRY.pauseAfter(attempt, ref.key().hashCode() + Thread.currentThread().threadId()));
         } catch (InterruptedException stop) {
           Thread.currentThread().interrupt();
-          return new Verdict.Unknown("not done: interrupted before the next attempt");
+          return Ended.notDone("interrupted before the next attempt");
         }
       }
     }
   }
 
-  private Verdict executeOnce(DataSource dataSource, BranchRef ref, SqlWork<byte[]> work)
+  private Ended executeOnce(DataSource dataSource, BranchRef ref, SqlWork<byte[]> work)
       throws SQLException {
     try (Connection connection = DataSources.connect(dataSource)) {
       boolean autoCommit = connection.getAutoCommit();
       try {
         if (work instanceof SqlChanges changes && rows.supportsSingleRoundTrip(ref)) {
-          Optional<Verdict> done = commitInOneRoundTrip(connection, ref, changes);
+          Optional<Ended> done = commitInOneRoundTrip(connection, ref, changes);
           if (done.isPresent()) {
             return done.get();
           }
@@ -268,12 +313,12 @@ public final class Barrier {
    * @return the verdict, or empty if a statement failed and was rolled back; the caller then
    *     repeats the statements one at a time to find the cause
    */
-  private Optional<Verdict> commitInOneRoundTrip(
+  private Optional<Ended> commitInOneRoundTrip(
       Connection connection, BranchRef ref, SqlChanges work) throws SQLException {
     connection.setAutoCommit(true);
     try {
       rows.commitInOneRoundTrip(connection, ref, work);
-      return Optional.of(new Verdict.Ok(work.answer()));
+      return Optional.of(new Ended(new Verdict.Ok(work.answer()), Receipt.APPLIED));
     } catch (SQLException failure) {
       rollBack(connection, failure);
       // After a lost connection the outcome is unknown; otherwise fall back to separate
@@ -285,13 +330,14 @@ public final class Barrier {
     }
   }
 
-  private static Verdict unknownCommitOutcome(SQLException failure) {
-    return new Verdict.Unknown("COMMIT got no answer: " + failure.getMessage());
+  private static Ended unknownCommitOutcome(SQLException failure) {
+    return new Ended(new Verdict.Unknown("COMMIT got no answer: " + failure.getMessage()), null);
   }
 
   /** Stores the result if the work ran, and commits. On PostgreSQL both take one round trip. */
-  private Verdict commit(Connection connection, BranchRef ref, BarrierResult<byte[]> result)
+  private Ended commit(Connection connection, BranchRef ref, BarrierDecision<byte[]> decision)
       throws SQLException {
+    BarrierResult<byte[]> result = decision.result();
     boolean isOneMessage = dialect == BarrierDialect.POSTGRESQL;
     if (!isOneMessage && result instanceof BarrierResult.Ran<byte[]>(byte[] answer)) {
       rows.storeResult(connection, ref, answer);
@@ -311,23 +357,24 @@ public final class Barrier {
       rollBack(connection, failure);
       return unknownCommitOutcome(failure);
     }
-    return result.toVerdict(Function.identity());
+    return new Ended(result.toVerdict(Function.identity()), decision.receipt());
   }
 
   /**
-   * Runs {@link #decide} in a transaction that the barrier owns. No savepoint is needed: a refusal
+   * Runs {@link #apply} in a transaction that the barrier owns. No savepoint is needed: a refusal
    * rolls back the whole transaction, and a refused try is then recorded in a new one.
    */
-  private BarrierResult<byte[]> decideInOwnTransaction(
+  private BarrierDecision<byte[]> decideInOwnTransaction(
       Connection connection, BranchRef ref, SqlWork<byte[]> work) throws SQLException {
     Function<byte[], byte[]> same = Function.identity();
     try {
-      return decide(connection, ref, same, same, work, /* ownsTransaction= */ true);
+      return apply(connection, ref, same, same, work, /* ownsTransaction= */ true);
     } catch (Refusal refusal) {
       connection.rollback();
-      return ref.phase() == Phase.TRY
-          ? recordRefusal(connection, ref, refusal.reason())
-          : new BarrierResult.Refused<>(refusal.reason());
+      return BarrierDecision.of(
+          ref.phase() == Phase.TRY
+              ? recordRefusal(connection, ref, refusal.reason())
+              : new BarrierResult.Refused<>(refusal.reason()));
     }
   }
 
@@ -337,7 +384,7 @@ public final class Barrier {
    */
   private BarrierResult<byte[]> recordRefusal(Connection connection, BranchRef ref, String reason)
       throws SQLException {
-    Optional<BarrierResult<byte[]>> decided = tryOnce(connection, ref);
+    Optional<BarrierResult<byte[]>> decided = states.advance(connection, ref);
     if (decided.isPresent()) {
       return decided.get();
     }
@@ -351,7 +398,7 @@ public final class Barrier {
    * @param ownsTransaction whether the barrier began the transaction; if so, the caller handles a
    *     refusal, and {@link #commit} stores the result
    */
-  private <T> BarrierResult<T> decide(
+  private <T> BarrierDecision<T> apply(
       Connection connection,
       BranchRef ref,
       Function<? super T, byte[]> encode,
@@ -359,31 +406,34 @@ public final class Barrier {
       SqlWork<? extends T> work,
       boolean ownsTransaction)
       throws SQLException {
-    Optional<BarrierResult<byte[]>> decided =
-        switch (ref.phase()) {
-          case TRY -> tryOnce(connection, ref);
-          case CONFIRM -> confirm(connection, ref);
-          case CANCEL -> cancel(connection, ref);
-        };
+    Optional<BarrierResult<byte[]>> decided = states.advance(connection, ref);
     if (decided.isEmpty()) {
       if (ownsTransaction) {
-        return new BarrierResult.Ran<>(work.on(connection));
+        return BarrierDecision.of(new BarrierResult.Ran<>(work.on(connection)));
       }
-      return ref.phase() == Phase.TRY
-          ? runTry(connection, ref, encode, work)
-          : run(connection, ref, encode, work);
+      return BarrierDecision.of(
+          ref.phase() == Phase.TRY
+              ? this.<T>runTry(connection, ref, encode, work)
+              : this.<T>run(connection, ref, encode, work));
     }
-    return switch (decided.get()) {
-      case BarrierResult.Ran<byte[]> ran -> new BarrierResult.Ran<>(decode.apply(ran.value()));
-      case BarrierResult.Duplicate<byte[]> stored ->
-          new BarrierResult.Duplicate<>(decode.apply(stored.value()));
-      case BarrierResult.Refused<byte[]> refused -> new BarrierResult.Refused<>(refused.reason());
-      case BarrierResult.EmptyCancel<byte[]> empty -> new BarrierResult.EmptyCancel<>();
-      case BarrierResult.Hanging<byte[]> hanging -> new BarrierResult.Hanging<>();
-      case BarrierResult.Conflict<byte[]> conflict -> new BarrierResult.Conflict<>(conflict.fact());
-      case BarrierResult.StaleEpoch<byte[]> stale -> new BarrierResult.StaleEpoch<>(stale.newest());
-      case BarrierResult.TooOld<byte[]> tooOld -> new BarrierResult.TooOld<>();
-    };
+    BarrierResult<T> result =
+        switch (decided.get()) {
+          case BarrierResult.Ran<byte[]> ran -> new BarrierResult.Ran<>(decode.apply(ran.value()));
+          case BarrierResult.Duplicate<byte[]> stored ->
+              new BarrierResult.Duplicate<>(decode.apply(stored.value()));
+          case BarrierResult.Refused<byte[]> refused ->
+              new BarrierResult.Refused<>(refused.reason());
+          case BarrierResult.EmptyCancel<byte[]> empty -> new BarrierResult.EmptyCancel<>();
+          case BarrierResult.Hanging<byte[]> hanging -> new BarrierResult.Hanging<>();
+          case BarrierResult.Conflict<byte[]> conflict ->
+              new BarrierResult.Conflict<>(conflict.fact());
+          case BarrierResult.StaleEpoch<byte[]> stale ->
+              new BarrierResult.StaleEpoch<>(stale.newest());
+          case BarrierResult.TooOld<byte[]> tooOld -> new BarrierResult.TooOld<>();
+        };
+    return BranchStates.isRepeatedEmptyCancel(decided.get())
+        ? new BarrierDecision<>(result, Receipt.EMPTY)
+        : BarrierDecision.of(result);
   }
 
   private <T> BarrierResult<T> run(
@@ -417,125 +467,6 @@ public final class Barrier {
       }
       rows.storeRefusal(connection, ref, refusal.reason());
       return new BarrierResult.Refused<>(refusal.reason());
-    }
-  }
-
-  /** Creates the row for a try. Returns empty if this call created it and must run the work. */
-  private Optional<BarrierResult<byte[]>> tryOnce(Connection connection, BranchRef ref)
-      throws SQLException {
-    return switch (rows.create(connection, ref, BranchRow.TRIED)) {
-      case YES -> Optional.empty();
-      case FORGOTTEN -> Optional.of(new BarrierResult.TooOld<>());
-      case THERE_IS_ONE -> Optional.of(resultFromRow(connection, ref, lock(connection, ref)));
-    };
-  }
-
-  /** Marks a tried branch as confirmed. Returns empty if this call did so and must run the work. */
-  private Optional<BarrierResult<byte[]>> confirm(Connection connection, BranchRef ref)
-      throws SQLException {
-    if (!dialect.locksGaps() || rows.lockKey(connection, ref)) {
-      if (rows.moveFromTried(connection, ref, BranchRow.CONFIRMED)) {
-        return Optional.empty();
-      }
-      Optional<BranchRow> row = rows.lock(connection, ref);
-      if (row.isPresent()) {
-        return Optional.of(resultFromRow(connection, ref, row.get()));
-      }
-    }
-    return Optional.of(
-        rows.isBelowWatermark(connection, ref)
-            ? new BarrierResult.TooOld<>()
-            : new BarrierResult.Conflict<>("confirm of what was never tried here"));
-  }
-
-  /** Marks a branch as cancelled. Returns empty if this call must run the work to undo a try. */
-  private Optional<BarrierResult<byte[]>> cancel(Connection connection, BranchRef ref)
-      throws SQLException {
-    if (!dialect.locksGaps() && rows.moveFromTried(connection, ref, BranchRow.CANCELLED)) {
-      return Optional.empty();
-    }
-    // The insert blocks on the key until a concurrent try commits or rolls back. Either this
-    // cancel then sees the try and undoes it, or its row makes the barrier refuse a later try.
-    return switch (rows.create(connection, ref, BranchRow.CANCELLED_BEFORE)) {
-      case YES -> Optional.of(new BarrierResult.EmptyCancel<>());
-      case FORGOTTEN -> Optional.of(new BarrierResult.TooOld<>());
-      case THERE_IS_ONE ->
-          rows.moveFromTried(connection, ref, BranchRow.CANCELLED)
-              ? Optional.empty()
-              : Optional.of(resultFromRow(connection, ref, lock(connection, ref)));
-    };
-  }
-
-  /**
-   * Locks the row that an insert conflicted with. Throws a serialization failure if the row has
-   * since been deleted or is not visible in this transaction's snapshot.
-   */
-  private BranchRow lock(Connection connection, BranchRef ref) throws SQLException {
-    return rows.lock(connection, ref)
-        .orElseThrow(() -> new SQLException("the row of " + ref.key() + " changed", "40001"));
-  }
-
-  /** Derives the result of a call whose work must not run from the existing, locked row. */
-  private BarrierResult<byte[]> resultFromRow(Connection connection, BranchRef ref, BranchRow row)
-      throws SQLException {
-    warnOfSharedId(ref, row);
-    if (ref.epoch().number() < row.epoch()) {
-      return new BarrierResult.StaleEpoch<>(row.epoch());
-    }
-    if (ref.epoch().number() > row.epoch()) {
-      rows.raiseEpoch(connection, ref);
-    }
-    Phase phase = ref.phase();
-    return switch (row.state()) {
-      case BranchRow.TRIED ->
-          switch (phase) {
-            case TRY -> new BarrierResult.Duplicate<>(row.tryResult());
-            // The epoch is not stale, so the compare-and-set would have matched this row. The row
-            // must have changed since, and the call has to be retried.
-            case CONFIRM, CANCEL -> throw new SQLException("the row changed", "40001");
-          };
-      case BranchRow.CONFIRMED ->
-          switch (phase) {
-            case TRY -> new BarrierResult.Duplicate<>(row.tryResult());
-            case CONFIRM -> new BarrierResult.Duplicate<>(row.endResult());
-            case CANCEL -> new BarrierResult.Conflict<>("confirmed");
-          };
-      case BranchRow.CANCELLED, BranchRow.CANCELLED_BEFORE ->
-          switch (phase) {
-            case TRY -> new BarrierResult.Hanging<>();
-            case CONFIRM ->
-                new BarrierResult.Conflict<>(
-                    row.state() == BranchRow.CANCELLED
-                        ? "cancelled"
-                        : "cancelled before it was tried");
-            case CANCEL -> new BarrierResult.Duplicate<>(row.endResult());
-          };
-      case BranchRow.REFUSED ->
-          switch (phase) {
-            case TRY ->
-                new BarrierResult.Refused<>(new String(row.tryResult(), StandardCharsets.UTF_8));
-            case CONFIRM -> new BarrierResult.Conflict<>("refused");
-            case CANCEL -> new BarrierResult.EmptyCancel<>();
-          };
-      default ->
-          throw new IllegalStateException(
-              "state of %s#%s: %d (expected: 1..5, or the release that wrote it)"
-                  .formatted(ref.tx(), ref.branch(), row.state()));
-    };
-  }
-
-  /**
-   * Warns if the row belongs to another transaction with the same ID. This is not an error, because
-   * a caller that builds its own references may not preserve the start time.
-   */
-  private static void warnOfSharedId(BranchRef ref, BranchRow row) {
-    if (row.startedMicros() != BranchRows.micros(ref.startedAt())) {
-      LOG.warn(
-          "id used by two transactions key={} started={} first={}: this call gets the result of the"
-              + " first; give each application its own id namespace",
-          ref.key(),
-          ref.startedAt(),
-          Instant.EPOCH.plus(row.startedMicros(), ChronoUnit.MICROS));
     }
   }
 

@@ -2,7 +2,7 @@ package io.quorate.core.tx.barrier;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.core.internal.tx.BarrierRetention;
+import io.quorate.core.internal.tx.call.Failure;
 import io.quorate.core.tx.Verdict;
 import java.util.function.Function;
 
@@ -98,7 +98,7 @@ public sealed interface BarrierResult<T> {
       case Conflict<T> conflict -> new Verdict.Conflict(conflict.fact());
       case StaleEpoch<T> stale ->
           new Verdict.Unknown("superseded by the coordinator of epoch " + stale.newest());
-      case TooOld<T> tooOld -> new Verdict.Unknown(BarrierRetention.EXCEEDED);
+      case TooOld<T> tooOld -> new Failure.TooOld("").toVerdict();
     };
   }
 }

@@ -218,6 +218,13 @@ record BranchState(
         crashes.survived());
   }
 
+  /** Returns a copy that assumes that its pending confirm or cancel has been sent before. */
+  BranchState perhapsCalled() {
+    return phase() == Phase.TRY || deferral.wasSent()
+        ? this
+        : deferred(Deferral.SENT, notBefore, detail);
+  }
+
   /** Returns a copy that assumes that a previous coordinator has sent the try. */
   BranchState withTryInDoubt() {
     return new BranchState(

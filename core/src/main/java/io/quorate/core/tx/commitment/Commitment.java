@@ -1,13 +1,16 @@
 package io.quorate.core.tx.commitment;
 
-import io.quorate.core.internal.tx.CurrentCall;
 import io.quorate.core.internal.tx.PooledCalls;
-import io.quorate.core.internal.tx.UnstorableResultException;
-import io.quorate.core.internal.tx.VerdictException;
+import io.quorate.core.internal.tx.call.CallRules;
+import io.quorate.core.internal.tx.call.Check;
+import io.quorate.core.internal.tx.call.CheckedCalls;
+import io.quorate.core.internal.tx.call.DescribedChecks;
+import io.quorate.core.internal.tx.call.Situation;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.CallLimit;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.codec.PayloadException;
@@ -32,6 +35,7 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +53,8 @@ import java.util.function.Consumer;
  *
  * @hidden
  */
-public final class Commitment implements TransactionProtocol<CommitmentState>, PooledCalls {
+public final class Commitment
+    implements TransactionProtocol<CommitmentState>, PooledCalls, DescribedChecks {
   private final ProtocolId id;
   private final Registration registration;
   private final Participants participants;
@@ -234,6 +239,7 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
           transition.cancel("its coordinator stopped before it was decided");
         }
       }
+      transition.draft.branches.replaceAll(BranchState::perhapsCalled);
     }
     return transition.advance();
   }
@@ -417,17 +423,35 @@ public final class Commitment implements TransactionProtocol<CommitmentState>, P
     if (branch == null) {
       throw new IllegalStateException("branch " + call.ref().branch() + " was never added");
     }
-    try {
-      return CurrentCall.run(
-          call.ref(), () -> participants.perform(call.ref(), branch.plan(), branch.result()));
-    } catch (Throwable thrown) {
-      if (thrown instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
-      }
-      failed.accept(thrown);
-      return thrown instanceof UnstorableResultException unstorable
-          ? unstorable.toVerdict()
-          : VerdictException.toVerdict(thrown);
+    BranchRef ref = call.ref();
+    String participant = branch.plan().participant();
+    Check check = CheckedCalls.of(participants, participant);
+    Terms terms = participants.terms(participant);
+    boolean isTry = ref.phase() == Phase.TRY;
+    return CallRules.perform(
+        ref,
+        new Situation(
+            check,
+            ref.phase(),
+            isTry ? branch.tryInDoubt() : branch.deferral().wasSent(),
+            /* isCompensatable= */ true,
+            !(isTry ? terms.tries() : terms.deliveries()).allowsAfter(1),
+            ref.phase() == Phase.CANCEL && branch.result() != null),
+        thrown -> thrown instanceof Refusal && !check.isUnchecked(),
+        failed,
+        () -> participants.perform(ref, branch.plan(), branch.result()));
+  }
+
+  @Override
+  public Map<String, Check> checks(Recovery recovery) throws UnreadableHistoryException {
+    Map<String, Check> checks = new HashMap<>();
+    if (participants instanceof CheckedCalls calls) {
+      replay(recovery)
+          .draft
+          .branches
+          .forEach(
+              branch -> checks.put(branch.plan().name(), calls.check(branch.plan().participant())));
     }
+    return checks;
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.core.tx.commitment;
 
+import io.quorate.core.internal.tx.call.Causes;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.commitment.BranchState.Status;
 import io.quorate.core.tx.commitment.CommitmentState.Course;
@@ -173,12 +174,18 @@ final class CommitmentStateBuilder {
         resolution.branch(),
         current ->
             resolution.action() == Resolution.Action.RETRY
-                ? current.to(
-                    current.phase() == Phase.CONFIRM ? Status.CONFIRMING : Status.CANCELLING, note)
+                ? retried(current, note)
                 : current
                     .delivered(true)
                     .to(
                         current.phase() == Phase.CONFIRM ? Status.CONFIRMED : Status.CANCELLED,
                         note));
+  }
+
+  /** A retry overrides an expired key only if the operator was shown that reason. */
+  private static BranchState retried(BranchState parked, String note) {
+    BranchState due =
+        parked.to(parked.phase() == Phase.CONFIRM ? Status.CONFIRMING : Status.CANCELLING, note);
+    return Causes.Mark.KEY_EXPIRED.isOn(parked.detail()) ? due : due.perhapsCalled();
   }
 }

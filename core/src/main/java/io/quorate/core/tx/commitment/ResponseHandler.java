@@ -1,7 +1,9 @@
 package io.quorate.core.tx.commitment;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.quorate.core.internal.tx.Deferral;
-import io.quorate.core.internal.tx.UnstorableResultException;
+import io.quorate.core.internal.tx.call.Failure;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Verdict;
@@ -23,7 +25,8 @@ import java.time.Duration;
  * </pre>
  *
  * <p>A call that was not sent, or that finds an earlier call in progress, is repeated without
- * counting as an attempt; see {@link Deferral}. A try whose result cannot be stored is not retried.
+ * counting as an attempt; see {@link Deferral}. A {@link Failure} that allows no retry counts as
+ * the last attempt.
  *
  * <p>If a branch is cancelled while its try is in flight, the cancel is sent after the try returns
  * or times out. It is skipped only if the try certainly had no effect.
@@ -52,8 +55,8 @@ final class ResponseHandler {
     set(index, transition.draft.branches.get(index).called(null));
     transition.resetCrashCount(transition.draft.branches.get(index));
     boolean isLate = call.ref().phase() == Phase.TRY && !branch(index).is(Status.ASKED);
-    Verdict verdict = response;
-    if (!isLate && response instanceof Verdict.Unknown unknown && Deferral.appliesTo(unknown)) {
+    Verdict verdict = call.ref().phase() == Phase.TRY ? ofTry(index, response) : response;
+    if (!isLate && verdict instanceof Verdict.Unknown unknown && Deferral.appliesTo(unknown)) {
       if (defer(index, call, unknown)) {
         return;
       }
@@ -69,6 +72,35 @@ final class ResponseHandler {
     } else {
       onTryResponse(index, branch(index), call, verdict);
     }
+    // A cancel could not settle a try without a receipt, which may have bypassed the barrier.
+    if (branch(index).is(Status.CANCELLING)
+        && call.ref().phase() == Phase.TRY
+        && verdict instanceof Verdict.Unknown unknown
+        && Failure.of(unknown) instanceof Failure.Unconfirmed) {
+      transition.park(branch(index), call.ref().attempt(), unknown.cause());
+    }
+  }
+
+  /** Applies a guarded or external participant's rules to a try that has no definite result. */
+  private Verdict ofTry(int index, Verdict response) {
+    BranchState branch = branch(index);
+    if (transition.check(branch).isUnchecked()
+        || !(response instanceof Verdict.Unknown || response instanceof Verdict.Ongoing)) {
+      return response;
+    }
+    // Even a try that was not sent is cancelled, because its code may have had other effects.
+    set(index, branch.withTryInDoubt());
+    if (response instanceof Verdict.Unknown unknown
+        && (unknown.isNotSent() || !Failure.of(unknown).allowsRetry())) {
+      return response;
+    }
+    // A try is repeated until the deadline at most.
+    return transition.keyExpiry(
+                branch, requireNonNullElse(transition.draft.deadline, transition.now))
+            == null
+        ? response
+        : new Failure.Unrepeatable("the idempotency key may not be valid for a retry: " + response)
+            .toVerdict();
   }
 
   /**
@@ -121,8 +153,7 @@ final class ResponseHandler {
         boolean inDoubt = transition.draft.isInDoubt();
         Terms terms = transition.terms(branch);
         Retry tries = inDoubt ? terms.deliveries() : terms.tries();
-        if (inDoubt
-            || (tries.allowsAfter(attempt) && !UnstorableResultException.isReportedBy(unknown))) {
+        if (inDoubt || (tries.allowsAfter(attempt) && Failure.of(unknown).allowsRetry())) {
           set(index, branch.tried(attempt, transition.now.plus(pause(tries, call, cause)), cause));
         } else {
           set(index, branch.tried(attempt, transition.now, cause));
@@ -183,7 +214,9 @@ final class ResponseHandler {
       case Verdict.Unknown unknown -> {
         String cause = unknown.cause();
         Retry deliveries = transition.terms(branch).deliveries();
-        if (deliveries.allowsAfter(attempt) && (!isInProgress || attempt < IN_PROGRESS_MAX)) {
+        if (deliveries.allowsAfter(attempt)
+            && Failure.of(unknown).allowsRetry()
+            && (!isInProgress || attempt < IN_PROGRESS_MAX)) {
           transition.addFact(
               new Fact.Tried(
                   name, attempt, transition.now.plus(pause(deliveries, call, cause)), cause));

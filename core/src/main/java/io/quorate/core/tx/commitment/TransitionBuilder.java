@@ -1,6 +1,8 @@
 package io.quorate.core.tx.commitment;
 
 import io.quorate.core.internal.tx.CrashCount;
+import io.quorate.core.internal.tx.call.Check;
+import io.quorate.core.internal.tx.call.CheckedCalls;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
@@ -86,6 +88,18 @@ final class TransitionBuilder {
 
   Terms terms(BranchState branch) {
     return participants.terms(branch.plan().participant());
+  }
+
+  Check check(BranchState branch) {
+    return CheckedCalls.of(participants, branch.plan().participant());
+  }
+
+  /**
+   * Returns why an external API must not get a branch's request again at this time, or {@code null}
+   * if it may. The key's age counts from the start of the transaction.
+   */
+  @Nullable String keyExpiry(BranchState branch, Instant at) {
+    return check(branch).expiry(draft.startedAt, at.plus(terms(branch).timeout()));
   }
 
   Duration retryWindow(BranchState branch) {
@@ -266,6 +280,11 @@ final class TransitionBuilder {
    */
   private boolean mayCall(BranchState branch) {
     String name = branch.plan().name();
+    String expiry = branch.deferral().wasSent() ? keyExpiry(branch, now) : null;
+    if (expiry != null) {
+      park(branch, branch.attempts(), expiry);
+      return false;
+    }
     return switch (branch.crashes().next(isSuspect)) {
       case CALL -> true;
       case RECORD_AND_CALL -> {

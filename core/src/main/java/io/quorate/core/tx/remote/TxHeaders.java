@@ -59,6 +59,9 @@ public final class TxHeaders {
    */
   public static final String REFUSED = "Tx-Refused";
 
+  /** The response header, or gRPC trailer, that carries a {@link io.quorate.core.tx.Receipt}. */
+  public static final String RECEIPT = "Tx-Receipt";
+
   /** The names of the request headers, in the order used by {@link #render}. */
   public static final List<String> NAMES =
       List.of(ID, BRANCH, PHASE, ATTEMPT, EPOCH, EPOCH_OWNER, STARTED, IDEMPOTENCY_KEY);

@@ -32,9 +32,10 @@
  * <tr><td>{@code Unknown}</td><td>everything else</td><td>everything else</td></tr>
  * </table>
  *
- * Only a response from the participant itself is definite. A status that a proxy, a framework or a
- * client library could have generated, a truncated response and an oversized response are all
- * {@code Unknown}.
+ * A barrier adds its {@link io.quorate.core.tx.Receipt} in the header or trailer {@code
+ * Tx-Receipt}. Only a response from the participant itself is definite. A status that a proxy, a
+ * framework or a client library could have generated, a truncated response and an oversized
+ * response are all {@code Unknown}.
  */
 @NullMarked
 package io.quorate.core.tx.remote;

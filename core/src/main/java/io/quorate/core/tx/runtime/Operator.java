@@ -14,6 +14,7 @@ import io.quorate.core.tx.search.TxSummary;
 import io.quorate.core.tx.search.VersionUsage;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -217,5 +218,15 @@ public final class Operator implements CommandTarget {
   @Override
   public Standing abandon(TxId tx, String by, String why) {
     return commands.abandon(tx, by, why);
+  }
+
+  /**
+   * For the console: returns whether each branch is guarded, external or unchecked in this
+   * coordinator's definition.
+   *
+   * @hidden
+   */
+  public Map<String, String> checks(TransactionView view) {
+    return commands.checks(view.history());
   }
 }

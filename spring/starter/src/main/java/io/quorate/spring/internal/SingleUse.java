@@ -1,6 +1,6 @@
 package io.quorate.spring.internal;
 
-import io.quorate.core.internal.tx.CurrentCall;
+import io.quorate.core.internal.tx.call.Attempt;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -33,7 +33,7 @@ public final class SingleUse {
   }
 
   /** Returns the tracker of a step's current attempt, and creates it on first use. */
-  public static SingleUse of(CurrentCall step) {
+  public static SingleUse of(Attempt step) {
     return (SingleUse) step.attach(new SingleUse());
   }
 

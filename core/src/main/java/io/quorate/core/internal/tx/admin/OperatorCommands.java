@@ -6,6 +6,8 @@ import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.internal.tx.AuditText;
 import io.quorate.core.internal.tx.CurrentVersion;
 import io.quorate.core.internal.tx.SignalTarget;
+import io.quorate.core.internal.tx.call.Causes;
+import io.quorate.core.internal.tx.call.DescribedChecks;
 import io.quorate.core.internal.tx.engine.Engine;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
@@ -29,6 +31,7 @@ import io.quorate.core.tx.search.TransactionSearch;
 import io.quorate.core.tx.search.TxQuery;
 import io.quorate.core.tx.search.TxSummary;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -112,6 +115,21 @@ public final class OperatorCommands {
     }
   }
 
+  /** Implements {@code Operator.checks}. */
+  public Map<String, String> checks(List<LogRecord> history) {
+    Map<String, String> labels = new HashMap<>();
+    try {
+      if (engine.get().views().reader(history) instanceof DescribedChecks protocol) {
+        protocol
+            .checks(new Recovery(history, Epoch.NONE, log.now(), true))
+            .forEach((branch, check) -> labels.put(branch, check.label()));
+      }
+      return labels;
+    } catch (UnreadableHistoryException unreadable) {
+      return Map.of();
+    }
+  }
+
   /** Implements {@code Operator.resolve}. */
   public Standing resolve(TxId tx, Resolution resolution) {
     requireNonNull(tx, "tx");
@@ -165,8 +183,7 @@ public final class OperatorCommands {
     while (!page.isEmpty()) {
       for (TxHead head : page) {
         for (ParkedBranch each : parkedBranches(head)) {
-          if (filter.test(each)
-              && tryResolve(each.tx(), new Resolution(each.branch(), action, by, why))) {
+          if (filter.test(each) && tryResolve(each, action, by, why)) {
             resolved++;
           }
         }
@@ -194,9 +211,15 @@ public final class OperatorCommands {
         .toList();
   }
 
-  private boolean tryResolve(TxId tx, Resolution resolution) {
+  /**
+   * Resolves one of many branches. Repeating a request without a valid key needs its own decision.
+   */
+  private boolean tryResolve(ParkedBranch parked, Resolution.Action action, String by, String why) {
+    if (action == Resolution.Action.RETRY && Causes.Mark.KEY_EXPIRED.isOn(parked.cause())) {
+      return false;
+    }
     try {
-      resolve(tx, resolution);
+      resolve(parked.tx(), new Resolution(parked.branch(), action, by, why));
       return true;
     } catch (ResolutionRefusedException notApplicable) {
       return false;
@@ -232,9 +255,7 @@ public final class OperatorCommands {
       for (TxSummary match : page) {
         boolean isRetried = false;
         for (ParkedBranch each : parkedBranches(match.head())) {
-          isRetried |=
-              tryResolve(
-                  each.tx(), new Resolution(each.branch(), Resolution.Action.RETRY, by, why));
+          isRetried |= tryResolve(each, Resolution.Action.RETRY, by, why);
         }
         retried += isRetried ? 1 : 0;
       }

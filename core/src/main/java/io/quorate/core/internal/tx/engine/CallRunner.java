@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.concurrent.InFlightCounter;
 import io.quorate.core.internal.tx.PooledCalls;
+import io.quorate.core.internal.tx.call.Failure;
+import io.quorate.core.internal.tx.call.ReceiptMismatch;
 import io.quorate.core.time.Timers;
 import io.quorate.core.tx.CallLimit;
 import io.quorate.core.tx.Verdict;
@@ -131,6 +133,9 @@ final class CallRunner {
       TransactionProtocol<?> protocol, Call call, Verdict verdict, @Nullable Throwable thrown) {
     if (verdict instanceof Verdict.Unknown(String cause) && !stopped) {
       failures.failed(protocol.id(), call.ref(), cause, thrown);
+    } else if (thrown instanceof ReceiptMismatch mismatch) {
+      failures.mismatched(protocol.id(), call.ref(), mismatch);
+      observers.onReceiptMismatch(protocol.id(), call.ref());
     }
   }
 
@@ -278,7 +283,11 @@ final class CallRunner {
           return;
         }
         Verdict reported =
-            wasInterrupted && verdict instanceof Verdict.Unknown ? timeoutVerdict() : verdict;
+            wasInterrupted
+                    && verdict instanceof Verdict.Unknown unknown
+                    && Failure.of(unknown).allowsRetry()
+                ? timeoutVerdict()
+                : verdict;
         if (!cancelled) {
           report(protocol, call, reported, thrown);
         }

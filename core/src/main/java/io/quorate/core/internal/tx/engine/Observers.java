@@ -2,14 +2,17 @@ package io.quorate.core.internal.tx.engine;
 
 import io.quorate.core.internal.tx.CallbackFailures;
 import io.quorate.core.internal.tx.HandoverObserver;
+import io.quorate.core.internal.tx.call.ReceiptMismatch;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.core.tx.machine.TxEvent;
 import io.quorate.core.tx.machine.TxObserver;
 import io.quorate.core.tx.runtime.CallScope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,10 +50,21 @@ final class Observers {
   }
 
   void onHandover(TxId tx) {
+    tell(HandoverObserver.class, tx, observer -> observer.onHandover(tx));
+  }
+
+  void onReceiptMismatch(ProtocolId protocol, BranchRef ref) {
+    tell(
+        ReceiptMismatch.Observer.class,
+        ref.tx(),
+        observer -> observer.onReceiptMismatch(protocol, ref));
+  }
+
+  private <T> void tell(Class<T> type, TxId tx, Consumer<T> notification) {
     for (TxObserver observer : all) {
-      if (observer instanceof HandoverObserver interested) {
+      if (type.isInstance(observer)) {
         try {
-          interested.onHandover(tx);
+          notification.accept(type.cast(observer));
         } catch (Throwable failed) {
           Loggers.runtime().warn("observer failed tx={}", tx, CallbackFailures.printable(failed));
         }

@@ -10,6 +10,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.core.internal.Minimum;
+import io.quorate.core.internal.tx.call.Causes;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.remote.ForeignText;
@@ -56,7 +57,8 @@ public final class TxGrpc {
    * Returns a server interceptor that parses the branch's headers and makes them available through
    * {@link #current()}. Calls without any transaction header pass through unchanged, so the service
    * also works outside transactions. A call with a malformed header does not reach the service; it
-   * fails with {@code INVALID_ARGUMENT} and the name of the header.
+   * fails with {@code INVALID_ARGUMENT} and the name of the header. The receipt of a barrier that
+   * the service calls with the current branch is sent as a trailer.
    */
   public static ServerInterceptor serverInterceptor() {
     Minimum.require(TxGrpc.class, Minimum.GRPC);
@@ -115,9 +117,7 @@ public final class TxGrpc {
       case Verdict.Conflict conflict -> throw conflict(conflict.fact());
       case Verdict.Ongoing ongoing -> throw ongoing(ongoing.pollAfter());
       case Verdict.Unknown unknown ->
-          throw Status.UNKNOWN
-              .withDescription(ForeignText.reason(unknown.cause()))
-              .asRuntimeException();
+          throw Status.UNKNOWN.withDescription(Causes.toWire(unknown.cause())).asRuntimeException();
     };
   }
 
@@ -138,7 +138,7 @@ public final class TxGrpc {
             || status.getCode() == Status.Code.ABORTED;
     // More than one verdict trailer is ambiguous, so the outcome is unknown.
     if (trailers == null || !hasVerdictCode || countVerdictTrailers(trailers) != 1) {
-      return new Verdict.Unknown(described(status, failure));
+      return unknown(status, failure);
     }
     String description = ForeignText.reason(requireNonNullElse(status.getDescription(), ""));
     String text = description.isEmpty() ? status.getCode() + " without a reason" : description;
@@ -157,17 +157,19 @@ public final class TxGrpc {
         .count();
   }
 
-  /**
-   * Formats a status as {@code CODE: description}, or describes the exception if it has no gRPC
-   * status.
-   */
-  private static String described(Status status, Throwable failure) {
-    if (status.getCode() == Status.Code.UNKNOWN && status.getCause() != null) {
-      return ForeignText.reason(failure);
-    }
+  /** Describes a status as {@code CODE: description}, or the exception if it has no gRPC status. */
+  private static Verdict unknown(Status status, Throwable failure) {
+    boolean isUnknown = status.getCode() == Status.Code.UNKNOWN;
     String description = status.getDescription();
-    return ForeignText.reason(
-        description == null ? status.getCode().name() : status.getCode() + ": " + description);
+    if (isUnknown && status.getCause() != null) {
+      return new Verdict.Unknown(ForeignText.reason(failure));
+    }
+    if (isUnknown && description != null) {
+      return Causes.fromWire("UNKNOWN", description);
+    }
+    return new Verdict.Unknown(
+        ForeignText.reason(
+            description == null ? status.getCode().name() : status.getCode() + ": " + description));
   }
 
   private static StatusRuntimeException verdictException(

@@ -1,6 +1,7 @@
 package io.quorate.core.tx.remote.grpc;
 
 import io.grpc.Metadata;
+import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.remote.MalformedHeaderException;
 import io.quorate.core.tx.remote.TxHeaders;
@@ -25,6 +26,8 @@ final class TxMetadata {
    */
   static final Metadata.Key<String> ONGOING = key("tx-ongoing");
 
+  static final Metadata.Key<String> RECEIPT = key(TxHeaders.RECEIPT);
+
   private static final Map<String, Metadata.Key<String>> KEYS =
       TxHeaders.NAMES.stream().collect(Collectors.toMap(Function.identity(), TxMetadata::key));
 
@@ -36,7 +39,7 @@ final class TxMetadata {
   }
 
   static void write(BranchRef ref, Metadata headers) {
-    TxHeaders.render(ref)
+    Attempt.headers(ref)
         .forEach(
             (name, value) -> {
               Metadata.Key<String> key = keyOf(name);

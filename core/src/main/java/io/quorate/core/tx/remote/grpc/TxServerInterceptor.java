@@ -2,11 +2,13 @@ package io.quorate.core.tx.remote.grpc;
 
 import io.grpc.Context;
 import io.grpc.Contexts;
+import io.grpc.ForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.remote.MalformedHeaderException;
 
@@ -27,6 +29,23 @@ final class TxServerInterceptor implements ServerInterceptor {
       return new ServerCall.Listener<>() {};
     }
     Context inBranch = Context.current().withValue(TxGrpc.CURRENT, ref);
-    return Contexts.interceptCall(inBranch, call, headers, next);
+    Attempt attempt = Attempt.ofServer(ref);
+    ServerCall<Q, A> withReceipt =
+        new ForwardingServerCall.SimpleForwardingServerCall<>(call) {
+          @Override
+          public void close(Status status, Metadata trailers) {
+            // The service may reuse its trailers, as those of a constant exception.
+            Metadata all = new Metadata();
+            all.merge(trailers);
+            all.discardAll(TxMetadata.RECEIPT);
+            attempt
+                .receipt()
+                .ifPresent(receipt -> all.put(TxMetadata.RECEIPT, receipt.format(ref)));
+            super.close(status, attempt.exchanges().isEmpty() ? trailers : all);
+          }
+        };
+    // The context is cancelled when the call ends, in whichever way.
+    inBranch.addListener(ended -> attempt.close(), Runnable::run);
+    return Contexts.interceptCall(inBranch, withReceipt, headers, next);
   }
 }

@@ -58,6 +58,7 @@ final class ConsoleJson {
   record Node(
       String name,
       String kind,
+      @Nullable String check,
       List<Integer> after,
       State state,
       int attempts,

@@ -83,7 +83,8 @@ final class ConsoleQueries {
         source.history(tx).orElseThrow(() -> AdminException.unknown(tx));
     TxSummary summary = source.search().get(tx).orElseThrow(() -> AdminException.unknown(tx));
     Timeline timeline = timeline(history.records());
-    List<ConsoleJson.Node> nodes = nodes(timeline.nodes(), !history.lacksDefinition());
+    List<ConsoleJson.Node> nodes =
+        nodes(timeline.nodes(), history.checks().get(), !history.lacksDefinition());
     String setAside = history.setAside();
     return new ConsoleJson.Detail(
         row(summary, timeline),
@@ -129,7 +130,8 @@ final class ConsoleQueries {
         head.changedAt());
   }
 
-  private static List<ConsoleJson.Node> nodes(List<Timeline.Node> all, boolean offersActions) {
+  private static List<ConsoleJson.Node> nodes(
+      List<Timeline.Node> all, Map<String, String> checks, boolean offersActions) {
     // If some must be omitted, keep those that an operator can act on.
     List<Timeline.Node> shown =
         IntStream.range(0, all.size())
@@ -155,6 +157,7 @@ final class ConsoleQueries {
           new ConsoleJson.Node(
               node.name(),
               node.kind(),
+              checks.get(node.name()),
               after,
               node.state(),
               node.attempts(),

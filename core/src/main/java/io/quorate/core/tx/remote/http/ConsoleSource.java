@@ -10,6 +10,7 @@ import io.quorate.core.tx.runtime.Operator;
 import io.quorate.core.tx.runtime.TransactionView;
 import io.quorate.core.tx.search.TransactionSearch;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +29,13 @@ sealed interface ConsoleSource {
    * @param setAside why the coordinator could not load the transaction and skips it, or {@code
    *     null}
    * @param lacksDefinition whether this is an unfinished saga that the saga coordinator cannot load
+   * @param checks returns the check of each branch, which only the definition has
    */
-  record History(List<LogRecord> records, @Nullable String setAside, boolean lacksDefinition) {}
+  record History(
+      List<LogRecord> records,
+      @Nullable String setAside,
+      boolean lacksDefinition,
+      Supplier<Map<String, String>> checks) {}
 
   record OfCoordinator(Supplier<Operator> operator) implements ConsoleSource {
     @Override
@@ -42,7 +48,13 @@ sealed interface ConsoleSource {
       return operator
           .get()
           .show(tx)
-          .map(view -> new History(view.history(), view.setAside(), lacksDefinition(view)));
+          .map(
+              view ->
+                  new History(
+                      view.history(),
+                      view.setAside(),
+                      lacksDefinition(view),
+                      () -> operator.get().checks(view)));
     }
 
     private boolean lacksDefinition(TransactionView view) {
@@ -68,7 +80,9 @@ sealed interface ConsoleSource {
     @Override
     public Optional<History> history(TxId tx) {
       List<LogRecord> records = log.read(tx);
-      return records.isEmpty() ? Optional.empty() : Optional.of(new History(records, null, false));
+      return records.isEmpty()
+          ? Optional.empty()
+          : Optional.of(new History(records, null, false, Map::of));
     }
 
     @Override

@@ -3,7 +3,11 @@ package io.quorate.core.tx.remote.http;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.tx.HttpVerdicts;
+import io.quorate.core.internal.tx.call.Attempt;
+import io.quorate.core.internal.tx.call.Exchange;
+import io.quorate.core.internal.tx.call.ExchangeLog;
 import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.Receipt;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.remote.ForeignText;
 import io.quorate.core.tx.remote.RepeatedCalls;
@@ -13,11 +17,14 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Calls a participant over HTTP. Each call is one POST with the headers of {@link TxHeaders}, and
@@ -37,6 +44,8 @@ import java.util.concurrent.TimeoutException;
  *       followed), connection failures, timeouts, truncated or oversized bodies, and HTTP/1 bodies
  *       without a declared length, which may have been truncated.
  * </ul>
+ *
+ * <p>Within a step, the response and its {@link Receipt} are recorded for the step's verdict.
  *
  * <p>This class never retries, because the protocol counts the attempts. {@link #call} is blocking
  * and thread-safe. An interrupt ends the call as {@code Unknown}, and the interrupt status is
@@ -86,25 +95,54 @@ public final class HttpParticipant implements AutoCloseable {
     if (timeout.isNegative() || timeout.isZero()) {
       throw new IllegalArgumentException("timeout: " + timeout + " (expected: > 0)");
     }
+    URI url = config.target(ref.phase());
+    ExchangeLog.Entry entry;
+    try {
+      entry =
+          Attempt.begin(
+              ref,
+              Exchange.Request.remote(
+                  url.getHost() + ":" + url.getPort(),
+                  "POST " + url.getRawPath(),
+                  List.of(url, ByteBuffer.wrap(body))));
+    } catch (IllegalStateException withheld) {
+      return new Verdict.Unknown(ForeignText.reason(withheld));
+    }
+    Result result = send(ref, body, timeout);
+    entry.end(result.status(), result.receipt(), result.verdict());
+    return result.verdict();
+  }
+
+  private record Result(int status, @Nullable Receipt receipt, Verdict verdict) {
+    static Result lost(String cause) {
+      return new Result(Exchange.NO_RESPONSE, null, new Verdict.Unknown(cause));
+    }
+  }
+
+  private Result send(BranchRef ref, byte[] body, Duration timeout) {
     CompletableFuture<HttpResponse<byte[]>> response;
     try {
       response = client.sendAsync(request(ref, body), BoundedBody.of(config.responseBytesMax()));
     } catch (Throwable notSent) {
-      return new Verdict.Unknown("not sent: " + ForeignText.reason(notSent));
+      return new Result(
+          Exchange.NOT_CONNECTED, null, Verdict.Unknown.notSent(ForeignText.reason(notSent)));
     }
     // The HTTP client's own timeout is not used, because before JDK 26 it does not cover the body.
     try {
-      return verdict(ref, response.get(nanos(timeout), TimeUnit.NANOSECONDS));
+      return result(ref, response.get(nanos(timeout), TimeUnit.NANOSECONDS));
     } catch (TimeoutException e) {
       response.cancel(true);
-      return new Verdict.Unknown("no full answer within " + timeout);
+      return Result.lost("no full answer within " + timeout);
     } catch (InterruptedException e) {
       response.cancel(true);
       Thread.currentThread().interrupt();
-      return new Verdict.Unknown("interrupted while waiting for the answer");
+      return Result.lost("interrupted while waiting for the answer");
     } catch (ExecutionException e) {
       Throwable cause = e.getCause();
-      return new Verdict.Unknown(ForeignText.reason(cause == null ? e : cause));
+      return new Result(
+          HttpVerdicts.isNotConnected(e) ? Exchange.NOT_CONNECTED : Exchange.NO_RESPONSE,
+          null,
+          new Verdict.Unknown(ForeignText.reason(cause == null ? e : cause)));
     }
   }
 
@@ -115,21 +153,29 @@ public final class HttpParticipant implements AutoCloseable {
             .POST(BodyPublishers.ofByteArray(body));
     config.headers().forEach((name, value) -> request.setHeader(name, value.get()));
     config.trace().of(ref).forEach(request::setHeader);
-    TxHeaders.render(ref).forEach(request::setHeader);
+    Attempt.headers(ref).forEach(request::setHeader);
     if (config.hasBareKeys()) {
       request.setHeader(TxHeaders.IDEMPOTENCY_KEY, ref.key());
     }
     return request.build();
   }
 
-  private Verdict verdict(BranchRef ref, HttpResponse<byte[]> response) {
+  private Result result(BranchRef ref, HttpResponse<byte[]> response) {
     int status = response.statusCode();
+    Receipt receipt =
+        Receipt.parse(response.headers().firstValue(TxHeaders.RECEIPT).orElse(null), ref)
+            .orElse(null);
     if (!isKnownToBeComplete(response)) {
-      return new Verdict.Unknown("HTTP " + status + " without a length: it may be cut short");
+      Verdict cutShort =
+          new Verdict.Unknown("HTTP " + status + " without a length: it may be cut short");
+      return new Result(status, receipt, cutShort);
     }
     boolean isRefusal =
         config.refusals().contains(status) || (status == 409 && !RepeatedCalls.isRepeated(ref));
-    return HttpVerdicts.parse(status, response.headers()::firstValue, response.body(), isRefusal);
+    return new Result(
+        status,
+        receipt,
+        HttpVerdicts.parse(status, response.headers()::firstValue, response.body(), isRefusal));
   }
 
   /**

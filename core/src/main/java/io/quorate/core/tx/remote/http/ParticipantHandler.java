@@ -7,6 +7,7 @@ import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.propagation.TextMapGetter;
 import io.quorate.core.internal.tx.HttpVerdicts;
+import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.remote.BranchHandler;
@@ -58,8 +59,9 @@ record ParticipantHandler(BranchHandler handler, int bodyBytesMax) implements Ht
     Context trace =
         W3CTraceContextPropagator.getInstance().extract(Context.current(), headers, HEADERS);
     Verdict verdict;
-    try {
-      verdict = trace.wrap(() -> handler.handle(ref, body)).call();
+    Attempt attempt = Attempt.ofServer(ref);
+    try (attempt) {
+      verdict = attempt.call(trace.wrap(() -> handler.handle(ref, body)));
     } catch (Throwable thrown) { // Even after an Error, the caller must get a response.
       if (thrown instanceof InterruptedException) {
         Thread.currentThread().interrupt();
@@ -67,6 +69,10 @@ record ParticipantHandler(BranchHandler handler, int bodyBytesMax) implements Ht
       LOG.warn("branch.failed ref={}", ref, thrown);
       verdict = new Verdict.Unknown(ForeignText.reason(thrown));
     }
+    attempt
+        .receipt()
+        .ifPresent(
+            receipt -> exchange.getResponseHeaders().set(TxHeaders.RECEIPT, receipt.format(ref)));
     send(exchange, HttpVerdicts.render(verdict));
   }
 

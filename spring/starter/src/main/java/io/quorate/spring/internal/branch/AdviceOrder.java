@@ -1,6 +1,6 @@
 package io.quorate.spring.internal.branch;
 
-import io.quorate.core.internal.tx.CurrentCall;
+import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Refusal;
 import io.quorate.spring.Branch;
@@ -79,7 +79,7 @@ final class AdviceOrder {
    */
   private static @Nullable Object requireDecided(MethodInvocation call) throws Throwable {
     Object result = call.proceed();
-    return CurrentCall.get() == null ? result : rethrowIfSwallowed(call, DECISION, result);
+    return Attempt.current() == null ? result : rethrowIfSwallowed(call, DECISION, result);
   }
 
   static boolean isArranged(Object bean) {

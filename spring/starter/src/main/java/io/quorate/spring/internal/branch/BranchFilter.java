@@ -13,7 +13,10 @@ import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.web.util.WebUtils;
 
-/** Applies the check of {@link BranchExchange} after all other filters have had the response. */
+/**
+ * Adds the receipt to a response, and applies the check of {@link BranchExchange} after all other
+ * filters have had it.
+ */
 record BranchFilter(BranchRoutes routes) implements Filter {
   /**
    * Registers the filter ahead of all others, even an application's filter with the highest
@@ -41,7 +44,23 @@ record BranchFilter(BranchRoutes routes) implements Filter {
       chain.doFilter(request, response);
       return;
     }
-    BranchExchange exchange = BranchExchange.of(http, routes);
+    ReceiptHeader receipts = ReceiptHeader.open(http, (HttpServletResponse) response);
+    if (receipts == null) {
+      check(http, response, chain);
+      return;
+    }
+    Runnable leave = receipts.attempt().enter();
+    try {
+      check(http, response, chain);
+    } finally {
+      leave.run();
+      receipts.closeAfter(http);
+    }
+  }
+
+  private void check(HttpServletRequest request, ServletResponse response, FilterChain chain)
+      throws IOException, ServletException {
+    BranchExchange exchange = BranchExchange.of(request, routes);
     exchange.isErrorPage |=
         request.getDispatcherType() == DispatcherType.ERROR
             && ((HttpServletResponse) response).getStatus() >= 400;

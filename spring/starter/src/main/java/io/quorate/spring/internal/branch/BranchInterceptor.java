@@ -2,9 +2,9 @@ package io.quorate.spring.internal.branch;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.core.internal.tx.CurrentCall;
 import io.quorate.core.internal.tx.HttpVerdicts;
 import io.quorate.core.internal.tx.VerdictException;
+import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.Verdict;
@@ -87,8 +87,8 @@ record BranchInterceptor(
     if (method.refIndex() >= 0) {
       return (BranchRef) requireNonNull(call.getArguments()[method.refIndex()], "ref");
     }
-    CurrentCall step = CurrentCall.get();
-    if (step != null) {
+    Attempt step = Attempt.current();
+    if (step != null && !step.isHeadersOnly()) {
       SingleUse.of(step).claim("this application", method.name(), call.getArguments());
       return step.ref();
     }

@@ -2,13 +2,18 @@ package io.quorate.spring.internal.branch;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.core.internal.tx.CurrentCall;
+import io.quorate.core.internal.tx.call.Attempt;
+import io.quorate.core.internal.tx.call.Exchange;
+import io.quorate.core.internal.tx.call.ExchangeLog;
 import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.Receipt;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.barrier.Barrier;
+import io.quorate.core.tx.barrier.BarrierDecision;
 import io.quorate.core.tx.barrier.BarrierResult;
 import io.quorate.core.tx.barrier.SqlWork;
+import io.quorate.core.tx.remote.ForeignText;
 import io.quorate.spring.internal.SpringTransactions;
 import java.sql.SQLException;
 import java.util.List;
@@ -41,6 +46,12 @@ record BranchRunner(
       super(null, null, false, false);
       this.outcome = outcome;
     }
+
+    String describe() {
+      return outcome instanceof Throwable failure
+          ? ForeignText.reason(failure)
+          : "an error response";
+    }
   }
 
   /**
@@ -55,25 +66,33 @@ record BranchRunner(
               + " guard the caller's changes; move @Branch to the outermost method)");
     }
     StoredResults.Form form = results.of(method.result());
-    BarrierResult<Optional<Object>> result;
+    ExchangeLog.Entry entry = begin(call);
+    BarrierDecision<Optional<Object>> decision;
     try {
-      result = transact(call, status -> proceed(call, invocation, status));
+      decision = transact(call, status -> proceed(call, invocation, status));
     } catch (Rollback rollback) {
+      entry.end(
+          Receipt.ROLLED_BACK,
+          new Verdict.Unknown(method.name() + ": rolled back with " + rollback.describe()));
       Refusal refusal =
           rollback.outcome instanceof Refusal own ? own : StoredResults.refusal(rollback.outcome);
+      Attempt step = Attempt.current();
       if (refusal == null && rollback.outcome instanceof Throwable failure) {
         throw failure;
-      } else if (refusal == null && CurrentCall.get() != null) {
+      } else if (refusal == null && step != null && !step.isHeadersOnly()) {
         throw new IllegalStateException(
             method.name() + ": rolled back with " + rollback.outcome, rollback);
       } else if (refusal == null) {
         return rollback.outcome;
       }
-      result = refuse(call, refusal);
+      decision = refuse(call, refusal);
+    } catch (RuntimeException inDoubt) {
+      entry.end(null, new Verdict.Unknown(ForeignText.reason(inDoubt)));
+      throw inDoubt;
     }
-    call.rejection = rejection(result);
+    finish(call, entry, decision);
     call.isCommitted = call.rejection == null;
-    return switch (result) {
+    return switch (decision.result()) {
       case BarrierResult.Ran<Optional<Object>> ran -> ran.value().orElse(null);
       case BarrierResult.Duplicate<Optional<Object>> stored -> stored.value().orElse(form.empty());
       default -> form.empty();
@@ -82,12 +101,19 @@ record BranchRunner(
 
   /** Refuses a try that was rolled back, unless a duplicate has stored a result since. */
   void storeRefusal(BranchCall call, String reason) {
-    call.rejection = rejection(refuse(call, new Refusal(reason)));
+    finish(call, begin(call), refuse(call, new Refusal(reason)));
   }
 
-  private static @Nullable Verdict rejection(BarrierResult<?> result) {
-    Verdict verdict = result.toVerdict(value -> new byte[0]);
-    return verdict instanceof Verdict.Ok ? null : verdict;
+  private ExchangeLog.Entry begin(BranchCall call) {
+    return Attempt.begin(call.ref, Exchange.Request.local(dataSource));
+  }
+
+  /** Issues the receipt of a transaction that has committed. */
+  private static void finish(
+      BranchCall call, ExchangeLog.Entry entry, BarrierDecision<?> decision) {
+    Verdict verdict = decision.result().toVerdict(value -> new byte[0]);
+    entry.end(decision.receipt(), verdict);
+    call.rejection = verdict instanceof Verdict.Ok ? null : verdict;
   }
 
   private static Optional<Object> proceed(
@@ -111,9 +137,9 @@ record BranchRunner(
    * rollback to a savepoint would leave JPA's pending changes and the after-commit callbacks in
    * place. If a concurrent duplicate has committed in between, its result is returned instead.
    */
-  private BarrierResult<Optional<Object>> refuse(BranchCall call, Refusal refusal) {
+  private BarrierDecision<Optional<Object>> refuse(BranchCall call, Refusal refusal) {
     if (call.ref.phase() != Phase.TRY) {
-      return new BarrierResult.Refused<>(refusal.reason());
+      return new BarrierDecision<>(new BarrierResult.Refused<>(refusal.reason()), Receipt.REFUSED);
     }
     return transact(
         call,
@@ -122,17 +148,18 @@ record BranchRunner(
         });
   }
 
-  private BarrierResult<Optional<Object>> transact(
+  private BarrierDecision<Optional<Object>> transact(
       BranchCall call, Function<TransactionStatus, Optional<Object>> work) {
     return requireNonNull(
         new TransactionTemplate(manager, call.method.transaction())
             .execute(status -> decide(call, connection -> work.apply(status))));
   }
 
-  private BarrierResult<Optional<Object>> decide(BranchCall call, SqlWork<Optional<Object>> work) {
+  private BarrierDecision<Optional<Object>> decide(
+      BranchCall call, SqlWork<Optional<Object>> work) {
     StoredResults.Form form = results.of(call.method.result());
     try {
-      return barrier.<Optional<Object>>run(
+      return barrier.<Optional<Object>>decide(
           SpringTransactions.connection(List.of(dataSource), call.method.name()),
           call.ref,
           value -> form.encode(value, call.isHandler),

@@ -13,7 +13,6 @@ import jakarta.servlet.DispatcherType;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -174,7 +173,7 @@ public final class MvcBranches
 
   private BranchRef parse(HttpServletRequest request) {
     try {
-      return TxHeaders.parse(name -> Collections.list(request.getHeaders(name)));
+      return ReceiptHeader.ref(request);
     } catch (MalformedHeaderException malformed) {
       String problem = String.valueOf(malformed.getMessage());
       throw reject(

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
@@ -60,6 +61,9 @@ public final class ClientBeans implements BeanPostProcessor {
             name + ".RestTemplateBuilder",
             bean -> adaptTemplateBuilder(bean, load(name + ".RestTemplateCustomizer")));
       }
+    }
+    if (Stream.of(ClientKind.values()).anyMatch(kind -> kind.isEnabled(environment))) {
+      register(CircuitBreakers.FACTORY, CircuitBreakers::adapt);
     }
     String webClient = "org.springframework.web.reactive.function.client.WebClient$Builder";
     if (ClientKind.WEB_CLIENT.isEnabled(environment) && ClassUtils.isPresent(webClient, LOADER)) {

@@ -5,9 +5,11 @@ import feign.Client;
 import feign.FeignException;
 import feign.Request;
 import feign.Response;
-import io.quorate.core.internal.tx.CurrentCall;
+import feign.codec.ErrorDecoder;
+import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.tx.remote.TxHeaders;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.util.Collection;
 import java.util.List;
@@ -22,19 +24,33 @@ public record FeignSteps(boolean isEnabled) implements Capability {
       return client;
     }
     return (request, options) -> {
-      CurrentCall step = CurrentCall.get();
+      Attempt step = Attempt.current();
       return step == null ? client.execute(request, options) : send(step, client, request, options);
     };
   }
 
+  /** Links the exception of the application's error decoder to its response. Feign calls this. */
+  public ErrorDecoder enrich(ErrorDecoder decoder) {
+    return !isEnabled
+        ? decoder
+        : (method, response) -> {
+          Exception decoded = decoder.decode(method, response);
+          Attempt step = Attempt.current();
+          if (step != null && !step.isHeadersOnly() && decoded != null) {
+            step.reportedAs(response.status(), decoded);
+          }
+          return decoded;
+        };
+  }
+
   private static Response send(
-      CurrentCall step, Client client, Request request, Request.Options options)
-      throws IOException {
+      Attempt step, Client client, Request request, Request.Options options) throws IOException {
     Map<String, Collection<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     headers.putAll(request.headers());
     StepRequest contract =
-        StepRequest.claimIfFree(
+        new StepRequest(
             step,
+            ClientKind.FEIGN,
             request.httpMethod().name(),
             URI.create(request.url()),
             request.body(),
@@ -56,24 +72,34 @@ public record FeignSteps(boolean isEnabled) implements Capability {
                   options.connectTimeoutUnit(),
                   options.readTimeout(),
                   options.readTimeoutUnit(),
-                  /* followRedirects= */ false));
+                  contract.isUsual() && options.isFollowRedirects()));
     } catch (IOException failed) {
       throw contract.toUsualException(failed);
     }
-    if (StepRequest.isForCaller(response.status())) {
-      return response;
+    return record(contract, response);
+  }
+
+  private static Response record(StepRequest contract, Response response) throws IOException {
+    int status = response.status();
+    Response.Body body = contract.needsBody(status) ? response.body() : null;
+    InputStream content = body == null ? InputStream.nullInputStream() : body.asInputStream();
+    byte[] error = StepRequest.read(() -> content);
+    StepRequest.Response meaning =
+        contract.record(
+            status,
+            name ->
+                response.headers().getOrDefault(name, List.of()).stream().findFirst().orElse(null),
+            error,
+            thrown -> thrown instanceof FeignException usual && usual.status() == status);
+    if (meaning.handling() == StepRequest.Handling.PASS) {
+      return body == null
+          ? response
+          : response.toBuilder().body(StepRequest.rejoin(error, content), body.length()).build();
     }
     try (response) {
-      byte[] error =
-          response.body() == null ? new byte[0] : StepRequest.read(response.body()::asInputStream);
-      throw contract.toUsualException(
-          response.status(),
-          name ->
-              response.headers().getOrDefault(name, List.of()).stream().findFirst().orElse(null),
-          error,
-          () ->
-              FeignException.errorStatus(
-                  contract.service(), response.toBuilder().body(error).build()));
+      throw meaning.handling() == StepRequest.Handling.FAIL
+          ? FeignException.errorStatus(contract.service(), response.toBuilder().body(error).build())
+          : meaning.exception();
     }
   }
 }

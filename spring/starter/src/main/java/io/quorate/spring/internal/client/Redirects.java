@@ -8,6 +8,7 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -26,8 +27,8 @@ import org.springframework.util.function.SingletonSupplier;
  * sees only the last response, so a login page would pass for the participant's result.
  *
  * <p>Redirects are a setting of the whole client. Each client therefore gets a twin with the same
- * settings but without redirects, which is built when a step first needs it. The types of these
- * settings differ between Spring Boot 3 and 4, so they are changed by reflection.
+ * settings but without redirects and retries, which is built when a step first needs it. The types
+ * of these settings differ between Spring Boot 3 and 4, so they are changed by reflection.
  */
 final class Redirects {
   private Redirects() {}
@@ -58,7 +59,8 @@ final class Redirects {
                   : arguments[0];
           return combine.apply(
               invoke(method, builder, settings),
-              SingletonSupplier.of(() -> invoke(method, builder, withoutRedirects(settings))));
+              SingletonSupplier.of(
+                  () -> invoke(method, withoutRetries(builder), withoutRedirects(settings))));
         });
   }
 
@@ -104,6 +106,16 @@ final class Redirects {
                     ? choice.get().createRequest(url, method)
                     : call.proceed());
     return (ClientHttpRequestFactory) proxy.getProxy(type.getClassLoader());
+  }
+
+  /** Turns off Apache HttpClient's own retries, which would repeat a change unseen. */
+  private static Object withoutRetries(Object builder) {
+    if (!builder.getClass().getSimpleName().startsWith("HttpComponents")) {
+      return builder;
+    }
+    Consumer<Object> disable =
+        client -> invoke(find(client.getClass(), "disableAutomaticRetries"), client);
+    return invoke(find(builder.getClass(), "withHttpClientCustomizer"), builder, disable);
   }
 
   private static Object withoutRedirects(Object settings) {

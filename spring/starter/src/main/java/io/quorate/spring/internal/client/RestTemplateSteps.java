@@ -2,22 +2,18 @@ package io.quorate.spring.internal.client;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.core.internal.tx.CurrentCall;
-import io.quorate.core.tx.remote.TxHeaders;
+import io.quorate.core.internal.tx.call.Attempt;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URL;
 import java.util.ArrayList;
 import java.util.List;
-import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpRequest;
-import org.springframework.http.HttpStatusCode;
 import org.springframework.http.client.ClientHttpRequestExecution;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.http.client.InterceptingClientHttpRequestFactory;
 import org.springframework.web.client.ResponseErrorHandler;
-import org.springframework.web.client.RestClientResponseException;
 
 /**
  * Applies {@link StepRequest} to the requests that a step sends with {@code RestTemplate}. It wraps
@@ -48,7 +44,7 @@ final class RestTemplateSteps {
       template.setRequestFactory(
           Redirects.switching(
               usual,
-              () -> CurrentCall.get() == null || ServiceCall.isSendingForStep() ? usual : forSteps,
+              () -> Attempt.current() == null || ServiceCall.isSending() ? usual : forSteps,
               null));
       template
           .getClientHttpRequestInitializers()
@@ -65,36 +61,31 @@ final class RestTemplateSteps {
       throws IOException {
     URI url = (URI) request.getAttributes().getOrDefault(URL, request.getURI());
     StepRequest contract =
-        StepRequest.claimIfFree(
-            requireNonNull(CurrentCall.get()),
+        new StepRequest(
+            requireNonNull(Attempt.current()),
+            ClientKind.REST_TEMPLATE,
             request.getMethod().name(),
             url,
             body,
             ServiceInterceptor.hasOwnKey(request));
     contract.headers().forEach(request.getHeaders()::set);
-    ClientHttpResponse response;
-    HttpStatusCode status;
+    RecordedResponse response;
     try {
-      response =
-          new ServiceCall(request, body, execution, ServiceInterceptor.Locator.NONE, true).call();
-      status = response.getStatusCode();
+      var call =
+          new ServiceCall(
+              request, body, execution, ServiceInterceptor.Locator.NONE, !contract.isUsual());
+      response = RecordedResponse.of(contract, call.call());
     } catch (IOException failed) {
       throw contract.toUsualException(failed);
     }
-    if (StepRequest.isForCaller(status.value())) {
-      return response;
+    if (response.meaning().handling() == StepRequest.Handling.PASS) {
+      return response.forClient();
     }
     try (response) {
-      HttpHeaders headers = response.getHeaders();
-      try {
-        if (status.isError() && headers.getFirst(TxHeaders.REFUSED) == null) {
-          errors.handleError(request.getURI(), request.getMethod(), response);
-        }
-      } catch (RestClientResponseException usual) {
-        throw contract.toUsualException(
-            status.value(), headers::getFirst, usual.getResponseBodyAsByteArray(), () -> usual);
+      if (response.meaning().handling() == StepRequest.Handling.FAIL) {
+        errors.handleError(request.getURI(), request.getMethod(), response);
       }
-      throw contract.toException(status.value(), headers::getFirst, response::getBody);
+      throw response.meaning().exception();
     }
   }
 }

@@ -1,12 +1,12 @@
 package io.quorate.spring.internal.client;
 
+import io.quorate.core.internal.tx.HttpVerdicts;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.NoRouteToHostException;
 import java.net.URI;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpRequest;
 import org.springframework.http.client.ClientHttpRequestExecution;
@@ -17,7 +17,6 @@ import org.springframework.util.ClassUtils;
 
 /** One request, which can be sent several times and to several instances of its service. */
 public final class ServiceCall implements Callable<ClientHttpResponse> {
-  private static final int CAUSES_MAX = 10;
 
   /**
    * Whether Spring runs the later interceptors again for each send. Spring 6 runs them only once,
@@ -28,10 +27,10 @@ public final class ServiceCall implements Callable<ClientHttpResponse> {
           ClientHttpRequestInterceptor.class, "andThen", ClientHttpRequestInterceptor.class);
 
   /**
-   * Whether this thread is sending a step's request, which must not follow redirects. It is a
-   * thread-local because the request factory has no parameter for this.
+   * The call that this thread is sending. It is a thread-local because the request factory, which
+   * must not follow a step's redirects, has no parameter for it.
    */
-  private static final ThreadLocal<Boolean> FOR_STEP = ThreadLocal.withInitial(() -> false);
+  private static final ThreadLocal<@Nullable ServiceCall> SENDING = new ThreadLocal<>();
 
   private final boolean isForStep;
   private final HttpRequest request;
@@ -54,7 +53,12 @@ public final class ServiceCall implements Callable<ClientHttpResponse> {
   }
 
   static boolean isSendingForStep() {
-    return FOR_STEP.get();
+    ServiceCall call = SENDING.get();
+    return call != null && call.isForStep;
+  }
+
+  static boolean isSending() {
+    return SENDING.get() != null;
   }
 
   /** Returns how often a service may have received the request. */
@@ -76,7 +80,7 @@ public final class ServiceCall implements Callable<ClientHttpResponse> {
       try {
         return send(instance);
       } catch (IOException failed) {
-        if (!isNotConnected(failed)) {
+        if (!HttpVerdicts.isNotConnected(failed)) {
           throw failed;
         }
       }
@@ -102,29 +106,17 @@ public final class ServiceCall implements Callable<ClientHttpResponse> {
           }
         };
     sends.incrementAndGet();
-    boolean outer = FOR_STEP.get();
-    FOR_STEP.set(isForStep);
+    ServiceCall outer = SENDING.get();
+    SENDING.set(this);
     try {
       return execution.execute(addressed, body);
     } catch (IOException failed) {
-      if (isNotConnected(failed)) {
+      if (HttpVerdicts.isNotConnected(failed)) {
         sends.decrementAndGet();
       }
       throw failed;
     } finally {
-      FOR_STEP.set(outer);
+      SENDING.set(outer);
     }
-  }
-
-  private static boolean isNotConnected(Throwable failure) {
-    Throwable each = failure;
-    for (int depth = 0; each != null && depth < CAUSES_MAX; depth++, each = each.getCause()) {
-      if (each instanceof ConnectException
-          || each instanceof NoRouteToHostException
-          || each.getClass().getName().endsWith("ConnectTimeoutException")) {
-        return true;
-      }
-    }
-    return false;
   }
 }

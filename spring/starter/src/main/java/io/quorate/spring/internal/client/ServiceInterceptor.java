@@ -2,7 +2,7 @@ package io.quorate.spring.internal.client;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.quorate.core.internal.tx.CurrentCall;
+import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.tx.remote.TxHeaders;
 import io.quorate.spring.internal.SingleUse;
 import java.io.IOException;
@@ -76,15 +76,26 @@ public record ServiceInterceptor(Supplier<Locator> locator, Supplier<Guard> guar
     }
     String service = host(original.getURI());
     String method = request.getMethod().name();
-    CurrentCall step = CurrentCall.get();
-    ServiceCall call = new ServiceCall(request, body, execution, locator.get(), step != null);
-    if (step == null) {
-      boolean isIdempotent = !SingleUse.isChange(method) || IDEMPOTENT.contains(method);
+    Attempt step = Attempt.current();
+    StepRequest contract =
+        step == null
+            ? null
+            : new StepRequest(
+                step, ClientKind.REST_CLIENT, method, original.getURI(), body, hasOwnKey(request));
+    ServiceCall call =
+        new ServiceCall(
+            request, body, execution, locator.get(), contract != null && !contract.isUsual());
+    boolean isIdempotent = !SingleUse.isChange(method) || IDEMPOTENT.contains(method);
+    if (step == null || contract == null) {
       return guard.get().call(service, false, isIdempotent, call);
     }
-    StepRequest contract =
-        StepRequest.claim(step, method, original.getURI(), body, hasOwnKey(request));
-    return inStep(contract, request, call, guard.get());
+    contract.headers().forEach(request.getHeaders()::set);
+    if (step.isHeadersOnly()) {
+      return RecordedResponse.of(contract, guard.get().call(service, false, isIdempotent, call))
+          .forClient();
+    }
+    return inStep(
+        contract, call, guard.get(), step.check().hasKeys() || !SingleUse.isChange(method));
   }
 
   static boolean hasOwnKey(HttpRequest request) {
@@ -92,26 +103,28 @@ public record ServiceInterceptor(Supplier<Locator> locator, Supplier<Guard> guar
   }
 
   private static ClientHttpResponse inStep(
-      StepRequest contract, HttpRequest request, ServiceCall call, Guard guard) throws IOException {
-    contract.headers().forEach(request.getHeaders()::set);
-    ClientHttpResponse response;
-    int status;
+      StepRequest contract, ServiceCall call, Guard guard, boolean mayRepeat) throws IOException {
+    RecordedResponse response;
     try {
-      response = guard.call(contract.service(), true, true, call);
-      status = response.getStatusCode().value();
+      ClientHttpResponse received = guard.call(contract.service(), true, mayRepeat, call);
+      if (call.sends() != 1) {
+        contract.markRepeated();
+      }
+      response = RecordedResponse.of(contract, received);
     } catch (IOException | RuntimeException failed) {
+      RuntimeException unavailable = contract.unavailable(failed, call.sends() > 0);
       if (Thread.currentThread().isInterrupted()
           || (failed instanceof RuntimeException other && !guard.isUnavailable(other))) {
         throw failed;
       }
-      throw contract.unavailable(failed);
+      throw unavailable;
     }
-    if (StepRequest.isForCaller(status)) {
-      return response;
+    if (response.meaning().handling() == StepRequest.Handling.PASS
+        && (contract.isUsual() || !contract.needsBody(response.getStatusCode().value()))) {
+      return response.forClient();
     }
     try (response) {
-      throw (call.sends() == 1 ? contract : contract.repeated())
-          .toException(status, response.getHeaders()::getFirst, response::getBody);
+      throw response.meaning().exception();
     }
   }
 }

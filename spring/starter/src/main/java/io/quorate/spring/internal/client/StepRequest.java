@@ -3,9 +3,13 @@ package io.quorate.spring.internal.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.core.internal.Passwords;
-import io.quorate.core.internal.tx.CurrentCall;
 import io.quorate.core.internal.tx.HttpVerdicts;
 import io.quorate.core.internal.tx.VerdictException;
+import io.quorate.core.internal.tx.call.Attempt;
+import io.quorate.core.internal.tx.call.Check;
+import io.quorate.core.internal.tx.call.Exchange;
+import io.quorate.core.internal.tx.call.ExchangeLog;
+import io.quorate.core.tx.Receipt;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.remote.ForeignText;
@@ -15,155 +19,261 @@ import io.quorate.spring.internal.SingleUse;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.net.URI;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The participant contract for one HTTP request of a step, whichever client sends it.
- *
- * @param headers those to add to the request
- * @param isFirst whether the participant cannot have received this request before
- */
-record StepRequest(String service, Map<String, String> headers, boolean isFirst) {
+/** One HTTP request of a step, whichever client sends it: its headers, and its record. */
+final class StepRequest {
   private static final int ERROR_BYTES_MAX = 256 << 10;
   private static final Logger LOG = LoggerFactory.getLogger(StepRequest.class);
   private static final Set<Integer> UNAVAILABLE = Set.of(429, 502, 503, 504);
 
+  private final Attempt step;
+  private final String service;
+  private final Map<String, String> headers;
+  private final ExchangeLog.Entry entry;
+
+  /** Whether the client behaves as it does outside a step. */
+  private final boolean isUsual;
+
+  /** Whether the participant cannot have received this request, or another change, before. */
+  private boolean isFirst;
+
   /**
-   * Prepares a request with the step's headers and idempotency key, unless it has a key of its own.
+   * Records a request that is about to be sent.
    *
-   * @throws IllegalStateException if the step has already sent a different modifying request to the
-   *     same host, which would discard this one as a duplicate
+   * @param hasOwnKey whether the application has set an idempotency key
+   * @throws IllegalStateException if the step has already sent a different change to the same host,
+   *     which would discard this one as a duplicate
    */
-  static StepRequest claim(
-      CurrentCall step, String method, URI url, @Nullable Object body, boolean hasOwnKey) {
-    SingleUse.of(step).followsChange(method);
-    boolean isNew =
-        hasOwnKey
-            || !SingleUse.isChange(method)
-            || SingleUse.of(step)
-                .claim(
-                    Passwords.maskUrl(String.valueOf(url.getAuthority())),
-                    method + " " + url.getRawPath(),
-                    new @Nullable Object[] {url.getRawQuery(), body});
-    return new StepRequest(
-        ServiceInterceptor.host(url),
-        hasOwnKey ? Map.of() : TxHeaders.render(step.ref()),
-        isNew && !RepeatedCalls.isRepeated(step.ref()));
+  StepRequest(
+      Attempt step,
+      ClientKind client,
+      String method,
+      URI url,
+      byte @Nullable [] body,
+      boolean hasOwnKey) {
+    this.step = step;
+    this.service = ServiceInterceptor.host(url);
+    this.isUsual = isUsual(step, client, method);
+    String target = target(url);
+    String operation = method + " " + url.getRawPath();
+    Object payload =
+        List.of(
+            Objects.toString(url.getRawQuery(), ""),
+            ByteBuffer.wrap(body == null ? new byte[0] : body));
+    boolean isChange = SingleUse.isChange(method);
+    Exchange.Kind kind = isChange ? Exchange.Kind.REMOTE : Exchange.Kind.READ;
+    if (!step.check().isUnchecked()) {
+      boolean isExternal = step.check() instanceof Check.External;
+      headers = step.headers();
+      if (hasOwnKey || (isExternal && !isChange)) {
+        headers.remove(TxHeaders.IDEMPOTENCY_KEY);
+      }
+      entry =
+          step.begin(
+              new Exchange.Request(kind, target, operation, payload, hasOwnKey && isExternal));
+      return;
+    }
+    boolean isLenient = client != ClientKind.REST_CLIENT || step.isHeadersOnly();
+    boolean hasKey =
+        claimKey(
+            method,
+            isLenient,
+            () -> hasOwnKey || !isChange || SingleUse.of(step).claim(target, operation, payload));
+    headers = hasKey && !hasOwnKey ? step.headers() : Map.of();
+    if (isChange && isLenient && !step.isHeadersOnly()) {
+      kind =
+          hasKey || !Set.of("POST", "PATCH").contains(method)
+              ? Exchange.Kind.IDEMPOTENT
+              : Exchange.Kind.NOT_IDEMPOTENT;
+    }
+    entry = step.begin(new Exchange.Request(kind, target, operation, "", hasOwnKey));
   }
 
   /**
-   * Works like {@link #claim}, but prepares a second modifying request without the step's headers
-   * instead of throwing. A participant with a barrier then rejects it, while a step that makes
-   * several calls to an ordinary API keeps working. After any earlier modifying request, a plain
-   * 409 does not count as a refusal, because the earlier request may need to be compensated.
+   * Claims an unchecked step's key, and returns whether the request gets it. A lenient client sends
+   * a second change without the key instead of throwing. A participant with a barrier then rejects
+   * it, while a step that makes several calls to an ordinary API keeps working.
    */
-  static StepRequest claimIfFree(
-      CurrentCall step, String method, URI url, @Nullable Object body, boolean hasOwnKey) {
+  private boolean claimKey(String method, boolean isLenient, BooleanSupplier isNew) {
     boolean followsChange = SingleUse.of(step).followsChange(method);
     try {
-      StepRequest request = claim(step, method, url, body, hasOwnKey);
-      return followsChange ? request.repeated() : request;
+      isFirst =
+          isNew.getAsBoolean()
+              && !RepeatedCalls.isRepeated(step.ref())
+              && !(isLenient && followsChange);
+      return true;
     } catch (IllegalStateException second) {
+      if (!isLenient) {
+        throw second;
+      }
       LOG.warn(
           "request sent without the step's key key={} cause={}",
           step.ref().key(),
           second.getMessage());
-      return new StepRequest(ServiceInterceptor.host(url), Map.of(), false);
+      return false;
     }
   }
 
-  /** Returns whether the step's code gets a response with this status from its client as usual. */
-  static boolean isForCaller(int status) {
-    return status / 100 == 2
-        || status == 304
-        || (status / 100 == 4 && status != 409 && status != 425 && status != 429);
+  /** Returns whether a request follows redirects, and leaves its errors to the client. */
+  static boolean isUsual(Attempt step, ClientKind client, String method) {
+    return step.isHeadersOnly()
+        || (!SingleUse.isChange(method)
+            && (client != ClientKind.REST_CLIENT || !step.check().isUnchecked()));
   }
 
-  StepRequest repeated() {
-    return new StepRequest(service, headers, false);
+  boolean isUsual() {
+    return isUsual;
+  }
+
+  String service() {
+    return service;
+  }
+
+  /** Returns the headers to add to the request. */
+  Map<String, String> headers() {
+    return headers;
+  }
+
+  /** Notes that the participant may have received the request more than once. */
+  void markRepeated() {
+    isFirst = false;
+  }
+
+  /** Returns whether a response with this status has a meaning that needs its body. */
+  boolean needsBody(int status) {
+    return !step.isHeadersOnly()
+        && status / 100 != 2
+        && status != 304
+        && !(isUsual && status / 100 == 3)
+        && (status / 100 != 4 || status == 409 || status == 425 || status == 429);
+  }
+
+  /** How the client continues with a response. */
+  enum Handling {
+    /** It gets the response, and its error handler decides. */
+    PASS,
+    /** It throws its usual exception for the status, whatever its error handler would do. */
+    FAIL,
+    /** It throws {@link Response#exception}. */
+    VERDICT
+  }
+
+  /** A recorded response. */
+  record Response(Handling handling, Verdict verdict) {
+    RuntimeException exception() {
+      return verdict instanceof Verdict.No no
+          ? new Refusal(no.reason())
+          : new VerdictException(verdict, null);
+    }
   }
 
   /**
-   * Returns the exception that reports an unavailable service. Its verdict is "in progress", which
-   * uses up no attempt during the step's retry window. It is never "not sent", because the step may
-   * have had other effects.
+   * Records the response.
+   *
+   * @param body its beginning if it is {@linkplain #needsBody needed}, and otherwise empty
+   * @param isReportedBy recognizes the client's usual exception for this status
    */
-  RuntimeException unavailable(Throwable failure) {
-    return new VerdictException(
-        Verdict.Unknown.inProgress(service + ": " + ForeignText.reason(failure)), failure);
-  }
-
-  /**
-   * Converts a response that is not {@linkplain #isForCaller passed to the step's code} to an
-   * exception that carries the verdict.
-   */
-  RuntimeException toException(
-      int status, Function<String, @Nullable String> responseHeaders, Callable<InputStream> body) {
-    String location = status / 100 == 3 ? responseHeaders.apply("Location") : null;
-    byte[] reason = location == null ? read(body) : ("redirected to " + location).getBytes(UTF_8);
-    Verdict verdict =
-        HttpVerdicts.parse(
-            status,
-            name -> Optional.ofNullable(responseHeaders.apply(name)),
-            reason,
-            status == 409 && isFirst);
-    return switch (verdict) {
-      case Verdict.No no -> new Refusal(no.reason());
-      case Verdict.Unknown unknown when UNAVAILABLE.contains(status) ->
-          new VerdictException(Verdict.Unknown.inProgress(unknown.cause()), null);
-      default -> new VerdictException(verdict, null);
-    };
-  }
-
-  /**
-   * Like {@link #toException}, but returns the client's usual exception for an error that is not a
-   * barrier's refusal. The step can catch it; if it does not, the cause has the verdict.
-   */
-  RuntimeException toUsualException(
+  Response record(
       int status,
       Function<String, @Nullable String> responseHeaders,
       byte[] body,
-      Supplier<RuntimeException> usual) {
-    RuntimeException verdict =
-        toException(status, responseHeaders, () -> new ByteArrayInputStream(body));
+      Predicate<Throwable> isReportedBy) {
+    String location = status / 100 == 3 ? responseHeaders.apply("Location") : null;
+    Verdict parsed =
+        HttpVerdicts.parse(
+            status,
+            name -> Optional.ofNullable(responseHeaders.apply(name)),
+            location == null ? body : ("redirected to " + location).getBytes(UTF_8),
+            status == 409 && isFirst);
+    Verdict verdict =
+        parsed instanceof Verdict.Unknown unknown && UNAVAILABLE.contains(status)
+            ? Verdict.Unknown.inProgress(unknown.cause())
+            : parsed;
+    entry.end(
+        status,
+        Receipt.parse(responseHeaders.apply(TxHeaders.RECEIPT), step.ref()).orElse(null),
+        verdict,
+        step.isHeadersOnly()
+            ? thrown -> false
+            : isReportedBy.or(
+                thrown ->
+                    thrown instanceof VerdictException carrier
+                        && VerdictException.toVerdict(carrier).equals(verdict)));
+    if (!needsBody(status)) {
+      return new Response(Handling.PASS, verdict);
+    }
     if (status < 400 || responseHeaders.apply(TxHeaders.REFUSED) != null) {
-      return verdict;
+      return new Response(Handling.VERDICT, verdict);
     }
-    RuntimeException thrown = usual.get();
-    // An ambiguous 409 gets no verdict as its cause, and so counts as an ordinary failed attempt.
-    // As "in progress" it would be retried throughout the retry window, repeating the step's
-    // earlier changes each time.
-    boolean isUnclear =
-        status == 409 && VerdictException.toVerdict(verdict) instanceof Verdict.Unknown;
-    if (verdict instanceof Refusal refusal) {
-      thrown.initCause(new VerdictException(new Verdict.No(refusal.reason()), null));
-    } else if (!isUnclear) {
-      thrown.initCause(verdict);
-    }
-    return thrown;
+    boolean isPlainConflict = status == 409 && !(verdict instanceof Verdict.Conflict);
+    return new Response(isUsual || isPlainConflict ? Handling.PASS : Handling.FAIL, verdict);
+  }
+
+  /**
+   * Records a request that got no response, and returns the exception that reports it. Its verdict
+   * is "in progress", which uses up no attempt during the step's retry window. It is never "not
+   * sent", because the step may have had other effects.
+   */
+  RuntimeException unavailable(Throwable failure, boolean mayHaveArrived) {
+    Verdict verdict = Verdict.Unknown.inProgress(service + ": " + ForeignText.reason(failure));
+    entry.end(mayHaveArrived ? Exchange.NO_RESPONSE : Exchange.NOT_CONNECTED, null, verdict);
+    return new VerdictException(verdict, failure);
+  }
+
+  /** Like {@link #unavailable}, for a request that failed before its body was known. */
+  static RuntimeException unsent(Attempt step, String method, URI url, Throwable failure) {
+    Verdict verdict =
+        Verdict.Unknown.inProgress(
+            ServiceInterceptor.host(url) + ": " + ForeignText.reason(failure));
+    step.begin(
+            new Exchange.Request(
+                SingleUse.isChange(method) ? Exchange.Kind.REMOTE : Exchange.Kind.READ,
+                target(url),
+                method + " " + url.getRawPath(),
+                "",
+                true))
+        .end(Exchange.NOT_CONNECTED, null, verdict);
+    return new VerdictException(verdict, failure);
+  }
+
+  private static String target(URI url) {
+    return Passwords.maskUrl(String.valueOf(url.getAuthority()));
   }
 
   /** Like {@link #unavailable}, for a client that wraps I/O failures in its own exception. */
   IOException toUsualException(IOException failure) {
-    return Thread.currentThread().isInterrupted()
+    RuntimeException unavailable = unavailable(failure, !HttpVerdicts.isNotConnected(failure));
+    return Thread.currentThread().isInterrupted() || step.isHeadersOnly()
         ? failure
-        : new IOException(failure.getMessage(), unavailable(failure));
+        : new IOException(failure.getMessage(), unavailable);
   }
 
+  /** Reads the beginning of an error response. */
   static byte[] read(Callable<InputStream> body) {
     try {
       return body.call().readNBytes(ERROR_BYTES_MAX);
     } catch (Exception noBody) {
       return new byte[0];
     }
+  }
+
+  /** Returns the whole body, of which {@link #read} has consumed the beginning. */
+  static InputStream rejoin(byte[] beginning, InputStream rest) {
+    return new SequenceInputStream(new ByteArrayInputStream(beginning), rest);
   }
 }

@@ -1,17 +1,18 @@
 package io.quorate.spring.internal.client;
 
-import static java.util.Objects.requireNonNull;
-
-import io.quorate.core.internal.tx.CurrentCall;
+import io.quorate.core.internal.tx.HttpVerdicts;
+import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.tx.remote.TxHeaders;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.springframework.core.io.buffer.DataBuffer;
 import org.springframework.core.io.buffer.DataBufferUtils;
+import org.springframework.core.io.buffer.DefaultDataBufferFactory;
 import org.springframework.http.client.reactive.ClientHttpConnector;
 import org.springframework.http.client.reactive.ClientHttpRequest;
 import org.springframework.http.client.reactive.ClientHttpRequestDecorator;
@@ -21,6 +22,7 @@ import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
 import org.springframework.web.reactive.function.client.ExchangeFunction;
 import org.springframework.web.reactive.function.client.WebClient;
 import org.springframework.web.reactive.function.client.WebClientRequestException;
+import org.springframework.web.reactive.function.client.WebClientResponseException;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -30,7 +32,7 @@ import reactor.core.publisher.Mono;
  */
 public final class WebClientSteps implements ExchangeFilterFunction {
   private static final WebClientSteps FILTER = new WebClientSteps();
-  private static final String STEP = CurrentCall.class.getName();
+  private static final String STEP = Attempt.class.getName();
 
   private WebClientSteps() {}
 
@@ -45,7 +47,7 @@ public final class WebClientSteps implements ExchangeFilterFunction {
     // Capture the step when the request is built, because a retry subscribes on another thread.
     builder.defaultRequest(
         request ->
-            Optional.ofNullable(CurrentCall.get())
+            Optional.ofNullable(Attempt.current())
                 .ifPresent(step -> request.attribute(STEP, step)));
     return bean;
   }
@@ -61,12 +63,11 @@ public final class WebClientSteps implements ExchangeFilterFunction {
 
   @Override
   public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
-    if (!(request.attribute(STEP).orElseGet(CurrentCall::get) instanceof CurrentCall step)) {
+    if (!(request.attribute(STEP).orElseGet(Attempt::current) instanceof Attempt step)) {
       return next.exchange(request);
     }
-    var contract =
-        new AtomicReference<>(
-            new StepRequest(ServiceInterceptor.host(request.url()), Map.of(), false));
+    String method = request.method().name();
+    var contract = new AtomicReference<@Nullable StepRequest>();
     ClientRequest keyed =
         ClientRequest.from(request)
             .body(
@@ -77,30 +78,42 @@ public final class WebClientSteps implements ExchangeFilterFunction {
                             new Buffered(
                                 out,
                                 body -> {
-                                  StepRequest claimed =
-                                      StepRequest.claimIfFree(
+                                  var sent =
+                                      new StepRequest(
                                           step,
-                                          request.method().name(),
+                                          ClientKind.WEB_CLIENT,
+                                          method,
                                           request.url(),
                                           body,
                                           out.getHeaders().getFirst(TxHeaders.IDEMPOTENCY_KEY)
                                               != null);
-                                  claimed.headers().forEach(out.getHeaders()::set);
-                                  contract.set(claimed);
+                                  sent.headers().forEach(out.getHeaders()::set);
+                                  contract.set(sent);
                                 }),
                             codecs))
             .build();
+    boolean isUsual = StepRequest.isUsual(step, ClientKind.WEB_CLIENT, method);
     return next.exchange(keyed)
-        .contextWrite(context -> context.put(STEP, step))
+        .contextWrite(context -> isUsual ? context : context.put(STEP, step))
         .onErrorMap(
-            WebClientRequestException.class,
-            failed ->
-                new WebClientRequestException(
-                    requireNonNull(contract.get()).unavailable(failed),
-                    failed.getMethod(),
-                    failed.getUri(),
-                    failed.getHeaders()))
-        .flatMap(response -> check(requireNonNull(contract.get()), response));
+            WebClientRequestException.class, failed -> unavailable(step, contract.get(), failed))
+        .flatMap(response -> check(contract.get(), response));
+  }
+
+  /**
+   * Reports a request without a response. It has no record if it failed before its body was
+   * written.
+   */
+  private static Throwable unavailable(
+      Attempt step, @Nullable StepRequest sent, WebClientRequestException failed) {
+    RuntimeException cause =
+        sent == null
+            ? StepRequest.unsent(step, failed.getMethod().name(), failed.getUri(), failed)
+            : sent.unavailable(failed, !HttpVerdicts.isNotConnected(failed));
+    return step.isHeadersOnly()
+        ? failed
+        : new WebClientRequestException(
+            cause, failed.getMethod(), failed.getUri(), failed.getHeaders());
   }
 
   /**
@@ -141,20 +154,44 @@ public final class WebClientSteps implements ExchangeFilterFunction {
     }
   }
 
-  private static Mono<ClientResponse> check(StepRequest contract, ClientResponse response) {
+  private static Mono<ClientResponse> check(
+      @Nullable StepRequest contract, ClientResponse response) {
+    if (contract == null) {
+      return Mono.just(response); // A later filter has responded by itself.
+    }
     int status = response.statusCode().value();
-    if (StepRequest.isForCaller(status)) {
+    Function<byte[], StepRequest.Response> record =
+        body ->
+            contract.record(
+                status,
+                response.headers().asHttpHeaders()::getFirst,
+                body,
+                thrown ->
+                    thrown instanceof WebClientResponseException usual
+                        && usual.getStatusCode().value() == status);
+    if (!contract.needsBody(status)) {
+      StepRequest.Response unused = record.apply(new byte[0]);
       return Mono.just(response);
     }
     return response
         .createException()
         .flatMap(
-            usual ->
-                Mono.error(
-                    contract.toUsualException(
-                        status,
-                        usual.getHeaders()::getFirst,
-                        usual.getResponseBodyAsByteArray(),
-                        () -> usual)));
+            usual -> {
+              byte[] body = usual.getResponseBodyAsByteArray();
+              StepRequest.Response meaning = record.apply(body);
+              return switch (meaning.handling()) {
+                case PASS ->
+                    Mono.just(
+                        response
+                            .mutate()
+                            .body(
+                                consumed ->
+                                    Flux.just(body)
+                                        .map(DefaultDataBufferFactory.sharedInstance::wrap))
+                            .build());
+                case FAIL -> Mono.error(usual);
+                case VERDICT -> Mono.error(meaning.exception());
+              };
+            });
   }
 }

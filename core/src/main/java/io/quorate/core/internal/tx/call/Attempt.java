@@ -1,0 +1,238 @@
+package io.quorate.core.internal.tx.call;
+
+import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.Receipt;
+import io.quorate.core.tx.remote.TxHeaders;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt of a step, or one request that a participant serves. Thread-safe.
+ *
+ * <p>Application code stands between an attempt and its clients and barriers, and passes on at most
+ * the {@link BranchRef}. They therefore find the attempt through the thread that runs it, or on any
+ * thread through the identity of that reference.
+ */
+public final class Attempt implements AutoCloseable {
+  private static final ThreadLocal<@Nullable Attempt> RUNNING = new ThreadLocal<>();
+  private static final Map<Identity, Attempt> OPEN = new ConcurrentHashMap<>();
+
+  private enum Role {
+    STEP,
+    /** An unchecked step on another thread, where clients add its headers and change no more. */
+    HEADERS_ONLY,
+    SERVER
+  }
+
+  /** Compares by identity, because a coordinator and its participant may share a process. */
+  private record Identity(BranchRef ref) {
+    @Override
+    @SuppressWarnings("ReferenceEquality") // See above.
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Identity that && ref == that.ref;
+    }
+
+    @Override
+    public int hashCode() {
+      return System.identityHashCode(ref);
+    }
+  }
+
+  private final BranchRef ref;
+  private final Check check;
+  private final Role role;
+  private final ExchangeLog log;
+  private final AtomicReference<@Nullable Object> attachment;
+
+  private Attempt(
+      BranchRef ref,
+      Check check,
+      Role role,
+      ExchangeLog log,
+      AtomicReference<@Nullable Object> attachment) {
+    this.ref = ref;
+    this.check = check;
+    this.role = role;
+    this.log = log;
+    this.attachment = attachment;
+  }
+
+  private static Attempt open(BranchRef ref, Check check, Role role) {
+    var attempt = new Attempt(ref, check, role, new ExchangeLog(check), new AtomicReference<>());
+    OPEN.put(new Identity(ref), attempt);
+    return attempt;
+  }
+
+  /** Opens an attempt of a step. */
+  public static Attempt ofStep(BranchRef ref, Check check) {
+    return open(ref, check, Role.STEP);
+  }
+
+  /** Opens the handling of a request or a message. */
+  public static Attempt ofServer(BranchRef ref) {
+    return open(ref, Check.UNCHECKED, Role.SERVER);
+  }
+
+  /** Reports the {@link #receipt} whenever it may have changed, until the attempt is closed. */
+  public void onReceipt(Consumer<Optional<Receipt>> listener) {
+    log.onEnd(() -> listener.accept(receipt()));
+  }
+
+  /** Runs code on this thread as part of this attempt. */
+  public <T extends @Nullable Object> T call(Callable<T> code) throws Exception {
+    Runnable leave = enter(this);
+    try {
+      return code.call();
+    } finally {
+      leave.run();
+    }
+  }
+
+  /** Makes this thread a part of this attempt, until it runs the result. */
+  public Runnable enter() {
+    return enter(this);
+  }
+
+  private static Runnable enter(@Nullable Attempt attempt) {
+    Attempt outer = RUNNING.get();
+    RUNNING.set(attempt);
+    return () -> RUNNING.set(outer);
+  }
+
+  /** Runs code as if the thread were part of no attempt. */
+  public static <T extends @Nullable Object> T suspend(Supplier<T> code) {
+    Runnable leave = enter(null);
+    try {
+      return code.get();
+    } finally {
+      leave.run();
+    }
+  }
+
+  /** Returns code that takes part in this thread's step, even if it runs on another thread. */
+  public static <T extends @Nullable Object> Supplier<T> propagate(Supplier<T> code) {
+    Attempt step = current();
+    if (step == null) {
+      return code;
+    }
+    Attempt there =
+        step.check.isUnchecked()
+            ? new Attempt(step.ref, step.check, Role.HEADERS_ONLY, step.log, step.attachment)
+            : step;
+    return () -> {
+      Runnable leave = enter(step.equals(RUNNING.get()) ? step : there);
+      try {
+        return code.get();
+      } finally {
+        leave.run();
+      }
+    };
+  }
+
+  /** Returns the step that this thread runs, or {@code null} if it runs none. */
+  public static @Nullable Attempt current() {
+    Attempt running = RUNNING.get();
+    return running == null || running.role == Role.SERVER ? null : running;
+  }
+
+  private static @Nullable Attempt find(BranchRef ref) {
+    Attempt running = RUNNING.get();
+    Identity identity = new Identity(ref);
+    return running != null && identity.equals(new Identity(running.ref))
+        ? running
+        : OPEN.getOrDefault(identity, running);
+  }
+
+  /** Returns the headers for a call with this reference. */
+  public static Map<String, String> headers(BranchRef ref) {
+    Attempt attempt = find(ref);
+    return attempt == null ? TxHeaders.render(ref) : attempt.headersFor(ref);
+  }
+
+  /** Returns the headers for a change of this step. */
+  public Map<String, String> headers() {
+    return headersFor(ref);
+  }
+
+  private Map<String, String> headersFor(BranchRef call) {
+    Map<String, String> all = TxHeaders.render(call);
+    if (check instanceof Check.External) {
+      all.keySet().retainAll(List.of(TxHeaders.IDEMPOTENCY_KEY));
+    }
+    return all;
+  }
+
+  /** Records a request with this reference in the attempt that it belongs to, if there is one. */
+  public static ExchangeLog.Entry begin(BranchRef ref, Exchange.Request request) {
+    Attempt attempt = find(ref);
+    if (attempt == null) {
+      return ExchangeLog.Entry.unrecorded(request);
+    }
+    boolean isOwnKey = attempt.ref.equals(ref) || attempt.ref.key().equals(ref.key());
+    return !isOwnKey && attempt.role == Role.SERVER
+        ? ExchangeLog.Entry.unrecorded(request)
+        : attempt.log.begin(request, isOwnKey);
+  }
+
+  /**
+   * Records a request of this step before it is sent.
+   *
+   * @throws IllegalStateException if the step's check forbids sending it
+   */
+  public ExchangeLog.Entry begin(Exchange.Request request) {
+    return log.begin(request, true);
+  }
+
+  /** Notes that a client reports the latest response with this status by this exception. */
+  public void reportedAs(int status, Throwable thrown) {
+    log.reportedAs(status, thrown);
+  }
+
+  /** Returns the exchanges so far, oldest first. */
+  public List<Exchange> exchanges() {
+    return log.exchanges();
+  }
+
+  /** Returns the receipt to pass on: the one that all changes have, if they agree. */
+  public Optional<Receipt> receipt() {
+    List<Optional<Receipt>> receipts =
+        Exchange.latestChanges(exchanges()).stream()
+            .map(change -> Optional.ofNullable(change.receipt()))
+            .distinct()
+            .toList();
+    return receipts.size() == 1 ? receipts.getFirst() : Optional.empty();
+  }
+
+  /** Returns the reference that the participant must receive. */
+  public BranchRef ref() {
+    return ref;
+  }
+
+  public Check check() {
+    return check;
+  }
+
+  /** Returns whether clients must only add headers, and otherwise behave as outside a step. */
+  public boolean isHeadersOnly() {
+    return role == Role.HEADERS_ONLY;
+  }
+
+  /** Returns the interceptors' state for this attempt, which is the first value offered. */
+  public Object attach(Object initial) {
+    return Objects.requireNonNullElse(attachment.compareAndExchange(null, initial), initial);
+  }
+
+  @Override
+  public void close() {
+    log.onEnd(() -> {});
+    OPEN.remove(new Identity(ref), this);
+  }
+}

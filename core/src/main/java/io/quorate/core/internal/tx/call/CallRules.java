@@ -1,0 +1,92 @@
+package io.quorate.core.internal.tx.call;
+
+import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.Receipt;
+import io.quorate.core.tx.Verdict;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Decides the verdict of an attempt, for sagas and TCC, whichever clients it has used. */
+public final class CallRules {
+  private CallRules() {}
+
+  /**
+   * Runs the code of a step or participant as one attempt, and returns its verdict.
+   *
+   * @param isRefusal recognizes the exceptions that count as refusals
+   * @param failed receives the exception behind an unknown outcome, or a {@link ReceiptMismatch}
+   */
+  public static Verdict perform(
+      BranchRef ref,
+      Situation situation,
+      Predicate<Throwable> isRefusal,
+      Consumer<Throwable> failed,
+      Callable<Verdict> code) {
+    Attempt attempt = Attempt.ofStep(ref, situation.check());
+    Ending ending;
+    try (attempt) {
+      Verdict returned = attempt.call(code);
+      ending = new Ending.Returned(returned == null ? new Verdict.Unknown("no verdict") : returned);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      ending = new Ending.Threw(interrupted, false);
+    } catch (Throwable thrown) {
+      ending = new Ending.Threw(thrown, isRefusal.test(thrown));
+    }
+    List<Exchange> exchanges = attempt.exchanges();
+    Verdict verdict = decide(situation, ending, exchanges);
+    if (ending instanceof Ending.Threw threw && verdict instanceof Verdict.Unknown) {
+      failed.accept(threw.thrown());
+    } else if (situation.check().isUnchecked() && !exchanges.isEmpty()) {
+      UncheckedRule.mismatch(situation, verdict, exchanges).ifPresent(failed);
+    }
+    return verdict;
+  }
+
+  /** Returns the verdict of a reply that arrived as a message. Pure. */
+  public static Verdict decideReply(
+      Situation situation, Verdict verdict, @Nullable Receipt receipt) {
+    // A refusal without a receipt is not repeated either, because every repetition would be alike.
+    int status =
+        verdict instanceof Verdict.Ok || verdict instanceof Verdict.No ? 200 : Exchange.NO_RESPONSE;
+    var reply =
+        new Exchange(
+            new Exchange.Request(
+                Exchange.Kind.LOCAL, "the participant", "the message's handler", "", false),
+            status,
+            receipt,
+            verdict,
+            thrown -> false);
+    boolean isBelieved =
+        situation.check().isUnchecked()
+            || (receipt == null && situation.check().equals(new Check.Guarded(true)));
+    return isBelieved ? verdict : decide(situation, new Ending.Returned(verdict), List.of(reply));
+  }
+
+  /**
+   * Returns the verdict of an attempt. Pure.
+   *
+   * @param exchanges the attempt's requests, oldest first
+   */
+  public static Verdict decide(Situation situation, Ending ending, List<Exchange> exchanges) {
+    Verdict verdict =
+        switch (situation.check()) {
+          case Check.Unchecked unchecked -> UncheckedRule.decide(situation, ending, exchanges);
+          case Check.Guarded guarded -> new ReceiptRule(situation, ending, exchanges).decide();
+          case Check.External external -> new ReceiptRule(situation, ending, exchanges).decide();
+        };
+    if (!(verdict instanceof Verdict.Unknown unknown)) {
+      return verdict;
+    }
+    // "Not sent" describes one request, and says nothing about the step's other requests. Not even
+    // a participant can report it for its own, because a proxy may have delivered a second copy.
+    boolean isExternal = situation.check() instanceof Check.External;
+    boolean hasChange =
+        exchanges.stream()
+            .anyMatch(each -> each.isChange() && (each.mayHaveArrived() || !isExternal));
+    return hasChange && unknown.isNotSent() ? Verdict.Unknown.inProgress(unknown.cause()) : verdict;
+  }
+}

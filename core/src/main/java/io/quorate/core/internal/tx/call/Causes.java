@@ -1,0 +1,169 @@
+package io.quorate.core.internal.tx.call;
+
+import io.quorate.core.tx.Receipt;
+import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.remote.ForeignText;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The codec between typed causes and their texts, and the only place that matches on such a text.
+ *
+ * <p>Verdicts, log records and responses have only a text for their cause. Released coordinators
+ * and participants write and read the phrases below, so they must never change.
+ */
+public final class Causes {
+  private static final String IN_PROGRESS = "an earlier call may still be in progress: ";
+  private static final String NOT_SENT = "rejected before it was sent: ";
+  private static final String TOO_OLD =
+      "began before what this participant remembers: look by hand";
+  private static final String UNSTORABLE = "the result cannot be stored: ";
+  private static final String UNREPEATABLE = "not safe to send again: ";
+  private static final String UNCONFIRMED = "success was not confirmed: ";
+  private static final String PARTLY_REFUSED = "refused after a possible change: ";
+
+  private record Prefix(String text, Function<String, Failure> failure) {}
+
+  private static final List<Prefix> PREFIXES =
+      List.of(
+          new Prefix(IN_PROGRESS, Failure.InProgress::new),
+          new Prefix(NOT_SENT, Failure.NotSent::new),
+          new Prefix(UNSTORABLE, Failure.Unstorable::new),
+          new Prefix(UNREPEATABLE, Failure.Unrepeatable::new),
+          new Prefix(UNCONFIRMED, Failure.Unconfirmed::new),
+          new Prefix(PARTLY_REFUSED, Failure.PartlyRefused::new));
+
+  private static final Pattern DELAY = Pattern.compile(" \\(retry after (\\d{1,4}) s\\)$");
+  private static final Pattern CLASS_NAME =
+      Pattern.compile("(?:" + NOT_SENT + ")?([a-z][\\w.]{0,200}\\.[A-Z][\\w$]{0,200})(:|$)");
+  private static final Pattern NOTHING_COMMITTED =
+      Pattern.compile("\\S+ (NOTHING|[A-Z_: ]*it (has|was) rolled back)");
+
+  /** The causes that the protocols give their own records, each recognized by its beginning. */
+  public enum Mark {
+    /** The retry window has expired. */
+    WINDOW_EXPIRED("out of patience: "),
+    /** Recorded before a call that is suspected of crashing the process. */
+    CALLING("called again after a restart"),
+    /** Such a call did not return, and is repeated after a backoff. */
+    BACKING_OFF("the process stopped during the call"),
+    /** Such a call has returned. */
+    RETURNED("the call returned after a restart"),
+    /** A step may have run under several names. An operator's retry allows the call. */
+    AMBIGUOUS_NAME("an earlier release renamed this step while it was unfinished"),
+    /** An external API may not recognize the key. An operator's retry allows the call. */
+    KEY_EXPIRED("no valid idempotency key: "),
+    /** A step continues once a release that can decode its signal delivers it. */
+    UNREADABLE_SIGNAL("waiting for a release that can read the signal: "),
+    /** No signal arrived in time. */
+    TIMED_OUT("timed out: no signal by "),
+    /** A step was parked before its wait began. */
+    NO_END_TIME("the end of the wait cannot be computed: "),
+    /** An XA resource still lists the branch after a failed commit or rollback. */
+    STILL_PREPARED("still prepared: "),
+    /** A prepared branch was rolled back by someone else. */
+    WAS_ROLLED_BACK("it was rolled back"),
+    /** A prepared branch has rolled back heuristically. */
+    HAS_ROLLED_BACK("it has rolled back");
+
+    private final String text;
+
+    Mark(String text) {
+      this.text = text;
+    }
+
+    /** Returns a cause with this mark. */
+    public String with(String detail) {
+      return text + detail;
+    }
+
+    /** Returns whether a cause has this mark. */
+    public boolean isOn(String cause) {
+      return cause.startsWith(text);
+    }
+  }
+
+  private Causes() {}
+
+  /** Classifies the text of a cause. */
+  public static Failure decode(String cause) {
+    for (Prefix prefix : PREFIXES) {
+      if (cause.startsWith(prefix.text())) {
+        return prefix.failure().apply(cause.substring(prefix.text().length()));
+      }
+    }
+    return cause.contains(TOO_OLD) ? new Failure.TooOld(cause) : new Failure.Ordinary(cause);
+  }
+
+  static String encode(Failure kind, String detail) {
+    return switch (kind) {
+      case Failure.Ordinary ordinary -> detail;
+      case Failure.InProgress inProgress -> IN_PROGRESS + detail;
+      case Failure.NotSent notSent -> NOT_SENT + detail;
+      case Failure.TooOld tooOld -> detail.contains(TOO_OLD) ? detail : TOO_OLD + detail;
+      case Failure.Unstorable unstorable -> UNSTORABLE + detail;
+      case Failure.Unrepeatable unrepeatable -> UNREPEATABLE + detail;
+      case Failure.Unconfirmed unconfirmed -> UNCONFIRMED + detail;
+      case Failure.PartlyRefused refused -> PARTLY_REFUSED + detail;
+    };
+  }
+
+  /** Adds a requested delay to a cause, in whole seconds and at most one hour. */
+  public static String withDelay(String cause, Duration delay) {
+    return cause + " (retry after " + Math.clamp(delay.toSeconds(), 0, 3600) + " s)";
+  }
+
+  /** Returns the delay that a cause requests, or zero. */
+  public static Duration delay(String cause) {
+    Matcher asked = DELAY.matcher(cause);
+    return Duration.ofSeconds(asked.find() ? Long.parseLong(asked.group(1)) : 0);
+  }
+
+  /** Shortens a cause to one line for a response, and keeps its kind and its delay. */
+  public static String toWire(String cause) {
+    Matcher asked = DELAY.matcher(cause);
+    if (!asked.find()) {
+      return ForeignText.reason(cause);
+    }
+    String delay = asked.group();
+    return ForeignText.line(
+            cause.substring(0, asked.start()), ForeignText.REASON_LENGTH_MAX - delay.length())
+        + delay;
+  }
+
+  /**
+   * Returns the failure that a participant has reported.
+   *
+   * @param status the status of the response, which becomes part of the description
+   * @param text the result of {@link #toWire}
+   */
+  public static Verdict.Unknown fromWire(String status, String text) {
+    Failure reported = decode(text);
+    return new Verdict.Unknown(toWire(encode(reported, status + ": " + reported.detail())));
+  }
+
+  /** Returns the receipt with this name, or {@code null} if there is none. */
+  public static @Nullable Receipt receipt(String name) {
+    return Arrays.stream(Receipt.values())
+        .filter(each -> each.toString().equals(name))
+        .findAny()
+        .orElse(null);
+  }
+
+  /** Returns the class of the exception that a cause describes, if it describes one. */
+  public static Optional<String> exceptionClass(String cause) {
+    Matcher thrown = CLASS_NAME.matcher(cause);
+    return thrown.lookingAt() ? Optional.of(thrown.group(1)) : Optional.empty();
+  }
+
+  /** Returns whether an entry of a hazard describes a rolled-back or read-only branch. */
+  public static boolean reportsNothingCommitted(String fact) {
+    return NOTHING_COMMITTED.matcher(fact).lookingAt();
+  }
+}

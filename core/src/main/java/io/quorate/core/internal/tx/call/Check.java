@@ -1,0 +1,72 @@
+package io.quorate.core.internal.tx.call;
+
+import io.quorate.core.tx.ExternalApi;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/** The evidence that the verdict of a step or participant needs. */
+public sealed interface Check {
+  Check UNCHECKED = new Unchecked();
+  Check GUARDED = new Guarded(false);
+
+  /** Takes the verdict from how the code ends. */
+  record Unchecked() implements Check {}
+
+  /**
+   * Needs a receipt for every change.
+   *
+   * @param trustsMocks whether missing receipts are assumed, as in a unit test
+   */
+  record Guarded(boolean trustsMocks) implements Check {}
+
+  /** Interprets responses as declared for another party's API. */
+  record External(ExternalApi api) implements Check {}
+
+  default boolean isUnchecked() {
+    return this instanceof Unchecked;
+  }
+
+  /** Returns the name under which operators see this check. */
+  default String label() {
+    return switch (this) {
+      case Unchecked unchecked -> "unchecked";
+      case Guarded guarded -> "guarded";
+      case External external -> "external";
+    };
+  }
+
+  /** Returns this check for a test whose participants may be mocks. */
+  default Check trustingMocks() {
+    return switch (this) {
+      case Unchecked unchecked -> this;
+      case Guarded guarded -> new Guarded(true);
+      case External(ExternalApi api) -> new External(api.withOwnClient(true));
+    };
+  }
+
+  /** Returns whether the participant recognizes a repeated request at all. */
+  default boolean hasKeys() {
+    return !(this instanceof External(ExternalApi api)) || api.keyLifetime().isPositive();
+  }
+
+  /**
+   * Returns why a request that may have arrived must not be repeated, or {@code null} if it may.
+   *
+   * @param firstUse a time at or before the first request with its key
+   * @param arrival the latest time at which the repeated request could arrive
+   */
+  default @Nullable String expiry(Instant firstUse, Instant arrival) {
+    if (!(this instanceof External(ExternalApi api))) {
+      return null;
+    }
+    Duration lifetime = api.keyLifetime();
+    if (lifetime.isPositive() && arrival.isBefore(firstUse.plus(lifetime))) {
+      return null;
+    }
+    return Causes.Mark.KEY_EXPIRED.with(
+        (lifetime.isZero() ? "the API honours none" : "it expires at " + firstUse.plus(lifetime))
+            + ", and an earlier request may have arrived. Check the API's records;"
+            + " RETRY sends the request again");
+  }
+}

@@ -1,0 +1,137 @@
+package io.quorate.core.internal.tx.call;
+
+import io.quorate.core.tx.Receipt;
+import io.quorate.core.tx.Verdict;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The exchanges of one attempt. A request is recorded before it is sent, so that one which is still
+ * running when the step returns counts as a lost response. Thread-safe.
+ */
+public final class ExchangeLog {
+  private static final Verdict RUNNING = Verdict.Unknown.inProgress("a request has not finished");
+
+  private record Node(Entry entry, @Nullable Node earlier) {}
+
+  private final Check check;
+  private final AtomicReference<@Nullable Node> latest = new AtomicReference<>();
+  private volatile Runnable onEnd = () -> {};
+
+  ExchangeLog(Check check) {
+    this.check = check;
+  }
+
+  /** A recorded request, whose response is added when it arrives. */
+  public static final class Entry {
+    private final @Nullable ExchangeLog log;
+    private final boolean hasAttemptsKey;
+    private volatile Exchange exchange;
+
+    private Entry(@Nullable ExchangeLog log, Exchange.Request request, boolean hasAttemptsKey) {
+      this.log = log;
+      this.hasAttemptsKey = hasAttemptsKey;
+      this.exchange = new Exchange(request, Exchange.NO_RESPONSE, null, RUNNING, thrown -> false);
+    }
+
+    static Entry unrecorded(Exchange.Request request) {
+      return new Entry(null, request, false);
+    }
+
+    /** Records the result of a local call. Without a receipt, its outcome is unknown. */
+    public void end(@Nullable Receipt receipt, Verdict verdict) {
+      end(receipt == null ? Exchange.NO_RESPONSE : 200, receipt, verdict);
+    }
+
+    /** Records a response that the client returns as a verdict. */
+    public void end(int status, @Nullable Receipt receipt, Verdict verdict) {
+      end(status, receipt, verdict, thrown -> false);
+    }
+
+    /** Records a response; see {@link Exchange}. */
+    public void end(
+        int status, @Nullable Receipt receipt, Verdict verdict, Predicate<Throwable> isReportedBy) {
+      exchange =
+          new Exchange(
+              exchange.request(), status, hasAttemptsKey ? receipt : null, verdict, isReportedBy);
+      if (log != null) {
+        log.onEnd.run();
+      }
+    }
+  }
+
+  void onEnd(Runnable listener) {
+    onEnd = listener;
+  }
+
+  Entry begin(Exchange.Request request, boolean hasAttemptsKey) {
+    String danger = check.isUnchecked() ? null : danger(request);
+    Entry entry = new Entry(this, request, hasAttemptsKey);
+    // Of successive reads only the last is kept, so that a long scan needs no memory.
+    latest.updateAndGet(
+        last ->
+            new Node(
+                entry, last == null || isNeeded(last.entry().exchange) ? last : last.earlier()));
+    if (danger != null) {
+      entry.end(Exchange.WITHHELD, null, new Verdict.Unknown(danger));
+      throw new IllegalStateException(danger);
+    }
+    return entry;
+  }
+
+  private static boolean isNeeded(Exchange exchange) {
+    return exchange.isChange() || exchange.status() == Exchange.NO_RESPONSE;
+  }
+
+  /** Returns why a request must not follow those before it, or {@code null} if it may. */
+  private @Nullable String danger(Exchange.Request request) {
+    if (!isRemoteChange(request)) {
+      return null;
+    }
+    for (Exchange earlier : exchanges()) {
+      Exchange.Request other = earlier.request();
+      if (other.equals(request)) {
+        if (!check.hasKeys() && earlier.mayHaveArrived() && earlier.isUndecided()) {
+          return request + ": repeated by the client, although the API honours no idempotency key";
+        }
+      } else if (check.hasKeys()
+          && isRemoteChange(other)
+          && earlier.status() != Exchange.WITHHELD
+          && other.target().equals(request.target())
+          && !other.hasOwnKey()
+          && !request.hasOwnKey()) {
+        return "%s: called after %s with the same idempotency key (expected: a step for each change, and auxiliary calls in SideCalls)"
+            .formatted(request, other.operation());
+      }
+    }
+    return null;
+  }
+
+  private static boolean isRemoteChange(Exchange.Request request) {
+    return request.kind() != Exchange.Kind.READ && request.kind() != Exchange.Kind.LOCAL;
+  }
+
+  void reportedAs(int status, Throwable thrown) {
+    for (Node node = latest.get(); node != null; node = node.earlier()) {
+      Exchange known = node.entry().exchange;
+      if (known.status() == status) {
+        node.entry()
+            .end(status, known.receipt(), known.verdict(), known.isReportedBy().or(thrown::equals));
+        return;
+      }
+    }
+  }
+
+  List<Exchange> exchanges() {
+    List<Exchange> all = new ArrayList<>();
+    for (Node node = latest.get(); node != null; node = node.earlier()) {
+      all.add(node.entry().exchange);
+    }
+    Collections.reverse(all);
+    return all;
+  }
+}

@@ -1,0 +1,218 @@
+package io.quorate.core.internal.tx.call;
+
+import io.quorate.core.tx.ExternalApi;
+import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.Receipt;
+import io.quorate.core.tx.Verdict;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The verdict of a guarded or external step. The declared statuses of an external API stand in for
+ * its receipts. The first row that applies decides:
+ *
+ * <pre>
+ *   a change looks accepted, but has no receipt    unconfirmed: a retry could apply it again
+ *   a change is refused                            refused, or partly refused beside other changes
+ *   a change is rolled back or has no clear answer unknown
+ *   the code reports success                       done if all changes have the right receipt
+ *   the code refuses                               refused only if no change can have applied
+ * </pre>
+ */
+final class ReceiptRule {
+  private final Situation situation;
+  private final Ending ending;
+  private final List<Exchange> exchanges;
+  private final @Nullable ExternalApi api;
+  private final Collection<Exchange> changes;
+  private final Verdict claim;
+
+  /** Whether the code is believed if it has recorded no change. */
+  private final boolean trustsCode;
+
+  ReceiptRule(Situation situation, Ending ending, List<Exchange> exchanges) {
+    this.situation = situation;
+    this.ending = ending;
+    this.exchanges = exchanges;
+    this.api = situation.check() instanceof Check.External external ? external.api() : null;
+    this.trustsCode =
+        api == null ? situation.check().equals(new Check.Guarded(true)) : api.hasOwnClient();
+    this.changes = Exchange.latestChanges(exchanges.stream().map(this::interpret).toList());
+    this.claim = UncheckedRule.claim(ending, exchanges);
+  }
+
+  /** Returns an exchange with the receipt that counts for this step. */
+  private Exchange interpret(Exchange exchange) {
+    Receipt receipt = exchange.receipt();
+    int status = exchange.status();
+    boolean isCancel = situation.phase() == Phase.CANCEL;
+    if (receipt != null || exchange.request().kind() == Exchange.Kind.READ) {
+      return receipt == Receipt.EMPTY && !isCancel ? exchange.with(null) : exchange;
+    }
+    if (status / 100 == 2 && (api != null || trustsCode)) {
+      return exchange.with(Receipt.APPLIED);
+    }
+    if (api != null && isCancel && api.nothingToUndo().contains(status)) {
+      return exchange.with(Receipt.EMPTY);
+    }
+    boolean isRefused =
+        api == null
+            ? trustsCode && exchange.verdict() instanceof Verdict.No
+            : api.refusals().contains(status);
+    return isRefused ? exchange.with(Receipt.REFUSED) : exchange;
+  }
+
+  Verdict decide() {
+    return first(change -> change.receipt() == null && change.looksAccepted())
+        .map(this::unconfirmed)
+        .or(() -> first(change -> change.receipt() == Receipt.REFUSED).map(this::refused))
+        .or(this::conflict)
+        .or(() -> first(Exchange::isUndecided).map(this::undecided))
+        .orElseGet(this::checkClaim);
+  }
+
+  private Optional<Exchange> first(Predicate<Exchange> test) {
+    return changes.stream().filter(test).findFirst();
+  }
+
+  private Verdict refused(Exchange change) {
+    String reason =
+        switch (change.verdict() instanceof Verdict.No ? change.verdict() : claim) {
+          case Verdict.No no -> no.reason();
+          case Verdict.Unknown unknown -> Failure.of(unknown).detail();
+          default -> describe(change);
+        };
+    boolean isAlone = first(other -> other.receipt() != Receipt.REFUSED).isEmpty();
+    return isAlone || situation.phase() != Phase.TRY
+        ? new Verdict.No(reason)
+        : new Failure.PartlyRefused(reason).toVerdict();
+  }
+
+  /** A conflict needs no receipt, because it leads to an operator rather than to an outcome. */
+  private Optional<Verdict> conflict() {
+    return situation.phase() == Phase.TRY
+        ? Optional.empty()
+        : first(change -> change.verdict() instanceof Verdict.Conflict)
+            .map(Exchange::verdict)
+            .or(() -> Optional.of(claim).filter(Verdict.Conflict.class::isInstance));
+  }
+
+  private Verdict undecided(Exchange change) {
+    return switch (change.verdict()) {
+      case Verdict.Unknown unknown when api != null && !change.mayHaveArrived() ->
+          Verdict.Unknown.notSent(Failure.of(unknown).detail());
+      case Verdict.Unknown unknown -> unknown;
+      case Verdict.Ongoing ongoing -> ongoing;
+      case Verdict.No no -> Verdict.Unknown.inProgress(describe(change) + ": " + no.reason());
+      case Verdict.Conflict other -> new Verdict.Unknown(describe(change) + ": " + other.fact());
+      case Verdict.Ok ok ->
+          claim instanceof Verdict.Unknown ? claim : new Verdict.Unknown(describe(change));
+    };
+  }
+
+  /** Checks how the code ended, when no change is refused or can still get another result. */
+  private Verdict checkClaim() {
+    if (api != null && reportsNothingToUndo()) {
+      return checkSuccess(new Verdict.Ok(new byte[0]));
+    }
+    return switch (claim) {
+      case Verdict.Ok ok -> checkSuccess(ok);
+      case Verdict.No no -> checkRefusal(no.reason());
+      case Verdict.Conflict conflict -> checkRefusal(conflict.fact());
+      case Verdict.Unknown unknown -> claim;
+      case Verdict.Ongoing ongoing -> claim;
+    };
+  }
+
+  /** Returns whether the code only failed because its client takes "not found" for an error. */
+  private boolean reportsNothingToUndo() {
+    return first(change -> change.receipt() == Receipt.EMPTY && ending.reports(change)).isPresent();
+  }
+
+  private Verdict checkSuccess(Verdict.Ok ok) {
+    Optional<Exchange> lacking = first(change -> change.receipt() == null);
+    if (lacking.isPresent()) {
+      return unconfirmed(lacking.get());
+    }
+    if (changes.isEmpty() && !trustsCode && !foundNothingToUndo()) {
+      return unconfirmed(
+          "no participant was called. Likely causes: the request was never sent, a fallback"
+              + " replaced it, it ran on another thread, or "
+              + (api == null
+                  ? "the step is local code or a read, and should be unchecked"
+                  : "the step uses an SDK, and needs withOwnClient"));
+    }
+    return first(change -> change.receipt() == Receipt.EMPTY && situation.undoesSuccess())
+        .map(
+            empty ->
+                unconfirmed(
+                    empty.request()
+                        + " found nothing to undo, although the action succeeded. Likely causes:"
+                        + " the action did not reach this participant, or bypassed its barrier"))
+        .orElse(ok);
+  }
+
+  /** Returns whether a compensation has looked up an action in doubt, and then changed nothing. */
+  private boolean foundNothingToUndo() {
+    if (api == null
+        || situation.phase() != Phase.CANCEL
+        || situation.undoesSuccess()
+        || exchanges.isEmpty()) {
+      return false;
+    }
+    int status = exchanges.getLast().status();
+    return status / 100 == 2 || api.nothingToUndo().contains(status);
+  }
+
+  private Verdict checkRefusal(String reason) {
+    if (situation.phase() != Phase.TRY || (changes.isEmpty() && trustsCode)) {
+      return new Verdict.No(reason);
+    }
+    if (api == null && first(change -> change.receipt() == null).isPresent()) {
+      return new Verdict.Unknown("a refusal without a receipt: " + reason);
+    }
+    // Some external APIs decline in the body of a 2xx response, which only the step can read. That
+    // is believed if there is no compensation that could settle the question.
+    boolean isDecline = api != null && !situation.isCompensatable() && changes.size() == 1;
+    boolean mayHaveApplied =
+        changes.isEmpty()
+            ? situation.isRepeat()
+            : first(
+                    change ->
+                        change.receipt() == Receipt.APPLIED
+                            && (!isDecline || change.request().kind() == Exchange.Kind.LOCAL))
+                .isPresent();
+    return mayHaveApplied ? new Failure.PartlyRefused(reason).toVerdict() : new Verdict.No(reason);
+  }
+
+  private Verdict unconfirmed(Exchange change) {
+    if (change.status() == Exchange.WITHHELD && change.verdict() instanceof Verdict.Unknown why) {
+      return unconfirmed(why.cause());
+    }
+    return unconfirmed(
+        describe(change)
+            + (api == null
+                ? ". Likely causes: the route has no barrier, a proxy or filter responded or"
+                      + " removed Tx-Receipt, the participant runs an earlier release, or the call"
+                      + " belongs in SideCalls"
+                : ", which is neither a success nor a declared status"));
+  }
+
+  private Verdict unconfirmed(String why) {
+    return new Failure.Unconfirmed("the step is " + situation.check().label() + ", and " + why)
+        .toVerdict();
+  }
+
+  private String describe(Exchange change) {
+    Receipt receipt = change.receipt();
+    boolean isLocal = change.request().kind() == Exchange.Kind.LOCAL;
+    String status = change.request() + " returned" + (isLocal ? "" : " HTTP " + change.status());
+    if (api != null && !isLocal) {
+      return status;
+    }
+    return status + (receipt == null ? " without a receipt" : " with the receipt " + receipt);
+  }
+}

@@ -1,0 +1,19 @@
+package io.quorate.core.internal.tx.call;
+
+import io.quorate.core.tx.Phase;
+
+/**
+ * The protocol's knowledge about a call before it is made.
+ *
+ * @param isRepeat whether a participant may have received this call before
+ * @param isCompensatable whether the action can be undone
+ * @param isOnlyAttempt whether the retry policy allows a single attempt
+ * @param undoesSuccess whether this is the cancel of an action that reported success
+ */
+public record Situation(
+    Check check,
+    Phase phase,
+    boolean isRepeat,
+    boolean isCompensatable,
+    boolean isOnlyAttempt,
+    boolean undoesSuccess) {}

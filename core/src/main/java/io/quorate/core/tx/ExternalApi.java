@@ -1,0 +1,125 @@
+package io.quorate.core.tx;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.core.internal.tx.call.Exchange;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Set;
+
+/**
+ * Describes another party's API, such as a payment provider's, which issues no {@link Receipt}. An
+ * external step sends it only the {@code Idempotency-Key} header, and interprets its responses as
+ * declared here. Immutable.
+ *
+ * <pre>{@code
+ * ExternalApi.defaults().withRefusals(402).withNothingToUndo(404).withKeyLifetime(ofHours(24))
+ * }</pre>
+ */
+public final class ExternalApi {
+  private static final Duration KEY_LIFETIME_MAX = Duration.ofDays(36_500);
+  private static final ExternalApi DEFAULTS =
+      new ExternalApi(Set.of(), Set.of(), Duration.ZERO, false);
+
+  private final Set<Integer> refusals;
+  private final Set<Integer> nothingToUndo;
+  private final Duration keyLifetime;
+  private final boolean hasOwnClient;
+
+  private ExternalApi(
+      Set<Integer> refusals,
+      Set<Integer> nothingToUndo,
+      Duration keyLifetime,
+      boolean hasOwnClient) {
+    if (keyLifetime.isNegative() || keyLifetime.compareTo(KEY_LIFETIME_MAX) > 0) {
+      throw new IllegalArgumentException(
+          "keyLifetime: %s (expected: 0 to 36500 days)".formatted(keyLifetime));
+    }
+    this.refusals = refusals;
+    this.nothingToUndo = nothingToUndo;
+    this.keyLifetime = keyLifetime;
+    this.hasOwnClient = hasOwnClient;
+  }
+
+  /** Returns an API without declared statuses, which does not honour idempotency keys. */
+  public static ExternalApi defaults() {
+    return DEFAULTS;
+  }
+
+  /**
+   * Returns a copy with the HTTP statuses that refuse a request, and guarantee that nothing has
+   * taken effect under its key. Do not list 409 if it can mean that the key is in use.
+   *
+   * @param statuses 400 to 499, except 408, 425 and 429, which request a retry
+   */
+  public ExternalApi withRefusals(int... statuses) {
+    return new ExternalApi(
+        requireFinal("refusals", statuses), nothingToUndo, keyLifetime, hasOwnClient);
+  }
+
+  /**
+   * Returns a copy with the HTTP statuses by which the API tells a compensation that the action
+   * does not exist. They complete the compensation, unless the action is known to have succeeded.
+   *
+   * @param statuses 400 to 499, except 408, 425 and 429, which request a retry
+   */
+  public ExternalApi withNothingToUndo(int... statuses) {
+    return new ExternalApi(
+        refusals, requireFinal("nothingToUndo", statuses), keyLifetime, hasOwnClient);
+  }
+
+  /**
+   * Returns a copy with the time for which the API recognizes a repeated idempotency key. A request
+   * that may have arrived is repeated only if its timeout ends within that time. The range is 0 to
+   * 36,500 days; with the default of zero, such a request is never repeated.
+   */
+  public ExternalApi withKeyLifetime(Duration lifetime) {
+    return new ExternalApi(
+        refusals, nothingToUndo, requireNonNull(lifetime, "keyLifetime"), hasOwnClient);
+  }
+
+  /**
+   * Returns a copy for an API that the step calls through a client whose requests Quorate does not
+   * see, such as the provider's SDK. A normal return then counts as success, and the step must pass
+   * its idempotency key to that client. By default, success needs a response with status 2xx.
+   */
+  public ExternalApi withOwnClient(boolean value) {
+    return new ExternalApi(refusals, nothingToUndo, keyLifetime, value);
+  }
+
+  /** Returns the statuses of {@link #withRefusals}. */
+  public Set<Integer> refusals() {
+    return refusals;
+  }
+
+  /** Returns the statuses of {@link #withNothingToUndo}. */
+  public Set<Integer> nothingToUndo() {
+    return nothingToUndo;
+  }
+
+  /** Returns the time of {@link #withKeyLifetime}. */
+  public Duration keyLifetime() {
+    return keyLifetime;
+  }
+
+  /** Returns the value of {@link #withOwnClient}. */
+  public boolean hasOwnClient() {
+    return hasOwnClient;
+  }
+
+  private static Set<Integer> requireFinal(String field, int[] statuses) {
+    for (int status : statuses) {
+      if (!Exchange.isFinalError(status) && status != 409) {
+        throw new IllegalArgumentException(
+            "%s: %d (expected: 400..499 except 408, 425 and 429)".formatted(field, status));
+      }
+    }
+    return Set.copyOf(Arrays.stream(statuses).boxed().toList());
+  }
+
+  @Override
+  public String toString() {
+    return "ExternalApi[refusals=%s, nothingToUndo=%s, keyLifetime=%s, hasOwnClient=%s]"
+        .formatted(refusals, nothingToUndo, keyLifetime, hasOwnClient);
+  }
+}

@@ -1,0 +1,158 @@
+package io.quorate.core.tx.barrier;
+
+import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.Phase;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The state transitions of a branch's row, which {@link BarrierResult} lists. */
+record BranchStates(BranchRows rows, BarrierDialect dialect) {
+  private static final Logger LOG = LoggerFactory.getLogger(Barrier.class);
+
+  /** The stored result of a cancel that came before its try, recognized by its identity. */
+  private static final byte[] NOTHING_UNDONE = new byte[0];
+
+  /** Applies a call to its row. Returns empty if the call must run the work. */
+  Optional<BarrierResult<byte[]>> advance(Connection connection, BranchRef ref)
+      throws SQLException {
+    return switch (ref.phase()) {
+      case TRY -> tryOnce(connection, ref);
+      case CONFIRM -> confirm(connection, ref);
+      case CANCEL -> cancel(connection, ref);
+    };
+  }
+
+  /** Returns whether a result of {@link #advance} is the duplicate of an empty cancel. */
+  @SuppressWarnings("ReferenceEquality") // A cancel that ran may have stored an equal array.
+  static boolean isRepeatedEmptyCancel(BarrierResult<byte[]> result) {
+    return result instanceof BarrierResult.Duplicate<byte[]>(byte[] value)
+        && value == NOTHING_UNDONE;
+  }
+
+  /** Creates the row for a try. Returns empty if this call created it and must run the work. */
+  private Optional<BarrierResult<byte[]>> tryOnce(Connection connection, BranchRef ref)
+      throws SQLException {
+    return switch (rows.create(connection, ref, BranchRow.TRIED)) {
+      case YES -> Optional.empty();
+      case FORGOTTEN -> Optional.of(new BarrierResult.TooOld<>());
+      case THERE_IS_ONE -> Optional.of(resultFromRow(connection, ref, lock(connection, ref)));
+    };
+  }
+
+  /** Marks a tried branch as confirmed. Returns empty if this call did so and must run the work. */
+  private Optional<BarrierResult<byte[]>> confirm(Connection connection, BranchRef ref)
+      throws SQLException {
+    if (!dialect.locksGaps() || rows.lockKey(connection, ref)) {
+      if (rows.moveFromTried(connection, ref, BranchRow.CONFIRMED)) {
+        return Optional.empty();
+      }
+      Optional<BranchRow> row = rows.lock(connection, ref);
+      if (row.isPresent()) {
+        return Optional.of(resultFromRow(connection, ref, row.get()));
+      }
+    }
+    return Optional.of(
+        rows.isBelowWatermark(connection, ref)
+            ? new BarrierResult.TooOld<>()
+            : new BarrierResult.Conflict<>("confirm of what was never tried here"));
+  }
+
+  /** Marks a branch as cancelled. Returns empty if this call must run the work to undo a try. */
+  private Optional<BarrierResult<byte[]>> cancel(Connection connection, BranchRef ref)
+      throws SQLException {
+    if (!dialect.locksGaps() && rows.moveFromTried(connection, ref, BranchRow.CANCELLED)) {
+      return Optional.empty();
+    }
+    // The insert blocks on the key until a concurrent try commits or rolls back. Either this
+    // cancel then sees the try and undoes it, or its row makes the barrier refuse a later try.
+    return switch (rows.create(connection, ref, BranchRow.CANCELLED_BEFORE)) {
+      case YES -> Optional.of(new BarrierResult.EmptyCancel<>());
+      case FORGOTTEN -> Optional.of(new BarrierResult.TooOld<>());
+      case THERE_IS_ONE ->
+          rows.moveFromTried(connection, ref, BranchRow.CANCELLED)
+              ? Optional.empty()
+              : Optional.of(resultFromRow(connection, ref, lock(connection, ref)));
+    };
+  }
+
+  /**
+   * Locks the row that an insert conflicted with. Throws a serialization failure if the row has
+   * since been deleted or is not visible in this transaction's snapshot.
+   */
+  private BranchRow lock(Connection connection, BranchRef ref) throws SQLException {
+    return rows.lock(connection, ref)
+        .orElseThrow(() -> new SQLException("the row of " + ref.key() + " changed", "40001"));
+  }
+
+  /** Derives the result of a call whose work must not run from the existing, locked row. */
+  private BarrierResult<byte[]> resultFromRow(Connection connection, BranchRef ref, BranchRow row)
+      throws SQLException {
+    warnOfSharedId(ref, row);
+    if (ref.epoch().number() < row.epoch()) {
+      return new BarrierResult.StaleEpoch<>(row.epoch());
+    }
+    if (ref.epoch().number() > row.epoch()) {
+      rows.raiseEpoch(connection, ref);
+    }
+    Phase phase = ref.phase();
+    return switch (row.state()) {
+      case BranchRow.TRIED ->
+          switch (phase) {
+            case TRY -> new BarrierResult.Duplicate<>(row.tryResult());
+            // The epoch is not stale, so the compare-and-set would have matched this row. The row
+            // must have changed since, and the call has to be retried.
+            case CONFIRM, CANCEL -> throw new SQLException("the row changed", "40001");
+          };
+      case BranchRow.CONFIRMED ->
+          switch (phase) {
+            case TRY -> new BarrierResult.Duplicate<>(row.tryResult());
+            case CONFIRM -> new BarrierResult.Duplicate<>(row.endResult());
+            case CANCEL -> new BarrierResult.Conflict<>("confirmed");
+          };
+      case BranchRow.CANCELLED, BranchRow.CANCELLED_BEFORE ->
+          switch (phase) {
+            case TRY -> new BarrierResult.Hanging<>();
+            case CONFIRM ->
+                new BarrierResult.Conflict<>(
+                    row.state() == BranchRow.CANCELLED
+                        ? "cancelled"
+                        : "cancelled before it was tried");
+            case CANCEL ->
+                new BarrierResult.Duplicate<>(
+                    row.state() == BranchRow.CANCELLED ? row.endResult() : NOTHING_UNDONE);
+          };
+      case BranchRow.REFUSED ->
+          switch (phase) {
+            case TRY ->
+                new BarrierResult.Refused<>(new String(row.tryResult(), StandardCharsets.UTF_8));
+            case CONFIRM -> new BarrierResult.Conflict<>("refused");
+            case CANCEL -> new BarrierResult.EmptyCancel<>();
+          };
+      default ->
+          throw new IllegalStateException(
+              "state of %s#%s: %d (expected: 1..5, or the release that wrote it)"
+                  .formatted(ref.tx(), ref.branch(), row.state()));
+    };
+  }
+
+  /**
+   * Warns if the row belongs to another transaction with the same ID. This is not an error, because
+   * a caller that builds its own references may not preserve the start time.
+   */
+  private static void warnOfSharedId(BranchRef ref, BranchRow row) {
+    if (row.startedMicros() != BranchRows.micros(ref.startedAt())) {
+      LOG.warn(
+          "id used by two transactions key={} started={} first={}: this call gets the result of the"
+              + " first; give each application its own id namespace",
+          ref.key(),
+          ref.startedAt(),
+          Instant.EPOCH.plus(row.startedMicros(), ChronoUnit.MICROS));
+    }
+  }
+}

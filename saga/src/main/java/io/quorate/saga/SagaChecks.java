@@ -1,0 +1,53 @@
+package io.quorate.saga;
+
+import io.quorate.core.internal.tx.call.Check;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Determines whether each step of a definition is guarded, external or unchecked.
+ *
+ * @param fallback the check of the steps that have none of their own; {@code null} if it is not set
+ * @param trustsMocks whether missing receipts are assumed
+ */
+record SagaChecks(@Nullable Check fallback, boolean trustsMocks) {
+  static final SagaChecks NONE = new SagaChecks(null, false);
+
+  Check of(Step<?, ?> step) {
+    Check check = step.check() == null ? fallback : step.check();
+    if (check == null || !step.role().hasEffect()) {
+      return Check.UNCHECKED;
+    }
+    return trustsMocks ? check.trustingMocks() : check;
+  }
+
+  SagaChecks orGuarded() {
+    return fallback == null ? new SagaChecks(Check.GUARDED, trustsMocks) : this;
+  }
+
+  SagaChecks trustingMocks() {
+    return new SagaChecks(fallback, true);
+  }
+
+  /** Returns a step of a nested saga that keeps the check of that saga's definition. */
+  <I, R> Step<I, R> pin(Step<I, R> step) {
+    return step.check() == null ? step.with(copy -> copy.check = fallback) : step;
+  }
+
+  /** Rejects an external step whose key could not be tracked, or that has no HTTP statuses. */
+  void validate(String saga, Step<?, ?> step, Durability durability) {
+    Step<?, ?> work = step.list().<Step<?, ?>>map(ForEach::template).orElse(step);
+    if (!(of(work) instanceof Check.External)) {
+      return;
+    }
+    if (work.role() != StepRole.CALL) {
+      throw new InvalidSagaException(
+          "saga %s: request step \"%s\" is external (expected: guarded or unchecked)"
+              .formatted(saga, step.name()));
+    }
+    if (durability != Durability.EVERY_STEP) {
+      throw new InvalidSagaException(
+          "saga %s: durability %s with the external step \"%s\" (expected: EVERY_STEP, because a crash must not lose the age of its idempotency key)"
+              .formatted(saga, durability, step.name()));
+    }
+  }
+}

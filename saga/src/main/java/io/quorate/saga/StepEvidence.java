@@ -1,0 +1,38 @@
+package io.quorate.saga;
+
+import io.quorate.core.tx.Phase;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a step's history that only guarded and external steps use.
+ *
+ * @param action what the participant has reported for the action
+ * @param keyPhase the phase whose idempotency key was last used, or allowed by an operator
+ * @param keyUsedSince the first use of that key; {@code null} after the operator's permission
+ */
+record StepEvidence(Action action, @Nullable Phase keyPhase, @Nullable Instant keyUsedSince) {
+  static final StepEvidence NONE = new StepEvidence(Action.NOTHING_UNUSUAL, null, null);
+
+  enum Action {
+    NOTHING_UNUSUAL,
+    /** It seemed to succeed, but may have bypassed the barrier. */
+    UNCONFIRMED,
+    /** An operator has declared it done, so the participant may not know it. */
+    TAKEN_AS_DONE
+  }
+
+  StepEvidence with(Action value) {
+    return new StepEvidence(value, keyPhase, keyUsedSince);
+  }
+
+  StepEvidence withKey(Phase phase, @Nullable Instant since) {
+    return new StepEvidence(action, phase, since);
+  }
+
+  /** Returns whether a compensation must find something to undo. */
+  boolean reportedSuccess(StepState step) {
+    return action == Action.UNCONFIRMED
+        || (action != Action.TAKEN_AS_DONE && step.result() != null);
+  }
+}

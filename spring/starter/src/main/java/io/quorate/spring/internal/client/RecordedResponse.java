@@ -1,0 +1,62 @@
+package io.quorate.spring.internal.client;
+
+import java.io.IOException;
+import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatusCode;
+import org.springframework.http.client.ClientHttpResponse;
+import org.springframework.web.client.RestClientResponseException;
+
+/** A response of Spring's blocking clients that has been recorded, and can still be read whole. */
+record RecordedResponse(
+    ClientHttpResponse original, StepRequest.Response meaning, @Nullable InputStream body)
+    implements ClientHttpResponse {
+  static RecordedResponse of(StepRequest request, ClientHttpResponse response) throws IOException {
+    int status = response.getStatusCode().value();
+    byte[] beginning =
+        request.needsBody(status) ? StepRequest.read(response::getBody) : new byte[0];
+    StepRequest.Response meaning =
+        request.record(
+            status,
+            response.getHeaders()::getFirst,
+            beginning,
+            thrown ->
+                thrown instanceof RestClientResponseException usual
+                    && usual.getStatusCode().value() == status);
+    return new RecordedResponse(
+        response,
+        meaning,
+        beginning.length == 0 ? null : StepRequest.rejoin(beginning, response.getBody()));
+  }
+
+  /** Returns the response for the client: the original one, unless a part of it has been read. */
+  ClientHttpResponse forClient() {
+    return body == null ? original : this;
+  }
+
+  @Override
+  public InputStream getBody() throws IOException {
+    return body == null ? original.getBody() : body;
+  }
+
+  @Override
+  public HttpStatusCode getStatusCode() throws IOException {
+    return original.getStatusCode();
+  }
+
+  @Override
+  public String getStatusText() throws IOException {
+    return original.getStatusText();
+  }
+
+  @Override
+  public HttpHeaders getHeaders() {
+    return original.getHeaders();
+  }
+
+  @Override
+  public void close() {
+    original.close();
+  }
+}
