@@ -181,20 +181,14 @@ final class LedgerBuilder {
     String name = resolution.branch();
     StepState state = step(name);
     String note = resolution.action() + " by " + resolution.by() + ": " + resolution.why();
-    if (undoing == null) {
-      note(
-          name,
-          resolution.action() == Resolution.Action.TAKE_AS_DONE
-              ? StepEvidence.Action.TAKEN_AS_DONE
-              : StepEvidence.Action.NOTHING_UNUSUAL);
-    }
     switch (resolution.action()) {
       case UNDO -> {}
       case TAKE_AS_DONE -> {
         if (build().isGated(name)) {
           put(name, flow(name).selected(true));
         }
-        put(name, state.done(null));
+        note(name, StepEvidence.Action.TAKEN_AS_DONE);
+put(name, state.done(null));
       }
       case TAKE_AS_UNDONE ->
           put(name, state.to(undoing == null ? Status.REFUSED : Status.UNDONE, note));

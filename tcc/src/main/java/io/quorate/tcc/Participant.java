@@ -209,6 +209,9 @@ public final class Participant<I, R> {
    * age of its idempotency keys counts from the start of the transaction.
    */
   public Participant<I, R> external(ExternalApi api) {
+    if (backend instanceof JdbcBackend) {
+      throw new IllegalArgumentException("participant %s: external with a barrier (expected: guarded or unchecked, or a participant from local, http or calls)".formatted(name));
+    }
     return checkedBy(new Check.External(requireNonNull(api, "api")));
   }
 

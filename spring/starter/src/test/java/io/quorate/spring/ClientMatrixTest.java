@@ -1,4 +1,6 @@
 package io.quorate.spring;
+import io.quorate.saga.TestSagas;
+import io.quorate.core.tx.TxId;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -267,21 +269,43 @@ class ClientMatrixTest {
     Supplier<Throwable> conflict =
         () -> catchThrowable(() -> shop.post(client, "/status/409", "{}"));
 
-    asStep(
-        () -> {
-          Throwable thrown = conflict.get();
-          assertThat(thrown.getClass().getSimpleName()).isEqualTo("Conflict");
-          assertThat(VerdictException.toVerdict(thrown)).isEqualTo(new Verdict.No("plain"));
-        });
-    asStep(
-        () -> {
-          shop.post(client, "/echo", "{}");
-          assertThat(VerdictException.toVerdict(conflict.get()))
-              .isInstanceOf(Verdict.Unknown.class);
-        });
+    var steps = Step.on(String.class);
+    Step.Work<String> uncaught = (call, order) -> { throw (RuntimeException) conflict.get(); };
+
+    asStep(() -> assertThat(conflict.get().getClass().getSimpleName()).isEqualTo("Conflict"));
+    assertThat(firstAttempt(steps.pivot("step", uncaught))).isEqualTo(new Outcome.Undone<>(new TxId(id), "step refused: plain"));
+    assertThat(firstAttempt(steps.pivot("step", (call, order) -> { shop.post(client, "/echo", "{}"); uncaught.run(call, order); })))
+        .isInstanceOf(Outcome.Parked.class);
   }
 
-  private void asStep(Runnable code) {
+  @ParameterizedTest
+  @EnumSource
+  void a_controller_with_a_barrier_sends_the_receipt_that_a_guarded_step_needs(ClientKind client) {
+    Shop shop = context.getBean(Shop.class);
+    BiFunction<String, String, Outcome<?>> charge = (path, fault) -> {
+          nextId();
+          return firstAttempt(Step.on(String.class).pivot("step", (call, order) -> {
+                        Throwable unused = catchThrowable(() -> shop.post(client, path, "{\"id\":\"%s\",\"cents\":1,\"fault\":\"%s\"}".formatted(id, fault)));
+                      }).guarded());
+        };
+
+    assertThat(charge.apply("/charges", "")).isInstanceOf(Outcome.Done.class);
+    assertThat(charge.apply("/counter", "")).isInstanceOf(Outcome.Done.class);
+    for (String refusal : List.of("domain", "annotated", "409")) {
+      assertThat(charge.apply("/charges", refusal)).as(refusal).isInstanceOf(Outcome.Undone.class);
+    }
+    assertThat(charge.apply("/charges", "crash")).as("is retried").isInstanceOf(Outcome.Pending.class);
+    assertThat(charge.apply("/echo", "")).isInstanceOf(Outcome.Parked.class);
+  }
+
+  private Outcome<?> firstAttempt(Step<String, ?> step) {
+    var saga = SagaDefinition.named("single", 1, String.class).then(step).build();
+    try (var sagas = TestSagas.open(saga)) {
+      return sagas.run(saga, new TxId(id), "lamp");
+    }
+  }
+
+private void asStep(Runnable code) {
     new SagaTester(List::of, Instant.EPOCH).runAsStep(id, "step", Phase.TRY, code);
   }
 }

@@ -1,4 +1,5 @@
 package io.quorate.compatibility;
+import io.quorate.core.tx.ExternalApi;
 
 import static io.quorate.compatibility.Fixture.bytes;
 import static io.quorate.compatibility.WaitingSagaStore.awaitIdle;
@@ -44,7 +45,8 @@ final class RolledBackSagas {
     COMPUTED_LIST("`forEachComputed`"),
     CHOICE("`firstOf`"),
     MOVED_TIMER("moved timer"),
-    ABANDONMENT("abandon");
+    ABANDONMENT("abandon"),
+EXTERNAL("external");
 
     final String words;
 
@@ -127,7 +129,8 @@ final class RolledBackSagas {
                     saga.then(
                         steps.firstOf(
                             "first", approval(), steps.sleep("late", Duration.ofMillis(1))));
-                case MOVED_TIMER -> saga.then(steps.sleep("wait", Fixture.LONG));
+                case EXTERNAL -> saga.then(hold.external(ExternalApi.defaults().withOwnClient(true)));
+case MOVED_TIMER -> saga.then(steps.sleep("wait", Fixture.LONG));
               });
       return feature == Feature.NAMESPACE ? definition.inNamespace("shop") : definition;
     } catch (LinkageError notInThisRelease) {

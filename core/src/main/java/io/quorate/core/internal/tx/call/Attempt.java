@@ -216,7 +216,8 @@ public final class Attempt implements AutoCloseable {
     return ref;
   }
 
-  public Check check() {
+  /** Returns the step's check. */
+public Check check() {
     return check;
   }
 

@@ -23,7 +23,8 @@ public sealed interface Check {
   /** Interprets responses as declared for another party's API. */
   record External(ExternalApi api) implements Check {}
 
-  default boolean isUnchecked() {
+  /** Returns whether a normal return counts as success. */
+default boolean isUnchecked() {
     return this instanceof Unchecked;
   }
 

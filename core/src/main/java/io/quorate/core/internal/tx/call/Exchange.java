@@ -112,7 +112,9 @@ public record Exchange(
               && before.receipt() != null
               && !before.isUndecided()
               && before.request().kind() != Kind.LOCAL;
-      if (next.isChange() && !(isSettled && (next.receipt() == null || next.isUndecided()))) {
+      // A request that did not leave says nothing about an earlier one that did.
+      boolean isNews = before == null || next.status() == WITHHELD || (next.mayHaveArrived() && !(isSettled && (next.receipt() == null || next.isUndecided())));
+      if (next.isChange() && isNews) {
         latest.put(next.request(), next);
       }
     }

@@ -9,7 +9,8 @@ public final class ReceiptMismatch extends RuntimeException {
 
   /** Implemented by an observer that counts mismatches. */
   public interface Observer {
-    void onReceiptMismatch(ProtocolId protocol, BranchRef ref);
+    /** Reports a mismatch, on the thread that made the call. */
+void onReceiptMismatch(ProtocolId protocol, BranchRef ref);
   }
 
   ReceiptMismatch(String message) {

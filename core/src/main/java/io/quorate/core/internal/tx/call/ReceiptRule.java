@@ -1,4 +1,5 @@
 package io.quorate.core.internal.tx.call;
+import io.quorate.core.tx.Refusal;
 
 import io.quorate.core.tx.ExternalApi;
 import io.quorate.core.tx.Phase;
@@ -155,40 +156,36 @@ final class ReceiptRule {
         .orElse(ok);
   }
 
-  /** Returns whether a compensation has looked up an action in doubt, and then changed nothing. */
+  /** Returns whether a compensation has looked up an action in doubt, and it does not exist. */
   private boolean foundNothingToUndo() {
-    if (api == null
-        || situation.phase() != Phase.CANCEL
-        || situation.undoesSuccess()
-        || exchanges.isEmpty()) {
-      return false;
-    }
-    int status = exchanges.getLast().status();
-    return status / 100 == 2 || api.nothingToUndo().contains(status);
+    return api != null && situation.phase() == Phase.CANCEL && !situation.undoesSuccess() && !exchanges.isEmpty() && api.nothingToUndo().contains(exchanges.getLast().status());
   }
 
-  private Verdict checkRefusal(String reason) {
+private Verdict checkRefusal(String reason) {
     if (situation.phase() != Phase.TRY || (changes.isEmpty() && trustsCode)) {
       return new Verdict.No(reason);
     }
     if (api == null && first(change -> change.receipt() == null).isPresent()) {
       return new Verdict.Unknown("a refusal without a receipt: " + reason);
     }
-    // Some external APIs decline in the body of a 2xx response, which only the step can read. That
-    // is believed if there is no compensation that could settle the question.
-    boolean isDecline = api != null && !situation.isCompensatable() && changes.size() == 1;
-    boolean mayHaveApplied =
-        changes.isEmpty()
-            ? situation.isRepeat()
-            : first(
-                    change ->
-                        change.receipt() == Receipt.APPLIED
-                            && (!isDecline || change.request().kind() == Exchange.Kind.LOCAL))
-                .isPresent();
-    return mayHaveApplied ? new Failure.PartlyRefused(reason).toVerdict() : new Verdict.No(reason);
+    return mayHaveApplied() ? new Failure.PartlyRefused(reason).toVerdict() : new Verdict.No(reason);
   }
 
-  private Verdict unconfirmed(Exchange change) {
+  /** Returns whether a change may stand, although the code refuses. */
+  private boolean mayHaveApplied() {
+    Optional<Exchange> applied = first(change -> change.receipt() == Receipt.APPLIED);
+    if (applied.isEmpty()) {
+      // Neither the code nor an undeclared status speaks for an earlier request.
+      return situation.isRepeat() || exchanges.stream().anyMatch(each -> each.isChange() && each.mayHaveArrived() && each.isUndecided());
+    }
+    // Some external APIs decline in the body of a 2xx response, which only the step can read. Its
+    // explicit refusal is believed if there is no compensation that could settle the question.
+    return api == null || situation.isCompensatable() || changes.size() > 1
+        || applied.get().request().kind() == Exchange.Kind.LOCAL
+        || (ending instanceof Ending.Threw threw && !(threw.thrown() instanceof Refusal));
+  }
+
+private Verdict unconfirmed(Exchange change) {
     if (change.status() == Exchange.WITHHELD && change.verdict() instanceof Verdict.Unknown why) {
       return unconfirmed(why.cause());
     }

@@ -1,0 +1,182 @@
+package io.quorate.core.internal.tx.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.internal.tx.HttpVerdicts;
+import io.quorate.core.tx.ExternalApi;
+import io.quorate.core.tx.NotSent;
+import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.Refusal;
+import io.quorate.core.tx.Verdict;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * The rules of {@code docs/reference/receipts.md}, one row each.
+ *
+ * <p>An exchange is {@code HOST:STATUS[:RECEIPT]}. The host {@code read} gets a GET, {@code key} and
+ * {@code nokey} get changes from a general-purpose client, and {@code local} is a barrier.
+ */
+final class CallRulesTest {
+  private static final ExternalApi PROVIDER =
+      ExternalApi.defaults().withRefusals(402).withNothingToUndo(404).withKeyLifetime(Duration.ofDays(1));
+
+  private static final class OpenBreaker extends RuntimeException implements NotSent {
+    private static final long serialVersionUID = 1;
+  }
+
+  private static final class ClientError extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+
+  @ParameterizedTest(name = "{0} {1}: {2}, {3} is {4}")
+  @CsvSource(delimiter = '|', textBlock = """
+          guarded   |                | a:200:applied                   | returns  | Ok
+          guarded   |                | a:200:applied local:200:applied | returns  | Ok
+          guarded   |                | read:500 a:200:applied          | returns  | Ok
+          guarded   |                | a:504 a:200:applied             | returns  | Ok
+          guarded   |                | a:200:applied a:504             | returns  | Ok
+          guarded   |                | a:200:applied                   | throws   | Ordinary
+          guarded   |                | a:409:refused                   | refuses  | No
+          guarded   |                | a:409:refused                   | returns  | No
+          guarded   |                | a:200:refused                   | returns  | No
+          guarded   | repeat         | a:409:refused                   | throws   | No
+          guarded   |                | a:200:applied b:409:refused     | refuses  | PartlyRefused
+          guarded   |                | a:0 b:409:refused               | returns  | PartlyRefused
+          guarded   |                | a:200:rolled-back               | returns  | Ordinary
+          guarded   |                | a:402:rolled-back               | failsOn  | Ordinary
+          guarded   |                | a:409                           | refuses  | InProgress
+          guarded   |                | a:429                           | failsOn  | Ordinary
+          guarded   |                | a:500                           | returns  | Ordinary
+          guarded   |                | a:0                             | returns  | InProgress
+          guarded   |                | a:-1                            | returns  | InProgress
+          guarded   |                | a:200:applied b:0               | returns  | InProgress
+          guarded   |                | a:425                           | returns  | Ongoing
+          guarded   |                | a:404                           | failsOn  | Ordinary
+          guarded   |                |                                 | returns  | Unconfirmed
+          guarded   |                | read:200                        | returns  | Unconfirmed
+          guarded   |                | a:200                           | returns  | Unconfirmed
+          guarded   |                | a:200                           | throws   | Unconfirmed
+          guarded   |                | a:302                           | throws   | Unconfirmed
+          guarded   |                | a:404                           | returns  | Unconfirmed
+          guarded   |                | a:200:empty                     | returns  | Unconfirmed
+          guarded   |                | a:200 b:200:applied             | returns  | Unconfirmed
+          guarded   |                | a:200:applied a:-2              | returns  | Unconfirmed
+          guarded   |                |                                 | refuses  | No
+          guarded   |                | read:200                        | failsOn  | No
+          guarded   | repeat         |                                 | refuses  | PartlyRefused
+          guarded   |                | local:200:applied               | refuses  | PartlyRefused
+          guarded   |                |                                 | notSent  | NotSent
+          guarded   |                | local:200:applied               | notSent  | InProgress
+          guarded   | cancel         | a:200:empty                     | returns  | Ok
+          guarded   | cancel success | a:200:empty                     | returns  | Unconfirmed
+          guarded   | cancel success | a:200:applied                   | returns  | Ok
+          guarded   | cancel         | a:200                           | returns  | Unconfirmed
+          guarded   | cancel         | a:409:refused                   | returns  | No
+          mocks     |                |                                 | returns  | Ok
+          mocks     |                | a:200                           | returns  | Ok
+          mocks     |                | a:409                           | refuses  | No
+          mocks     |                | a:500                           | returns  | Ordinary
+          mocks     | cancel success | local:200:empty                 | returns  | Unconfirmed
+          external  |                | a:201                           | returns  | Ok
+          external  |                | a:402                           | throws   | No
+          external  | repeat         | a:402                           | returns  | No
+          external  |                | a:409                           | failsOn  | InProgress
+          external  |                | a:504                           | refuses  | Ordinary
+          external  |                | a:0                             | returns  | InProgress
+          external  |                | a:-1                            | throws   | NotSent
+          external  |                | a:0 a:-1                        | throws   | InProgress
+          external  |                | a:303                           | returns  | Unconfirmed
+          external  |                | a:400                           | returns  | Unconfirmed
+          external  |                | a:400                           | throws   | Ordinary
+          external  |                | a:400                           | refuses  | No
+          external  |                | a:404                           | throws   | Ordinary
+          external  |                | a:200                           | refuses  | PartlyRefused
+          external  | pivot          | a:200                           | refuses  | No
+          external  | pivot          | a:200                           | failsOn  | PartlyRefused
+          external  | pivot repeat   | a:401                           | failsOn  | PartlyRefused
+          external  | pivot          | a:504 a:401                     | failsOn  | PartlyRefused
+          external  |                |                                 | returns  | Unconfirmed
+          external  | cancel         | a:404                           | throws   | Ok
+          external  | cancel         | a:404                           | other    | Ordinary
+          external  | cancel success | a:404                           | throws   | Unconfirmed
+          external  | cancel         | read:404                        | returns  | Ok
+          external  | cancel         | read:200                        | returns  | Unconfirmed
+          external  | cancel success | read:404                        | returns  | Unconfirmed
+          external  | cancel         |                                 | returns  | Unconfirmed
+          sdk       |                |                                 | returns  | Ok
+          sdk       | repeat pivot   |                                 | refuses  | No
+          unchecked |                |                                 | returns  | Ok
+          unchecked |                | a:409:refused                   | returns  | Ok
+          unchecked |                | key:409                         | throws   | No
+          unchecked |                | key:409                         | other    | Ordinary
+          unchecked | repeat         | key:409                         | throws   | Ordinary
+          unchecked |                | key:402                         | failsOn  | No
+          unchecked |                | key:429                         | failsOn  | No
+          unchecked | repeat         | key:429                         | failsOn  | Ordinary
+          unchecked | repeat         | key:409                         | failsOn  | Ordinary
+          unchecked |                | key:504                         | failsOn  | Ordinary
+          unchecked |                | key:504                         | refuses  | No
+          unchecked |                | a:504                           | failsOn  | No
+          unchecked |                | key:303                         | throws   | Unrepeatable
+          unchecked |                | key:200 nokey:504               | throws   | Unrepeatable
+          unchecked |                | key:200 nokey:200               | other    | Unrepeatable
+          unchecked |                | key:200 nokey:-1                | throws   | InProgress
+          unchecked | once           | key:504                         | throws   | Unrepeatable
+          unchecked | once           | key:-1                          | throws   | InProgress
+          unchecked | once           | read:0                          | throws   | InProgress
+          unchecked |                | read:200                        | notSent  | NotSent
+          unchecked |                | a:200                           | notSent  | InProgress
+          """)
+  void the_verdict_follows_from_the_record(String check, String traits, String record, String ending, String expected) {
+    Set<String> known = Set.of(Objects.toString(traits, "").split(" "));
+    var situation = new Situation(check(check), known.contains("cancel") ? Phase.CANCEL : Phase.TRY, known.contains("repeat"), !known.contains("pivot"), known.contains("once"), known.contains("success"));
+    List<Exchange> exchanges = record == null ? List.of() : Stream.of(record.split(" ")).map(each -> exchange(each.split(":"), situation)).toList();
+
+    Verdict verdict = CallRules.decide(situation, ending(ending), exchanges);
+
+    Object kind = verdict instanceof Verdict.Unknown unknown ? Failure.of(unknown) : verdict;
+    assertThat(kind.getClass().getSimpleName()).as("%s", verdict).isEqualTo(expected);
+  }
+
+  private static Check check(String name) {
+    return switch (name) {
+      case "guarded" -> Check.GUARDED;
+      case "mocks" -> Check.GUARDED.trustingMocks();
+      case "external" -> new Check.External(PROVIDER);
+      case "sdk" -> new Check.External(PROVIDER.withOwnClient(true));
+      default -> Check.UNCHECKED;
+    };
+  }
+
+  private static Ending ending(String name) {
+    return switch (name) {
+      case "returns" -> new Ending.Returned(new Verdict.Ok(new byte[0]));
+      case "refuses" -> new Ending.Threw(new Refusal("declined"), true);
+      case "throws" -> new Ending.Threw(new ClientError(), false);
+      case "failsOn" -> new Ending.Threw(new ClientError(), true);
+      case "notSent" -> new Ending.Threw(new OpenBreaker(), false);
+      default -> new Ending.Threw(new IllegalStateException("unrelated"), false);
+    };
+  }
+
+  private static Exchange exchange(String[] parts, Situation situation) {
+    Exchange.Kind kind = switch (parts[0]) {
+          case "read" -> Exchange.Kind.READ;
+          case "local" -> Exchange.Kind.LOCAL;
+          case "key" -> Exchange.Kind.IDEMPOTENT;
+          case "nokey" -> Exchange.Kind.NOT_IDEMPOTENT;
+          default -> Exchange.Kind.REMOTE;
+        };
+    int status = Integer.parseInt(parts[1]);
+    Verdict verdict = status <= 0 ? Verdict.Unknown.inProgress("no response")
+            : HttpVerdicts.parse(status, header -> Optional.empty(), new byte[0], status == 409 && !situation.isRepeat());
+    return new Exchange(new Exchange.Request(kind, parts[0], "POST /", "", false), status, Causes.receipt(parts.length > 2 ? parts[2] : ""), verdict, ClientError.class::isInstance);
+  }
+}

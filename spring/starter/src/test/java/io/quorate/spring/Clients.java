@@ -1,0 +1,80 @@
+package io.quorate.spring;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import feign.Capability;
+import feign.Feign;
+import feign.RequestLine;
+import io.quorate.spring.internal.client.ClientKind;
+import java.io.IOException;
+import java.net.URI;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.restclient.RestTemplateBuilder;
+import org.springframework.context.ApplicationContext;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.client.RestTemplate;
+import org.springframework.web.reactive.function.client.WebClient;
+
+/** One client of each kind, built as an application builds them. */
+@SuppressWarnings({"deprecation", "removal"}) // Applications still use RestTemplate.
+final class Clients {
+  interface FeignApi {
+    @RequestLine("POST")
+    String post(URI url, String body);
+
+    @RequestLine("GET")
+    String get(URI url);
+
+    @RequestLine("POST")
+    feign.Response exchange(URI url, String body);
+  }
+
+  private final RestClient rest;
+  private final RestTemplate template;
+  private final RestTemplate tolerant;
+  private final WebClient reactive;
+  private final FeignApi feignApi;
+
+  Clients(ApplicationContext context) {
+    rest = context.getBean(RestClient.Builder.class).build();
+    template = context.getBean(RestTemplateBuilder.class).build();
+    tolerant = context.getBean(RestTemplateBuilder.class).errorHandler(response -> false).build();
+    reactive = context.getBean(WebClient.Builder.class).build();
+    feignApi = Feign.builder().retryer(feign.Retryer.NEVER_RETRY).addCapability(context.getBean(Capability.class)).target(feign.Target.EmptyTarget.create(FeignApi.class));
+  }
+
+  @Nullable String post(ClientKind client, URI url, String body) {
+    return switch (client) {
+      case REST_CLIENT -> rest.post().uri(url).body(body).retrieve().body(String.class);
+      case REST_TEMPLATE -> template.postForObject(url, body, String.class);
+      case WEB_CLIENT -> reactive.post().uri(url).bodyValue(body).retrieve().bodyToMono(String.class).block();
+      case FEIGN -> feignApi.post(url, body);
+    };
+  }
+
+  @Nullable String get(ClientKind client, URI url) {
+    return switch (client) {
+      case REST_CLIENT -> rest.get().uri(url).retrieve().body(String.class);
+      case REST_TEMPLATE -> template.getForObject(url, String.class);
+      case WEB_CLIENT -> reactive.get().uri(url).retrieve().bodyToMono(String.class).block();
+      case FEIGN -> feignApi.get(url);
+    };
+  }
+
+  /** Posts with error handling that accepts every status, and returns the status and the body. */
+  String postAndRead(ClientKind client, URI url) throws IOException {
+    return switch (client) {
+      case REST_CLIENT -> throw new IllegalArgumentException("RestClient has always thrown");
+      case REST_TEMPLATE -> {
+        var response = tolerant.postForEntity(url, "", String.class);
+        yield response.getStatusCode().value() + " " + response.getBody();
+      }
+      case WEB_CLIENT -> String.valueOf(reactive.post().uri(url).exchangeToMono(response -> response.bodyToMono(String.class).map(body -> response.statusCode().value() + " " + body)).block());
+      case FEIGN -> {
+        try (var response = feignApi.exchange(url, "{}")) {
+          yield response.status() + " " + new String(response.body().asInputStream().readAllBytes(), UTF_8);
+        }
+      }
+    };
+  }
+}

@@ -1,0 +1,173 @@
+package io.quorate.spring;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpServer;
+import io.quorate.core.retry.Retry;
+import io.quorate.core.tx.ExternalApi;
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.remote.TxHeaders;
+import io.quorate.saga.SagaDefinition;
+import io.quorate.saga.Step;
+import io.quorate.saga.Steps;
+import io.quorate.saga.TestSagas;
+import io.quorate.spring.internal.client.ClientKind;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.context.annotation.Configuration;
+
+/**
+ * Steps that call an API without a barrier. The unchecked ones are programs that were written for earlier releases, and must keep working.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(300)
+final class OrdinaryApiTest {
+  private static final TxId ID = new TxId("order");
+  private static final ExternalApi PROVIDER = ExternalApi.defaults().withRefusals(402).withNothingToUndo(404).withKeyLifetime(Duration.ofDays(1));
+
+  @Configuration(proxyBeanMethods = false)
+  static class NoBeans {}
+
+  private final Applications applications = new Applications();
+  private final Clients clients = new Clients(applications.start(NoBeans.class));
+  private final Steps<String> steps = Step.on(String.class);
+  private final List<Headers> requests = new CopyOnWriteArrayList<>();
+  private final HttpServer server;
+
+  /** Serves {@code /504/409/200} by responding with these statuses in turn, and then the last. */
+  OrdinaryApiTest() throws IOException {
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext("/", exchange -> {
+          try (exchange) {
+            String path = exchange.getRequestURI().getPath();
+            List<String> statuses = List.of(path.substring(1).split("/"));
+            int status = 200;
+            if (!path.equals("/other")) {
+              status = Integer.parseInt(statuses.get(Math.min(requests.size(), statuses.size() - 1)));
+              requests.add(exchange.getRequestHeaders());
+            }
+            exchange.getRequestBody().readAllBytes();
+            exchange.getResponseHeaders().set("Location", url("other").toString());
+            exchange.sendResponseHeaders(status, path.length());
+            exchange.getResponseBody().write(path.getBytes(UTF_8));
+          }
+        });
+    server.start();
+  }
+
+  @BeforeEach
+  void forgetRequests() {
+    requests.clear();
+  }
+
+  @AfterAll
+  void close() {
+    server.stop(0);
+    applications.close();
+  }
+
+  private URI url(String path) {
+    return URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/" + path);
+  }
+
+  private Step.Work<String> posting(ClientKind client, String statuses) {
+    return (call, order) -> clients.post(client, url(statuses), order);
+  }
+
+  private static Outcome<?> run(Step<String, ?> step) {
+    var saga = SagaDefinition.named("order", 1, String.class).then(step).build();
+    try (var sagas = TestSagas.open(saga)) {
+      sagas.run(saga, ID, "lamp");
+      sagas.advance(Duration.ofHours(1));
+      return sagas.outcome(ID);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"REST_TEMPLATE", "WEB_CLIENT", "FEIGN"})
+  void a_step_with_one_attempt_sends_one_request(ClientKind client) {
+    assertThat(run(steps.pivot("charge", posting(client, "504")).retry(Retry.never()))).isInstanceOf(Outcome.Parked.class);
+    assertThat(requests).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"REST_TEMPLATE", "WEB_CLIENT", "FEIGN"})
+  void what_was_created_with_303_is_not_created_again(ClientKind client) {
+    assertThat(run(steps.pivot("ship", posting(client, "303")))).isInstanceOf(Outcome.Parked.class);
+    assertThat(requests).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"REST_TEMPLATE", "WEB_CLIENT", "FEIGN"})
+  void a_step_can_accept_a_plain_409_which_otherwise_refuses(ClientKind client) {
+    Step.Work<String> reading = (call, order) -> assertThat(clients.postAndRead(client, url("409"))).isEqualTo("409 /409");
+
+    assertThat(run(steps.pivot("customer", reading))).isInstanceOf(Outcome.Done.class);
+    assertThat(run(steps.pivot("customer", posting(client, "409")))).isEqualTo(new Outcome.Undone<>(ID, "customer refused: /409"));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"REST_TEMPLATE", "WEB_CLIENT", "FEIGN"})
+  void a_read_follows_a_redirect_and_rides_out_an_outage(ClientKind client) {
+    Step.Work<String> reading = (call, order) -> assertThat(clients.get(client, url("503/503/301"))).isEqualTo("/other");
+
+    assertThat(run(steps.pivot("price", reading).retry(Retry.never()))).isInstanceOf(Outcome.Done.class);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"REST_TEMPLATE", "WEB_CLIENT", "FEIGN"})
+  void a_change_without_a_key_is_not_repeated(ClientKind client) {
+    Step.Work<String> afterToken = (call, order) -> { clients.post(client, url("other"), "shop"); clients.post(client, url("504/200"), order); };
+
+    assertThat(run(steps.pivot("charge", afterToken))).isInstanceOf(Outcome.Parked.class);
+    assertThat(requests).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"REST_TEMPLATE", "WEB_CLIENT", "FEIGN"})
+  void a_key_in_use_is_no_decline(ClientKind client) {
+    assertThat(run(steps.pivot("charge", posting(client, "504/409/429/200")).failOn(RuntimeException.class))).isInstanceOf(Outcome.Done.class);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void an_external_step_sends_only_its_key_and_repeats_under_it(ClientKind client) {
+    assertThat(run(steps.pivot("charge", posting(client, "409/504/402")).external(PROVIDER))).isInstanceOf(Outcome.Undone.class);
+    assertThat(requests).hasSize(3).allSatisfy(headers -> {
+              assertThat(headers.getFirst(TxHeaders.IDEMPOTENCY_KEY)).isEqualTo("\"order#charge/TRY\"");
+              assertThat(headers.keySet()).noneMatch(name -> name.startsWith("Tx-"));
+            });
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void an_api_without_keys_gets_one_charge_and_a_refund_that_may_find_nothing(ClientKind client) {
+    var charge = steps.compensatable("charge", posting(client, "504"), posting(client, "404"));
+
+    assertThat(run(charge.external(PROVIDER.withKeyLifetime(Duration.ZERO)))).isInstanceOf(Outcome.Undone.class);
+    assertThat(requests).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void a_second_change_under_the_same_key_is_withheld(ClientKind client) {
+    Step.Work<String> afterToken = (call, order) -> { clients.post(client, url("other"), "shop"); clients.post(client, url("200"), order); };
+
+    assertThat(run(steps.pivot("charge", afterToken).external(PROVIDER))).isInstanceOf(Outcome.Parked.class).asString().contains("SideCalls");
+    assertThat(requests).isEmpty();
+  }
+}

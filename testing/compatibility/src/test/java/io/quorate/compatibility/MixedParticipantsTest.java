@@ -1,0 +1,38 @@
+package io.quorate.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.harness.Release;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Unchecked steps work between an earlier coordinator and today's participant, and the reverse. */
+@Tag("long")
+@Tag("compatibility")
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class MixedParticipantsTest {
+  @TempDir Path directory;
+
+  static List<Release> releases() throws Exception {
+    return Release.since("8bbf46f1", MixedParticipants.class);
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void outcomes_and_effects_are_those_of_the_earlier_release_alone(Release earlier) throws Exception {
+    String before = run("before", earlier, earlier);
+
+    assertThat(before.lines()).startsWith("Done", "Undone", "Done", "Undone", "Done", "Undone", "Done", "Undone");
+    assertThat(run("new-participant", earlier, Release.current())).isEqualTo(before);
+    assertThat(run("new-coordinator", Release.current(), earlier)).isEqualTo(before);
+  }
+
+  private String run(String name, Release coordinator, Release participant) throws Exception {
+    return ChildJvm.run(participant, MixedParticipants.class, directory.resolve(name), coordinator.classPath());
+  }
+}
