@@ -96,6 +96,7 @@ navigation:
       - { page: docs/reference/two-phase-commit.md }
       - { page: docs/reference/coordinator.md }
       - { page: docs/reference/barrier.md }
+      - { page: docs/reference/receipts.md }
       - { page: docs/reference/mysql.md }
       - { page: docs/reference/participants.md }
       - { page: docs/reference/payloads.md }
@@ -186,6 +187,7 @@ bundles:
     - core/README.md
     - docs/reference/coordinator.md
     - docs/reference/barrier.md
+    - docs/reference/receipts.md
     - docs/reference/mysql.md
     - docs/reference/participants.md
     - docs/reference/payloads.md
@@ -1058,6 +1060,7 @@ tasks:
   docs/reference/payloads.md#jackson: [use own ObjectMapper, serialize POJO input, 自定义序列化, 普通对象作入参]
   docs/reference/raft.md#durable-state-machines: [store state in RocksDB, persist replicated state on disk, 状态存入 RocksDB, 状态机落盘]
   docs/reference/raft.md#sessions: [apply command only once, retry proposals safely, 命令只执行一次, 提案重试去重]
+  docs/reference/receipts.md#guarded-steps: [verify step really happened, fallback hides failed step, 核实步骤真的执行, 降级掩盖步骤失败]
   docs/reference/registry.md#connections: [connect to secured etcd, supply etcd password, 配置 etcd 账号密码, 加密连接 etcd]
   docs/reference/resilience.md#distributed-rate-limiting: [share quota across instances, throttle globally with Redis, 集群全局限流, 多实例共享配额]
   docs/reference/saga.md#steps: [set step timeout, change step retry count, 设置步骤超时, 修改步骤重试次数]
