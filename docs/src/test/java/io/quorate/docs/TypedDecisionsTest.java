@@ -13,8 +13,10 @@ import org.junit.jupiter.api.Test;
 
 /** No protocol or transport branches on the text of a cause, except through its codec. */
 final class TypedDecisionsTest {
-  private static final Pattern MATCHES_TEXT = Pattern.compile(
-          "\\b(cause|detail|fact|why\\(\\)|reason\\(\\))(\\(\\))?\\s*\\.(startsWith|endsWith|contains|matches|indexOf)\\(|\\bmatcher\\((\\w+\\.)?(cause|detail|fact)\\b|switch \\(cause\\)");
+  private static final Pattern MATCHES_TEXT =
+      Pattern.compile(
+          "\\b(cause|detail|fact|why\\(\\)|reason\\(\\))(\\(\\))?\\s*\\.(startsWith|endsWith|contains|matches|indexOf)\\(|\\bmatcher\\((\\w+\\.)?(cause|detail|fact)\\b|switch"
+              + " \\(cause\\)");
 
   @Test
   void only_the_codec_matches_on_the_text_of_a_cause() throws IOException {

@@ -188,7 +188,7 @@ final class LedgerBuilder {
           put(name, flow(name).selected(true));
         }
         note(name, StepEvidence.Action.TAKEN_AS_DONE);
-put(name, state.done(null));
+        put(name, state.done(null));
       }
       case TAKE_AS_UNDONE ->
           put(name, state.to(undoing == null ? Status.REFUSED : Status.UNDONE, note));

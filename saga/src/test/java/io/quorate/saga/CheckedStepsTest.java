@@ -1,9 +1,4 @@
 package io.quorate.saga;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.quorate.core.tx.machine.Recovery;
-import io.quorate.core.tx.Epoch;
-import java.time.Instant;
 
 import static java.time.Duration.ofDays;
 import static java.time.Duration.ofHours;
@@ -12,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.ExternalApi;
 import io.quorate.core.tx.NotSent;
 import io.quorate.core.tx.Outcome;
@@ -20,14 +16,17 @@ import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.codec.Codec;
+import io.quorate.core.tx.machine.Recovery;
 import io.quorate.core.tx.machine.Resolution;
 import io.quorate.core.tx.remote.BranchReply;
-import io.quorate.testkit.crash.CrashPoints;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The parts of the rules for guarded and external steps that depend on a saga's history. */
 final class CheckedStepsTest {
@@ -36,7 +35,12 @@ final class CheckedStepsTest {
 
   private final Steps<String> steps = Step.on(String.class);
   private final List<String> calls = new ArrayList<>();
-  private final Step<String, Void> soldOut = steps.pivot("ship", (call, order) -> { throw new Refusal("sold out"); });
+  private final Step<String, Void> soldOut =
+      steps.pivot(
+          "ship",
+          (call, order) -> {
+            throw new Refusal("sold out");
+          });
 
   private static final class OpenBreaker extends RuntimeException implements NotSent {
     private static final long serialVersionUID = 1;
@@ -47,7 +51,10 @@ final class CheckedStepsTest {
   }
 
   private Step.Work<String> issuing(Receipt receipt) {
-    return (call, order) -> { calls.add(call.key()); receipt.issue(call.branch()); };
+    return (call, order) -> {
+      calls.add(call.key());
+      receipt.issue(call.branch());
+    };
   }
 
   private static void resolve(TestSagas sagas, Resolution.Action action) {
@@ -56,22 +63,47 @@ final class CheckedStepsTest {
 
   @Test
   void a_step_overrides_its_definition_which_overrides_the_application() {
-    var inner = SagaDefinition.named("inner", 1, String.class).unchecked().then(steps.retriable("mail", (call, order) -> {})).build();
-    var saga = order().then(steps.sleep("wait", ofDays(1))).then(steps.pivot("charge", (call, order) -> {}).external(SDK))
+    var inner =
+        SagaDefinition.named("inner", 1, String.class)
+            .unchecked()
+            .then(steps.retriable("mail", (call, order) -> {}))
+            .build();
+    var saga =
+        order()
+            .then(steps.sleep("wait", ofDays(1)))
+            .then(steps.pivot("charge", (call, order) -> {}).external(SDK))
             .forEach("item", List::of, steps.retriable("pack", (call, order) -> {}))
-            .nested("after", inner, (call, order) -> order).onEnd((call, order) -> {}).build().guardedByDefault();
+            .nested("after", inner, (call, order) -> order)
+            .onEnd((call, order) -> {})
+            .build()
+            .guardedByDefault();
     try (var sagas = TestSagas.open(saga)) {
       sagas.run(saga, ID, "lamp");
       var operator = sagas.coordinator().operator();
 
-      assertThat(operator.checks(operator.show(ID).orElseThrow())).isEqualTo(Map.of("charge", "external", "item/0", "guarded", "after/mail", "unchecked", "@end", "guarded"));
+      assertThat(operator.checks(operator.show(ID).orElseThrow()))
+          .isEqualTo(
+              Map.of(
+                  "charge",
+                  "external",
+                  "item/0",
+                  "guarded",
+                  "after/mail",
+                  "unchecked",
+                  "@end",
+                  "guarded"));
     }
   }
 
   @Test
   void mocks_need_the_switch_and_crash_tests_assume_their_receipts() {
-    var saga = order().guarded().then(steps.compensatable("charge", (call, order) -> {}, (call, order) -> {})).build();
-    try (var strict = TestSagas.open(saga); var lenient = TestSagas.openAssumingReceipts(saga)) {
+    var saga =
+        order()
+            .guarded()
+            .then(steps.compensatable("charge", (call, order) -> {}, (call, order) -> {}))
+            .build();
+    try (var strict = TestSagas.open(saga);
+        var lenient = TestSagas.openAssumingReceipts(saga)) {
       assertThat(strict.run(saga, ID, "lamp")).isInstanceOf(Outcome.Parked.class);
       assertThat(lenient.run(saga, ID, "lamp")).isInstanceOf(Outcome.Done.class);
     }
@@ -80,7 +112,12 @@ final class CheckedStepsTest {
 
   @Test
   void an_empty_compensation_parks_unless_an_operator_took_the_action_as_done() {
-    var saga = order().guarded().then(steps.compensatable("charge", (call, order) -> {}, issuing(Receipt.EMPTY))).then(soldOut).build();
+    var saga =
+        order()
+            .guarded()
+            .then(steps.compensatable("charge", (call, order) -> {}, issuing(Receipt.EMPTY)))
+            .then(soldOut)
+            .build();
     try (var sagas = TestSagas.open(saga)) {
       sagas.run(saga, ID, "lamp");
       sagas.coordinator().operator().takeAsDone(ID, "charge", new byte[0], "ann", "checked");
@@ -90,24 +127,45 @@ final class CheckedStepsTest {
   }
 
   @ParameterizedTest
-@ValueSource(booleans = {false, true})
-void a_rollback_does_not_turn_a_missing_receipt_into_an_empty_compensation(boolean isByOperator) {
-    var saga = order().guarded().then(steps.compensatable("charge", (call, order) -> {}, issuing(Receipt.EMPTY))).build();
+  @ValueSource(booleans = {false, true})
+  void a_rollback_does_not_turn_a_missing_receipt_into_an_empty_compensation(boolean isByOperator) {
+    var saga =
+        order()
+            .guarded()
+            .then(steps.compensatable("charge", (call, order) -> {}, issuing(Receipt.EMPTY)))
+            .build();
     try (var sagas = TestSagas.open(saga)) {
       sagas.run(saga, ID, "lamp");
-      if (isByOperator) { resolve(sagas, Resolution.Action.UNDO); } else { sagas.coordinator().cancel(ID, "too late").join(); }
+      if (isByOperator) {
+        resolve(sagas, Resolution.Action.UNDO);
+      } else {
+        sagas.coordinator().cancel(ID, "too late").join();
+      }
 
-      assertThat(sagas.outcome(ID)).isInstanceOf(Outcome.Parked.class).asString().contains("found nothing to undo");
+      assertThat(sagas.outcome(ID))
+          .isInstanceOf(Outcome.Parked.class)
+          .asString()
+          .contains("found nothing to undo");
     }
   }
 
   @Test
   void a_refusal_after_an_applied_change_compensates_a_step_and_parks_a_pivot() {
-    Step.Work<String> halfway = (call, order) -> { Receipt.APPLIED.issue(call.branch()); throw new Refusal("declined"); };
-    var undoable = order().guarded().then(steps.compensatable("charge", halfway, issuing(Receipt.APPLIED))).build();
+    Step.Work<String> halfway =
+        (call, order) -> {
+          Receipt.APPLIED.issue(call.branch());
+          throw new Refusal("declined");
+        };
+    var undoable =
+        order()
+            .guarded()
+            .then(steps.compensatable("charge", halfway, issuing(Receipt.APPLIED)))
+            .build();
     var pivot = order().guarded().then(steps.pivot("charge", halfway)).build();
-    try (var first = TestSagas.open(undoable); var second = TestSagas.open(pivot)) {
-      assertThat(first.run(undoable, ID, "lamp")).isEqualTo(new Outcome.Undone<>(ID, "charge refused: declined"));
+    try (var first = TestSagas.open(undoable);
+        var second = TestSagas.open(pivot)) {
+      assertThat(first.run(undoable, ID, "lamp"))
+          .isEqualTo(new Outcome.Undone<>(ID, "charge refused: declined"));
       assertThat(calls).containsExactly("order#charge/CANCEL");
       assertThat(second.run(pivot, ID, "lamp")).isInstanceOf(Outcome.Parked.class);
     }
@@ -115,8 +173,14 @@ void a_rollback_does_not_turn_a_missing_receipt_into_an_empty_compensation(boole
 
   @Test
   void an_open_breaker_undoes_a_guarded_pivot_and_compensates_a_guarded_step() {
-    Step.Work<String> rejected = (call, order) -> { throw new OpenBreaker(); };
-    for (var step : List.of(steps.pivot("charge", rejected), steps.compensatable("charge", rejected, issuing(Receipt.EMPTY)))) {
+    Step.Work<String> rejected =
+        (call, order) -> {
+          throw new OpenBreaker();
+        };
+    for (var step :
+        List.of(
+            steps.pivot("charge", rejected),
+            steps.compensatable("charge", rejected, issuing(Receipt.EMPTY)))) {
       var saga = order().guarded().then(step).build();
       try (var sagas = TestSagas.open(saga)) {
         sagas.run(saga, ID, "lamp");
@@ -130,8 +194,19 @@ void a_rollback_does_not_turn_a_missing_receipt_into_an_empty_compensation(boole
 
   @Test
   void a_key_ages_from_its_first_use_and_an_operator_must_see_that_it_has_expired() {
-    var charge = steps.pivot("charge", (call, order) -> { calls.add(call.key()); throw new IOException("lost"); });
-    var saga = order().then(steps.sleep("wait", ofDays(7))).then(charge.retry(Retry.forever().attempts(2)).external(SDK.withKeyLifetime(ofDays(1)))).build();
+    var charge =
+        steps.pivot(
+            "charge",
+            (call, order) -> {
+              calls.add(call.key());
+              throw new IOException("lost");
+            });
+    var saga =
+        order()
+            .then(steps.sleep("wait", ofDays(7)))
+            .then(
+                charge.retry(Retry.forever().attempts(2)).external(SDK.withKeyLifetime(ofDays(1))))
+            .build();
     try (var sagas = TestSagas.open(saga)) {
       sagas.run(saga, ID, "lamp");
       sagas.advance(ofDays(7).plusHours(1));
@@ -169,16 +244,26 @@ void a_rollback_does_not_turn_a_missing_receipt_into_an_empty_compensation(boole
   void an_external_step_needs_every_record_to_be_durable_and_cannot_be_a_request() {
     var charge = steps.pivot("charge", (call, order) -> {}).external(SDK);
 
-    assertThatThrownBy(() -> order().then(charge).durability(Durability.START_DURABLE).build()).isInstanceOf(InvalidSagaException.class).hasMessageContaining("external step \"charge\"");
-    assertThatThrownBy(() -> order().external(SDK).then(steps.pivotRequest("charge", String.class, (call, order) -> {})).build()).isInstanceOf(InvalidSagaException.class);
-    assertThatThrownBy(() -> steps.sleep("wait", ofDays(1)).guarded()).hasMessageContaining("guarded does not apply");
+    assertThatThrownBy(() -> order().then(charge).durability(Durability.START_DURABLE).build())
+        .isInstanceOf(InvalidSagaException.class)
+        .hasMessageContaining("external step \"charge\"");
+    assertThatThrownBy(
+            () ->
+                order()
+                    .external(SDK)
+                    .then(steps.pivotRequest("charge", String.class, (call, order) -> {}))
+                    .build())
+        .isInstanceOf(InvalidSagaException.class);
+    assertThatThrownBy(() -> steps.sleep("wait", ofDays(1)).guarded())
+        .hasMessageContaining("guarded does not apply");
     assertThatThrownBy(() -> SDK.withRefusals(429)).hasMessageContaining("refusals: 429");
   }
 
   @Test
   void a_guarded_request_needs_the_receipt_in_its_reply() {
     List<BranchRef> sent = new ArrayList<>();
-    var charge = steps.pivotRequest("charge", String.class, (call, order) -> sent.add(call.branch()));
+    var charge =
+        steps.pivotRequest("charge", String.class, (call, order) -> sent.add(call.branch()));
     var saga = order().guarded().then(charge).build();
     try (var sagas = TestSagas.open(saga)) {
       sagas.run(saga, ID, "lamp");
@@ -187,9 +272,19 @@ void a_rollback_does_not_turn_a_missing_receipt_into_an_empty_compensation(boole
       sagas.coordinator().reply(ref.key(), new Verdict.Ok(charge.codec().encode("early return")));
       assertThat(sagas.outcome(ID)).isInstanceOf(Outcome.Parked.class);
 
-      var reply = BranchReply.to(ref, Codec.of(String.class), () -> { Receipt.APPLIED.issue(ref); return "paid"; });
+      var reply =
+          BranchReply.to(
+              ref,
+              Codec.of(String.class),
+              () -> {
+                Receipt.APPLIED.issue(ref);
+                return "paid";
+              });
       sagas.coordinator().reply(BranchReply.decode(reply.encode()));
-      assertThat(sagas.outcome(ID)).isInstanceOfSatisfying(Outcome.Done.class, done -> assertThat(((SagaResults) done.value()).of(charge)).contains("paid"));
+      assertThat(sagas.outcome(ID))
+          .isInstanceOfSatisfying(
+              Outcome.Done.class,
+              done -> assertThat(((SagaResults) done.value()).of(charge)).contains("paid"));
       assertThat(sent).hasSize(1);
     }
   }

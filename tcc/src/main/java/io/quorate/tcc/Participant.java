@@ -210,7 +210,9 @@ public final class Participant<I, R> {
    */
   public Participant<I, R> external(ExternalApi api) {
     if (backend instanceof JdbcBackend) {
-      throw new IllegalArgumentException("participant %s: external with a barrier (expected: guarded or unchecked, or a participant from local, http or calls)".formatted(name));
+      throw new IllegalArgumentException(
+          "participant %s: external with a barrier (expected: guarded or unchecked, or a participant from local, http or calls)"
+              .formatted(name));
     }
     return checkedBy(new Check.External(requireNonNull(api, "api")));
   }

@@ -1,6 +1,4 @@
 package io.quorate.spring;
-import io.quorate.saga.TestSagas;
-import io.quorate.core.tx.TxId;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,13 +8,13 @@ import feign.Capability;
 import feign.Feign;
 import feign.Headers;
 import feign.RequestLine;
-import io.quorate.core.internal.tx.VerdictException;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Phase;
-import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.TxId;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.Step;
 import io.quorate.saga.StepContext;
+import io.quorate.saga.TestSagas;
 import io.quorate.spring.internal.client.ClientKind;
 import java.io.IOException;
 import java.net.URI;
@@ -270,11 +268,22 @@ class ClientMatrixTest {
         () -> catchThrowable(() -> shop.post(client, "/status/409", "{}"));
 
     var steps = Step.on(String.class);
-    Step.Work<String> uncaught = (call, order) -> { throw (RuntimeException) conflict.get(); };
+    Step.Work<String> uncaught =
+        (call, order) -> {
+          throw (RuntimeException) conflict.get();
+        };
 
     asStep(() -> assertThat(conflict.get().getClass().getSimpleName()).isEqualTo("Conflict"));
-    assertThat(firstAttempt(steps.pivot("step", uncaught))).isEqualTo(new Outcome.Undone<>(new TxId(id), "step refused: plain"));
-    assertThat(firstAttempt(steps.pivot("step", (call, order) -> { shop.post(client, "/echo", "{}"); uncaught.run(call, order); })))
+    assertThat(firstAttempt(steps.pivot("step", uncaught)))
+        .isEqualTo(new Outcome.Undone<>(new TxId(id), "step refused: plain"));
+    assertThat(
+            firstAttempt(
+                steps.pivot(
+                    "step",
+                    (call, order) -> {
+                      shop.post(client, "/echo", "{}");
+                      uncaught.run(call, order);
+                    })))
         .isInstanceOf(Outcome.Parked.class);
   }
 
@@ -282,11 +291,24 @@ class ClientMatrixTest {
   @EnumSource
   void a_controller_with_a_barrier_sends_the_receipt_that_a_guarded_step_needs(ClientKind client) {
     Shop shop = context.getBean(Shop.class);
-    BiFunction<String, String, Outcome<?>> charge = (path, fault) -> {
+    BiFunction<String, String, Outcome<?>> charge =
+        (path, fault) -> {
           nextId();
-          return firstAttempt(Step.on(String.class).pivot("step", (call, order) -> {
-                        Throwable unused = catchThrowable(() -> shop.post(client, path, "{\"id\":\"%s\",\"cents\":1,\"fault\":\"%s\"}".formatted(id, fault)));
-                      }).guarded());
+          return firstAttempt(
+              Step.on(String.class)
+                  .pivot(
+                      "step",
+                      (call, order) -> {
+                        Throwable unused =
+                            catchThrowable(
+                                () ->
+                                    shop.post(
+                                        client,
+                                        path,
+                                        "{\"id\":\"%s\",\"cents\":1,\"fault\":\"%s\"}"
+                                            .formatted(id, fault)));
+                      })
+                  .guarded());
         };
 
     assertThat(charge.apply("/charges", "")).isInstanceOf(Outcome.Done.class);
@@ -294,7 +316,9 @@ class ClientMatrixTest {
     for (String refusal : List.of("domain", "annotated", "409")) {
       assertThat(charge.apply("/charges", refusal)).as(refusal).isInstanceOf(Outcome.Undone.class);
     }
-    assertThat(charge.apply("/charges", "crash")).as("is retried").isInstanceOf(Outcome.Pending.class);
+    assertThat(charge.apply("/charges", "crash"))
+        .as("is retried")
+        .isInstanceOf(Outcome.Pending.class);
     assertThat(charge.apply("/echo", "")).isInstanceOf(Outcome.Parked.class);
   }
 
@@ -305,7 +329,7 @@ class ClientMatrixTest {
     }
   }
 
-private void asStep(Runnable code) {
+  private void asStep(Runnable code) {
     new SagaTester(List::of, Instant.EPOCH).runAsStep(id, "step", Phase.TRY, code);
   }
 }

@@ -40,14 +40,19 @@ final class Clients {
     template = context.getBean(RestTemplateBuilder.class).build();
     tolerant = context.getBean(RestTemplateBuilder.class).errorHandler(response -> false).build();
     reactive = context.getBean(WebClient.Builder.class).build();
-    feignApi = Feign.builder().retryer(feign.Retryer.NEVER_RETRY).addCapability(context.getBean(Capability.class)).target(feign.Target.EmptyTarget.create(FeignApi.class));
+    feignApi =
+        Feign.builder()
+            .retryer(feign.Retryer.NEVER_RETRY)
+            .addCapability(context.getBean(Capability.class))
+            .target(feign.Target.EmptyTarget.create(FeignApi.class));
   }
 
   @Nullable String post(ClientKind client, URI url, String body) {
     return switch (client) {
       case REST_CLIENT -> rest.post().uri(url).body(body).retrieve().body(String.class);
       case REST_TEMPLATE -> template.postForObject(url, body, String.class);
-      case WEB_CLIENT -> reactive.post().uri(url).bodyValue(body).retrieve().bodyToMono(String.class).block();
+      case WEB_CLIENT ->
+          reactive.post().uri(url).bodyValue(body).retrieve().bodyToMono(String.class).block();
       case FEIGN -> feignApi.post(url, body);
     };
   }
@@ -69,10 +74,22 @@ final class Clients {
         var response = tolerant.postForEntity(url, "", String.class);
         yield response.getStatusCode().value() + " " + response.getBody();
       }
-      case WEB_CLIENT -> String.valueOf(reactive.post().uri(url).exchangeToMono(response -> response.bodyToMono(String.class).map(body -> response.statusCode().value() + " " + body)).block());
+      case WEB_CLIENT ->
+          String.valueOf(
+              reactive
+                  .post()
+                  .uri(url)
+                  .exchangeToMono(
+                      response ->
+                          response
+                              .bodyToMono(String.class)
+                              .map(body -> response.statusCode().value() + " " + body))
+                  .block());
       case FEIGN -> {
         try (var response = feignApi.exchange(url, "{}")) {
-          yield response.status() + " " + new String(response.body().asInputStream().readAllBytes(), UTF_8);
+          yield response.status()
+              + " "
+              + new String(response.body().asInputStream().readAllBytes(), UTF_8);
         }
       }
     };

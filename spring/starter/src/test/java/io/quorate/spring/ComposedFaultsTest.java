@@ -44,39 +44,66 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Composes the habits of clients, proxies and participants at random, over real HTTP, and compares each outcome with the participant's rows. A transaction's ID is its seed, and {@code -Dquorate.seed} replays one.
+ * Composes the habits of clients, proxies and participants at random, over real HTTP, and compares
+ * each outcome with the participant's rows. A transaction's ID is its seed, and {@code
+ * -Dquorate.seed} replays one.
  */
 @Timeout(1_800)
 final class ComposedFaultsTest {
   private static final Duration LONG = Duration.ofMinutes(5);
-  private static final Retry RETRY = Retry.exponential(Duration.ofMillis(1), Duration.ofMillis(10)).attempts(8);
+  private static final Retry RETRY =
+      Retry.exponential(Duration.ofMillis(1), Duration.ofMillis(10)).attempts(8);
   private static final Verdict OK = new Verdict.Ok(new byte[0]);
 
-  enum Shape { COMPENSATABLE, PIVOT, TCC }
+  enum Shape {
+    COMPENSATABLE,
+    PIVOT,
+    TCC
+  }
 
-  enum Habit { PLAIN, REPEATS, FALLBACK, NEVER_SENDS }
+  enum Habit {
+    PLAIN,
+    REPEATS,
+    FALLBACK,
+    NEVER_SENDS
+  }
 
   /**
    * One transaction.
    *
    * @param client the index of a {@link ClientKind}, or beyond them for {@link HttpParticipant}
    */
-  record Plan(long seed, Shape shape, int client, Habit habit, boolean isSoldOut, Map<Phase, List<Fault>> faults) {
+  record Plan(
+      long seed,
+      Shape shape,
+      int client,
+      Habit habit,
+      boolean isSoldOut,
+      Map<Phase, List<Fault>> faults) {
     static Plan of(long seed) {
       var random = new SplittableRandom(seed);
       Shape shape = pick(random, List.of(Shape.values()));
       boolean isMild = random.nextBoolean();
       Map<Phase, List<Fault>> faults = new EnumMap<>(Phase.class);
       for (Phase phase : Phase.values()) {
-        List<Fault> possible = Stream.of(Fault.values())
+        List<Fault> possible =
+            Stream.of(Fault.values())
                 .filter(fault -> fault.isHarmless() || !isMild)
                 .filter(fault -> phase == Phase.TRY || !fault.name().startsWith("DECLINE"))
                 .filter(fault -> phase == Phase.CANCEL || fault != Fault.OTHER_BARRIER)
                 .toList();
-        faults.put(phase, Stream.generate(() -> pick(random, possible)).limit(random.nextInt(4)).toList());
+        faults.put(
+            phase, Stream.generate(() -> pick(random, possible)).limit(random.nextInt(4)).toList());
       }
-      Habit habit = pick(random, List.of(Habit.values()).subList(0, random.nextInt(5) == 0 ? 4 : 3));
-      return new Plan(seed, shape, random.nextInt(ClientKind.values().length + 1), habit, shape != Shape.PIVOT && random.nextBoolean(), faults);
+      Habit habit =
+          pick(random, List.of(Habit.values()).subList(0, random.nextInt(5) == 0 ? 4 : 3));
+      return new Plan(
+          seed,
+          shape,
+          random.nextInt(ClientKind.values().length + 1),
+          habit,
+          shape != Shape.PIVOT && random.nextBoolean(),
+          faults);
     }
 
     private static <T> T pick(SplittableRandom random, List<T> values) {
@@ -84,15 +111,19 @@ final class ComposedFaultsTest {
     }
 
     boolean isHarmless() {
-      return habit != Habit.NEVER_SENDS && faults.values().stream().flatMap(List::stream).allMatch(Fault::isHarmless);
+      return habit != Habit.NEVER_SENDS
+          && faults.values().stream().flatMap(List::stream).allMatch(Fault::isHarmless);
     }
   }
 
   record Result(Plan plan, Outcome<?> outcome, List<String> bookings) {
     boolean isWrong() {
       return switch (outcome) {
-        case Outcome.Done<?> done -> !bookings.equals(plan.shape() == Shape.TCC ? List.of("TRY", "CONFIRM") : List.of("TRY"));
-        case Outcome.Undone<?> undone -> !bookings.isEmpty() && !bookings.equals(List.of("TRY", "CANCEL"));
+        case Outcome.Done<?> done ->
+            !bookings.equals(
+                plan.shape() == Shape.TCC ? List.of("TRY", "CONFIRM") : List.of("TRY"));
+        case Outcome.Undone<?> undone ->
+            !bookings.isEmpty() && !bookings.equals(List.of("TRY", "CANCEL"));
         default -> false;
       };
     }
@@ -137,24 +168,44 @@ final class ComposedFaultsTest {
     List<Result> results = run(seeds, true);
 
     assertThat(results).filteredOn(Result::isWrong).isEmpty();
-    assertThat(results).filteredOn(result -> result.plan().isHarmless() && !result.isEnded()).isEmpty();
+    assertThat(results)
+        .filteredOn(result -> result.plan().isHarmless() && !result.isEnded())
+        .isEmpty();
   }
 
   private List<Result> run(int seeds, boolean isGuarded) throws Exception {
     try (var bank = new UnreliableBank(context.getBean(DataSource.class));
-        var direct = HttpParticipant.builder(bank.url("/proxy")).connectTimeout(LONG).timeout(LONG).build();
+        var direct =
+            HttpParticipant.builder(bank.url("/proxy")).connectTimeout(LONG).timeout(LONG).build();
         var sagaLog = FileTransactionLog.open(directory.resolve("sagas"));
         var tccLog = FileTransactionLog.open(directory.resolve("tcc"))) {
       Step.Call<Long> call = (step, seed) -> send(bank, direct, step.branch(), Plan.of(seed));
       var undoable = saga(Shape.COMPENSATABLE, call, isGuarded);
       var pivot = saga(Shape.PIVOT, call, isGuarded);
-      var plain = Participant.named("charge", Codec.of(Long.class), Codec.bytes()).calls((ref, seed) -> send(bank, direct, ref, Plan.of(seed))).on(new Terms(LONG, RETRY, RETRY));
+      var plain =
+          Participant.named("charge", Codec.of(Long.class), Codec.bytes())
+              .calls((ref, seed) -> send(bank, direct, ref, Plan.of(seed)))
+              .on(new Terms(LONG, RETRY, RETRY));
       var charge = isGuarded ? plain.guarded() : plain;
-      try (var sagas = SagaCoordinator.open(sagaLog, undoable, pivot); var tcc = TccCoordinator.open(tccLog, charge)) {
-        return runAll(seeds, bank, (plan, id) -> switch (plan.shape()) {
+      try (var sagas = SagaCoordinator.open(sagaLog, undoable, pivot);
+          var tcc = TccCoordinator.open(tccLog, charge)) {
+        return runAll(
+            seeds,
+            bank,
+            (plan, id) ->
+                switch (plan.shape()) {
                   case COMPENSATABLE -> sagas.run(undoable, id, plan.seed());
                   case PIVOT -> sagas.run(pivot, id, plan.seed());
-                  case TCC -> tcc.run(id, LONG, Codec.of(Long.class), scope -> { scope.reserve(charge, plan.seed()); ship(plan.seed()); return plan.seed(); });
+                  case TCC ->
+                      tcc.run(
+                          id,
+                          LONG,
+                          Codec.of(Long.class),
+                          scope -> {
+                            scope.reserve(charge, plan.seed());
+                            ship(plan.seed());
+                            return plan.seed();
+                          });
                 });
       }
     }
@@ -164,34 +215,63 @@ final class ComposedFaultsTest {
     Outcome<?> run(Plan plan, TxId id) throws Exception;
   }
 
-  private static List<Result> runAll(int seeds, UnreliableBank bank, Coordinators coordinators) throws Exception {
+  private static List<Result> runAll(int seeds, UnreliableBank bank, Coordinators coordinators)
+      throws Exception {
     Long only = Long.getLong("quorate.seed");
-    List<Callable<Result>> tasks = (only == null ? LongStream.rangeClosed(1, seeds) : LongStream.of(only)).mapToObj(Plan::of)
-            .<Callable<Result>>map(plan -> () -> {
+    List<Callable<Result>> tasks =
+        (only == null ? LongStream.rangeClosed(1, seeds) : LongStream.of(only))
+            .mapToObj(Plan::of)
+            .<Callable<Result>>map(
+                plan ->
+                    () -> {
                       String id = Long.toString(plan.seed());
                       plan.faults().forEach((phase, faults) -> bank.script(id, phase, faults));
-                      return new Result(plan, coordinators.run(plan, new TxId(id)), bank.bookings(id));
-                    }).toList();
+                      return new Result(
+                          plan, coordinators.run(plan, new TxId(id)), bank.bookings(id));
+                    })
+            .toList();
     List<Result> results = new ArrayList<>();
     try (var callers = Executors.newFixedThreadPool(32)) {
       for (Future<Result> result : callers.invokeAll(tasks)) {
         results.add(result.get());
       }
     }
-    System.out.printf("seeds 1 to %d: %s%n", seeds, results.stream().collect(Collectors.groupingBy(result -> result.isWrong() ? "wrong" : result.outcome().getClass().getSimpleName(), TreeMap::new, Collectors.counting())));
+    System.out.printf(
+        "seeds 1 to %d: %s%n",
+        seeds,
+        results.stream()
+            .collect(
+                Collectors.groupingBy(
+                    result ->
+                        result.isWrong() ? "wrong" : result.outcome().getClass().getSimpleName(),
+                    TreeMap::new,
+                    Collectors.counting())));
     return results;
   }
 
   private static SagaDefinition<Long> saga(Shape shape, Step.Call<Long> call, boolean isGuarded) {
     var steps = Step.on(Long.class);
-    var charge = (shape == Shape.PIVOT ? steps.pivotCall("charge", Codec.nothing(), call)
-                : steps.compensatableCall("charge", Codec.nothing(), call, (step, seed, done) -> call.run(step, seed))).retry(RETRY).undoRetry(RETRY).timeout(LONG);
-    var saga = SagaDefinition.named(shape.name(), 1, Long.class).then(isGuarded ? charge.guarded() : charge);
-    return (shape == Shape.PIVOT ? saga : saga.then(steps.pivot("ship", (step, seed) -> ship(seed)))).build();
+    var charge =
+        (shape == Shape.PIVOT
+                ? steps.pivotCall("charge", Codec.nothing(), call)
+                : steps.compensatableCall(
+                    "charge", Codec.nothing(), call, (step, seed, done) -> call.run(step, seed)))
+            .retry(RETRY)
+            .undoRetry(RETRY)
+            .timeout(LONG);
+    var saga =
+        SagaDefinition.named(shape.name(), 1, Long.class)
+            .then(isGuarded ? charge.guarded() : charge);
+    return (shape == Shape.PIVOT
+            ? saga
+            : saga.then(steps.pivot("ship", (step, seed) -> ship(seed))))
+        .build();
   }
 
   private static void ship(long seed) {
-    if (Plan.of(seed).isSoldOut()) { throw new Refusal("sold out"); }
+    if (Plan.of(seed).isSoldOut()) {
+      throw new Refusal("sold out");
+    }
   }
 
   private Verdict send(UnreliableBank bank, HttpParticipant direct, BranchRef ref, Plan plan) {
@@ -209,8 +289,12 @@ final class ComposedFaultsTest {
           return plan.habit() == Habit.FALLBACK ? OK : verdict;
         }
       } catch (RuntimeException failed) {
-        if (plan.habit() == Habit.FALLBACK) { return OK; }
-        if (left == 0) { throw failed; }
+        if (plan.habit() == Habit.FALLBACK) {
+          return OK;
+        }
+        if (left == 0) {
+          throw failed;
+        }
       }
     }
   }

@@ -31,13 +31,18 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Steps that call an API without a barrier. The unchecked ones are programs that were written for earlier releases, and must keep working.
+ * Steps that call an API without a barrier. The unchecked ones are programs that were written for
+ * earlier releases, and must keep working.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(300)
 final class OrdinaryApiTest {
   private static final TxId ID = new TxId("order");
-  private static final ExternalApi PROVIDER = ExternalApi.defaults().withRefusals(402).withNothingToUndo(404).withKeyLifetime(Duration.ofDays(1));
+  private static final ExternalApi PROVIDER =
+      ExternalApi.defaults()
+          .withRefusals(402)
+          .withNothingToUndo(404)
+          .withKeyLifetime(Duration.ofDays(1));
 
   @Configuration(proxyBeanMethods = false)
   static class NoBeans {}
@@ -51,13 +56,16 @@ final class OrdinaryApiTest {
   /** Serves {@code /504/409/200} by responding with these statuses in turn, and then the last. */
   OrdinaryApiTest() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext("/", exchange -> {
+    server.createContext(
+        "/",
+        exchange -> {
           try (exchange) {
             String path = exchange.getRequestURI().getPath();
             List<String> statuses = List.of(path.substring(1).split("/"));
             int status = 200;
             if (!path.equals("/other")) {
-              status = Integer.parseInt(statuses.get(Math.min(requests.size(), statuses.size() - 1)));
+              status =
+                  Integer.parseInt(statuses.get(Math.min(requests.size(), statuses.size() - 1)));
               requests.add(exchange.getRequestHeaders());
             }
             exchange.getRequestBody().readAllBytes();
@@ -100,7 +108,8 @@ final class OrdinaryApiTest {
   @ParameterizedTest
   @EnumSource(names = {"REST_TEMPLATE", "WEB_CLIENT", "FEIGN"})
   void a_step_with_one_attempt_sends_one_request(ClientKind client) {
-    assertThat(run(steps.pivot("charge", posting(client, "504")).retry(Retry.never()))).isInstanceOf(Outcome.Parked.class);
+    assertThat(run(steps.pivot("charge", posting(client, "504")).retry(Retry.never())))
+        .isInstanceOf(Outcome.Parked.class);
     assertThat(requests).hasSize(1);
   }
 
@@ -114,24 +123,32 @@ final class OrdinaryApiTest {
   @ParameterizedTest
   @EnumSource(names = {"REST_TEMPLATE", "WEB_CLIENT", "FEIGN"})
   void a_step_can_accept_a_plain_409_which_otherwise_refuses(ClientKind client) {
-    Step.Work<String> reading = (call, order) -> assertThat(clients.postAndRead(client, url("409"))).isEqualTo("409 /409");
+    Step.Work<String> reading =
+        (call, order) -> assertThat(clients.postAndRead(client, url("409"))).isEqualTo("409 /409");
 
     assertThat(run(steps.pivot("customer", reading))).isInstanceOf(Outcome.Done.class);
-    assertThat(run(steps.pivot("customer", posting(client, "409")))).isEqualTo(new Outcome.Undone<>(ID, "customer refused: /409"));
+    assertThat(run(steps.pivot("customer", posting(client, "409"))))
+        .isEqualTo(new Outcome.Undone<>(ID, "customer refused: /409"));
   }
 
   @ParameterizedTest
   @EnumSource(names = {"REST_TEMPLATE", "WEB_CLIENT", "FEIGN"})
   void a_read_follows_a_redirect_and_rides_out_an_outage(ClientKind client) {
-    Step.Work<String> reading = (call, order) -> assertThat(clients.get(client, url("503/503/301"))).isEqualTo("/other");
+    Step.Work<String> reading =
+        (call, order) -> assertThat(clients.get(client, url("503/503/301"))).isEqualTo("/other");
 
-    assertThat(run(steps.pivot("price", reading).retry(Retry.never()))).isInstanceOf(Outcome.Done.class);
+    assertThat(run(steps.pivot("price", reading).retry(Retry.never())))
+        .isInstanceOf(Outcome.Done.class);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"REST_TEMPLATE", "WEB_CLIENT", "FEIGN"})
   void a_change_without_a_key_is_not_repeated(ClientKind client) {
-    Step.Work<String> afterToken = (call, order) -> { clients.post(client, url("other"), "shop"); clients.post(client, url("504/200"), order); };
+    Step.Work<String> afterToken =
+        (call, order) -> {
+          clients.post(client, url("other"), "shop");
+          clients.post(client, url("504/200"), order);
+        };
 
     assertThat(run(steps.pivot("charge", afterToken))).isInstanceOf(Outcome.Parked.class);
     assertThat(requests).hasSize(1);
@@ -140,15 +157,25 @@ final class OrdinaryApiTest {
   @ParameterizedTest
   @EnumSource(names = {"REST_TEMPLATE", "WEB_CLIENT", "FEIGN"})
   void a_key_in_use_is_no_decline(ClientKind client) {
-    assertThat(run(steps.pivot("charge", posting(client, "504/409/429/200")).failOn(RuntimeException.class))).isInstanceOf(Outcome.Done.class);
+    assertThat(
+            run(
+                steps
+                    .pivot("charge", posting(client, "504/409/429/200"))
+                    .failOn(RuntimeException.class)))
+        .isInstanceOf(Outcome.Done.class);
   }
 
   @ParameterizedTest
   @EnumSource
   void an_external_step_sends_only_its_key_and_repeats_under_it(ClientKind client) {
-    assertThat(run(steps.pivot("charge", posting(client, "409/504/402")).external(PROVIDER))).isInstanceOf(Outcome.Undone.class);
-    assertThat(requests).hasSize(3).allSatisfy(headers -> {
-              assertThat(headers.getFirst(TxHeaders.IDEMPOTENCY_KEY)).isEqualTo("\"order#charge/TRY\"");
+    assertThat(run(steps.pivot("charge", posting(client, "409/504/402")).external(PROVIDER)))
+        .isInstanceOf(Outcome.Undone.class);
+    assertThat(requests)
+        .hasSize(3)
+        .allSatisfy(
+            headers -> {
+              assertThat(headers.getFirst(TxHeaders.IDEMPOTENCY_KEY))
+                  .isEqualTo("\"order#charge/TRY\"");
               assertThat(headers.keySet()).noneMatch(name -> name.startsWith("Tx-"));
             });
   }
@@ -158,16 +185,24 @@ final class OrdinaryApiTest {
   void an_api_without_keys_gets_one_charge_and_a_refund_that_may_find_nothing(ClientKind client) {
     var charge = steps.compensatable("charge", posting(client, "504"), posting(client, "404"));
 
-    assertThat(run(charge.external(PROVIDER.withKeyLifetime(Duration.ZERO)))).isInstanceOf(Outcome.Undone.class);
+    assertThat(run(charge.external(PROVIDER.withKeyLifetime(Duration.ZERO))))
+        .isInstanceOf(Outcome.Undone.class);
     assertThat(requests).hasSize(2);
   }
 
   @ParameterizedTest
   @EnumSource
   void a_second_change_under_the_same_key_is_withheld(ClientKind client) {
-    Step.Work<String> afterToken = (call, order) -> { clients.post(client, url("other"), "shop"); clients.post(client, url("200"), order); };
+    Step.Work<String> afterToken =
+        (call, order) -> {
+          clients.post(client, url("other"), "shop");
+          clients.post(client, url("200"), order);
+        };
 
-    assertThat(run(steps.pivot("charge", afterToken).external(PROVIDER))).isInstanceOf(Outcome.Parked.class).asString().contains("SideCalls");
+    assertThat(run(steps.pivot("charge", afterToken).external(PROVIDER)))
+        .isInstanceOf(Outcome.Parked.class)
+        .asString()
+        .contains("SideCalls");
     assertThat(requests).isEmpty();
   }
 }

@@ -32,7 +32,10 @@ import java.util.concurrent.Executors;
 import javax.sql.DataSource;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** A participant with a real barrier behind a proxy, which both misbehave as each call's script says. */
+/**
+ * A participant with a real barrier behind a proxy, which both misbehave as each call's script
+ * says.
+ */
 final class UnreliableBank implements AutoCloseable {
   /** What happens to one request. Those up to the declines must never park. */
   enum Fault {
@@ -62,7 +65,8 @@ final class UnreliableBank implements AutoCloseable {
   private final Barrier otherBarrier = Barrier.postgres("other_barrier");
   private final Map<String, Queue<Fault>> scripts = new ConcurrentHashMap<>();
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final HttpClient forwarder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final HttpClient forwarder =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final DataSource database;
   private final HttpServer server;
 
@@ -72,13 +76,16 @@ final class UnreliableBank implements AutoCloseable {
       barrier.createTable(connection);
       otherBarrier.createTable(connection);
     }
-    JdbcClient.create(database).sql("create table booking (id text, phase text); create index on booking (id)").update();
+    JdbcClient.create(database)
+        .sql("create table booking (id text, phase text); create index on booking (id)")
+        .update();
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1_000);
     server.setExecutor(threads);
     server.createContext("/proxy", this::proxy);
     server.createContext("/login", exchange -> respond(exchange, 200, "<html>Sign in</html>"));
     for (Fault fault : Fault.values()) {
-      server.createContext("/bank/" + fault + "/", TxHttp.participant((ref, body) -> serve(ref, fault)));
+      server.createContext(
+          "/bank/" + fault + "/", TxHttp.participant((ref, body) -> serve(ref, fault)));
     }
     server.start();
   }
@@ -88,37 +95,52 @@ final class UnreliableBank implements AutoCloseable {
   }
 
   void script(String id, Phase phase, List<Fault> faults) {
-    scripts.put(id + "/" + phase.name().toLowerCase(Locale.ROOT), new ConcurrentLinkedQueue<>(faults));
+    scripts.put(
+        id + "/" + phase.name().toLowerCase(Locale.ROOT), new ConcurrentLinkedQueue<>(faults));
   }
 
   /** Returns the phases whose work has been committed for a transaction. */
   List<String> bookings(String id) {
-    return JdbcClient.create(database).sql("select phase from booking where id = ? order by phase desc").param(id).query(String.class).list();
+    return JdbcClient.create(database)
+        .sql("select phase from booking where id = ? order by phase desc")
+        .param(id)
+        .query(String.class)
+        .list();
   }
 
   private Verdict serve(BranchRef ref, Fault fault) {
     if (fault == Fault.EARLY_RETURN) {
       return OK;
     }
-    Verdict verdict = (fault == Fault.OTHER_BARRIER ? otherBarrier : barrier).execute(database, ref, connection -> {
-                  try (PreparedStatement insert = connection.prepareStatement("insert into booking values (?, ?)")) {
+    Verdict verdict =
+        (fault == Fault.OTHER_BARRIER ? otherBarrier : barrier)
+            .execute(
+                database,
+                ref,
+                connection -> {
+                  try (PreparedStatement insert =
+                      connection.prepareStatement("insert into booking values (?, ?)")) {
                     insert.setString(1, ref.tx().value());
                     insert.setString(2, ref.phase().name());
                     insert.executeUpdate();
                   }
                   return switch (fault) {
-                    case ROLLBACK, ROLLBACK_IN_AN_ENVELOPE -> throw new SQLException("bug", "XX000");
+                    case ROLLBACK, ROLLBACK_IN_AN_ENVELOPE ->
+                        throw new SQLException("bug", "XX000");
                     case DECLINE, DECLINE_IN_AN_ENVELOPE -> throw new Refusal("declined");
                     default -> new byte[0];
                   };
                 });
-    return fault == Fault.ROLLBACK_IN_AN_ENVELOPE || fault == Fault.DECLINE_IN_AN_ENVELOPE ? OK : verdict;
+    return fault == Fault.ROLLBACK_IN_AN_ENVELOPE || fault == Fault.DECLINE_IN_AN_ENVELOPE
+        ? OK
+        : verdict;
   }
 
   private void proxy(HttpExchange exchange) throws IOException {
     exchange.getRequestBody().readAllBytes();
     var headers = exchange.getRequestHeaders();
-    Queue<Fault> script = scripts.get(headers.getFirst(TxHeaders.ID) + "/" + headers.getFirst(TxHeaders.PHASE));
+    Queue<Fault> script =
+        scripts.get(headers.getFirst(TxHeaders.ID) + "/" + headers.getFirst(TxHeaders.PHASE));
     Fault fault = script == null || script.isEmpty() ? Fault.NONE : script.remove();
     switch (fault) {
       case PAGE -> respond(exchange, 200, "<html>Back soon</html>");
@@ -135,8 +157,11 @@ final class UnreliableBank implements AutoCloseable {
   }
 
   private void relay(HttpExchange exchange, Fault fault) throws IOException {
-    var request = HttpRequest.newBuilder(url("/bank/" + fault + "/")).POST(HttpRequest.BodyPublishers.noBody());
-    TxHeaders.NAMES.forEach(name -> request.header(name, exchange.getRequestHeaders().getFirst(name)));
+    var request =
+        HttpRequest.newBuilder(url("/bank/" + fault + "/"))
+            .POST(HttpRequest.BodyPublishers.noBody());
+    TxHeaders.NAMES.forEach(
+        name -> request.header(name, exchange.getRequestHeaders().getFirst(name)));
     HttpResponse<String> response = forward(request.build());
     switch (fault) {
       case LOST_RESPONSE -> respond(exchange, 504, "timeout");
@@ -145,7 +170,9 @@ final class UnreliableBank implements AutoCloseable {
       default -> {
         HttpResponse<String> last = fault == Fault.REPEAT ? forward(request.build()) : response;
         for (String name : List.of(TxHeaders.RECEIPT, TxHeaders.REFUSED, TxHeaders.CONFLICT)) {
-          last.headers().firstValue(name).ifPresent(value -> exchange.getResponseHeaders().set(name, value));
+          last.headers()
+              .firstValue(name)
+              .ifPresent(value -> exchange.getResponseHeaders().set(name, value));
         }
         respond(exchange, last.statusCode(), last.body());
       }

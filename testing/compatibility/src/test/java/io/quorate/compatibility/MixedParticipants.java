@@ -1,7 +1,6 @@
 package io.quorate.compatibility;
 
 import com.sun.net.httpserver.HttpServer;
-import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
@@ -18,16 +17,17 @@ import io.quorate.tcc.TccCoordinator;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.h2.jdbcx.JdbcDataSource;
 
-/** The program of {@link MixedParticipantsTest}: a participant, which starts its coordinator on other jars. */
+/**
+ * The program of {@link MixedParticipantsTest}: a participant, which starts its coordinator on
+ * other jars.
+ */
 final class MixedParticipants {
   private static final List<String> ORDERS = List.of("fine", "declined", "flaky", "sold-out");
   private static final Duration LONG = Duration.ofMinutes(2);
@@ -50,10 +50,21 @@ final class MixedParticipants {
       Barrier.h2().createTable(connection);
     }
     List<String> effects = new CopyOnWriteArrayList<>();
-    HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext("/", TxHttp.participant((ref, body) -> {
-              Verdict verdict = Barrier.h2().execute(database, ref, connection -> {
-                            if (ref.tx().value().endsWith("declined")) { throw new Refusal("declined"); }
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        TxHttp.participant(
+            (ref, body) -> {
+              Verdict verdict =
+                  Barrier.h2()
+                      .execute(
+                          database,
+                          ref,
+                          connection -> {
+                            if (ref.tx().value().endsWith("declined")) {
+                              throw new Refusal("declined");
+                            }
                             effects.add(ref.key());
                             return new byte[0];
                           });
@@ -63,8 +74,17 @@ final class MixedParticipants {
     server.start();
     try {
       String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-      new ProcessBuilder(java, "-Dslf4j.internal.verbosity=ERROR", "-cp", classPath, MixedParticipants.class.getName(), directory, "http://127.0.0.1:" + server.getAddress().getPort())
-          .inheritIO().start().waitFor();
+      new ProcessBuilder(
+              java,
+              "-Dslf4j.internal.verbosity=ERROR",
+              "-cp",
+              classPath,
+              MixedParticipants.class.getName(),
+              directory,
+              "http://127.0.0.1:" + server.getAddress().getPort())
+          .inheritIO()
+          .start()
+          .waitFor();
       System.out.println(effects);
     } finally {
       server.stop(0);
@@ -74,18 +94,36 @@ final class MixedParticipants {
   private static void coordinate(Path directory, URI url) throws Exception {
     try (var bank = HttpParticipant.builder(url).connectTimeout(LONG).timeout(LONG).build()) {
       var steps = Step.on(String.class);
-      var saga = SagaDefinition.named("order", 1, String.class)
-              .then(steps.compensatableCall("charge", Codec.nothing(), (call, order) -> bank.call(call.branch(), new byte[0]), (call, order, done) -> bank.call(call.branch(), new byte[0])))
-              .then(steps.pivot("ship", (call, order) -> ship(order))).build();
-      try (var log = FileTransactionLog.open(directory.resolve("sagas")); var sagas = SagaCoordinator.open(log, saga)) {
+      var saga =
+          SagaDefinition.named("order", 1, String.class)
+              .then(
+                  steps.compensatableCall(
+                      "charge",
+                      Codec.nothing(),
+                      (call, order) -> bank.call(call.branch(), new byte[0]),
+                      (call, order, done) -> bank.call(call.branch(), new byte[0])))
+              .then(steps.pivot("ship", (call, order) -> ship(order)))
+              .build();
+      try (var log = FileTransactionLog.open(directory.resolve("sagas"));
+          var sagas = SagaCoordinator.open(log, saga)) {
         for (String order : ORDERS) {
           System.out.println(sagas.run(saga, new TxId(order), order).getClass().getSimpleName());
         }
       }
       var charge = Participant.named("charge", Codec.of(String.class), Codec.bytes()).http(bank);
-      try (var log = FileTransactionLog.open(directory.resolve("tcc")); var tcc = TccCoordinator.open(log, charge)) {
+      try (var log = FileTransactionLog.open(directory.resolve("tcc"));
+          var tcc = TccCoordinator.open(log, charge)) {
         for (String order : ORDERS) {
-          var outcome = tcc.run(new TxId("tcc-" + order), LONG, Codec.of(String.class), scope -> { scope.reserve(charge, order); ship(order); return order; });
+          var outcome =
+              tcc.run(
+                  new TxId("tcc-" + order),
+                  LONG,
+                  Codec.of(String.class),
+                  scope -> {
+                    scope.reserve(charge, order);
+                    ship(order);
+                    return order;
+                  });
           System.out.println(outcome.getClass().getSimpleName());
         }
       }
@@ -93,6 +131,8 @@ final class MixedParticipants {
   }
 
   private static void ship(String order) {
-    if (order.equals("sold-out")) { throw new Refusal("sold out"); }
+    if (order.equals("sold-out")) {
+      throw new Refusal("sold out");
+    }
   }
 }

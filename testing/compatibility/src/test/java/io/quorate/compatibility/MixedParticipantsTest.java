@@ -24,15 +24,18 @@ final class MixedParticipantsTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void outcomes_and_effects_are_those_of_the_earlier_release_alone(Release earlier) throws Exception {
+  void outcomes_and_effects_are_those_of_the_earlier_release_alone(Release earlier)
+      throws Exception {
     String before = run("before", earlier, earlier);
 
-    assertThat(before.lines()).startsWith("Done", "Undone", "Done", "Undone", "Done", "Undone", "Done", "Undone");
+    assertThat(before.lines())
+        .startsWith("Done", "Undone", "Done", "Undone", "Done", "Undone", "Done", "Undone");
     assertThat(run("new-participant", earlier, Release.current())).isEqualTo(before);
     assertThat(run("new-coordinator", Release.current(), earlier)).isEqualTo(before);
   }
 
   private String run(String name, Release coordinator, Release participant) throws Exception {
-    return ChildJvm.run(participant, MixedParticipants.class, directory.resolve(name), coordinator.classPath());
+    return ChildJvm.run(
+        participant, MixedParticipants.class, directory.resolve(name), coordinator.classPath());
   }
 }

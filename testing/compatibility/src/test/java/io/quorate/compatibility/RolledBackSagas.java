@@ -1,10 +1,10 @@
 package io.quorate.compatibility;
-import io.quorate.core.tx.ExternalApi;
 
 import static io.quorate.compatibility.Fixture.bytes;
 import static io.quorate.compatibility.WaitingSagaStore.awaitIdle;
 import static io.quorate.testsupport.Await.await;
 
+import io.quorate.core.tx.ExternalApi;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.log.TransactionLog;
@@ -46,7 +46,7 @@ final class RolledBackSagas {
     CHOICE("`firstOf`"),
     MOVED_TIMER("moved timer"),
     ABANDONMENT("abandon"),
-EXTERNAL("external");
+    EXTERNAL("external");
 
     final String words;
 
@@ -129,8 +129,9 @@ EXTERNAL("external");
                     saga.then(
                         steps.firstOf(
                             "first", approval(), steps.sleep("late", Duration.ofMillis(1))));
-                case EXTERNAL -> saga.then(hold.external(ExternalApi.defaults().withOwnClient(true)));
-case MOVED_TIMER -> saga.then(steps.sleep("wait", Fixture.LONG));
+                case EXTERNAL ->
+                    saga.then(hold.external(ExternalApi.defaults().withOwnClient(true)));
+                case MOVED_TIMER -> saga.then(steps.sleep("wait", Fixture.LONG));
               });
       return feature == Feature.NAMESPACE ? definition.inNamespace("shop") : definition;
     } catch (LinkageError notInThisRelease) {

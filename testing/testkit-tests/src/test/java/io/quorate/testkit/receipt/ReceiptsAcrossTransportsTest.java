@@ -1,10 +1,10 @@
 package io.quorate.testkit.receipt;
-import io.quorate.core.internal.tx.call.Attempt;
 
 import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.internal.tx.call.Causes;
 import io.quorate.core.internal.tx.call.Check;
 import io.quorate.core.internal.tx.call.Failure;
@@ -46,16 +46,32 @@ final class ReceiptsAcrossTransportsTest {
   private final List<Phase> calls = new CopyOnWriteArrayList<>();
 
   static Stream<Arguments> paths() {
-    return Stream.of(Protocol.values()).flatMap(protocol -> Stream.of(Transport.values()).map(transport -> arguments(protocol, transport)));
+    return Stream.of(Protocol.values())
+        .flatMap(
+            protocol ->
+                Stream.of(Transport.values()).map(transport -> arguments(protocol, transport)));
   }
 
   static Stream<Arguments> failures() {
-    return Stream.of(Failure.class.getPermittedSubclasses()).flatMap(kind -> paths().map(path -> arguments(kind, path.get()[0], path.get()[1])));
+    return Stream.of(Failure.class.getPermittedSubclasses())
+        .flatMap(kind -> paths().map(path -> arguments(kind, path.get()[0], path.get()[1])));
   }
 
-  private Outcome<?> run(Protocol protocol, Transport transport, Check check, boolean isSoldOut, Function<BranchRef, Verdict> bank) throws Exception {
+  private Outcome<?> run(
+      Protocol protocol,
+      Transport transport,
+      Check check,
+      boolean isSoldOut,
+      Function<BranchRef, Verdict> bank)
+      throws Exception {
     try (var link = transport.to(bank.compose(this::counted));
-        var orders = Orders.open(protocol, directory.resolve(UUID.randomUUID().toString()), check, isSoldOut, link.call())) {
+        var orders =
+            Orders.open(
+                protocol,
+                directory.resolve(UUID.randomUUID().toString()),
+                check,
+                isSoldOut,
+                link.call())) {
       return orders.run().call();
     }
   }
@@ -72,21 +88,41 @@ final class ReceiptsAcrossTransportsTest {
     try (Connection connection = database.getConnection()) {
       Barrier.h2().createTable(connection);
     }
-    return ref -> Barrier.h2().execute(database, ref, connection -> { work.run(); return new byte[0]; });
+    return ref ->
+        Barrier.h2()
+            .execute(
+                database,
+                ref,
+                connection -> {
+                  work.run();
+                  return new byte[0];
+                });
   }
 
   @ParameterizedTest
   @MethodSource("failures")
-  void a_failure_keeps_its_kind_and_its_number_of_attempts(Class<?> kind, Protocol protocol, Transport transport) throws Exception {
+  void a_failure_keeps_its_kind_and_its_number_of_attempts(
+      Class<?> kind, Protocol protocol, Transport transport) throws Exception {
     var failure = (Failure) kind.getConstructor(String.class).newInstance("because");
     List<Failure> received = new CopyOnWriteArrayList<>();
     try (var link = transport.to(ref -> ref.phase() == Phase.TRY ? OK : failure.toVerdict());
-        var orders = Orders.open(protocol, directory, Check.UNCHECKED, true, ref -> {
+        var orders =
+            Orders.open(
+                protocol,
+                directory,
+                Check.UNCHECKED,
+                true,
+                ref -> {
                   Verdict verdict = link.call().apply(ref);
-                  if (verdict instanceof Verdict.Unknown unknown) { received.add(Failure.of(unknown)); }
+                  if (verdict instanceof Verdict.Unknown unknown) {
+                    received.add(Failure.of(unknown));
+                  }
                   return verdict;
                 })) {
-      assertThat(orders.run().call()).isInstanceOf(Outcome.Parked.class).asString().contains("because");
+      assertThat(orders.run().call())
+          .isInstanceOf(Outcome.Parked.class)
+          .asString()
+          .contains("because");
     }
     assertThat(received).hasOnlyElementsOfType(kind).hasSize(failure.allowsRetry() ? 3 : 1);
   }
@@ -94,53 +130,87 @@ final class ReceiptsAcrossTransportsTest {
   @ParameterizedTest
   @MethodSource("paths")
   void a_barrier_confirms_every_phase(Protocol protocol, Transport transport) throws Exception {
-    assertThat(run(protocol, transport, Check.GUARDED, false, barrier(() -> {}))).isInstanceOf(Outcome.Done.class);
-    assertThat(run(protocol, transport, Check.GUARDED, true, barrier(() -> {}))).isInstanceOf(Outcome.Undone.class);
+    assertThat(run(protocol, transport, Check.GUARDED, false, barrier(() -> {})))
+        .isInstanceOf(Outcome.Done.class);
+    assertThat(run(protocol, transport, Check.GUARDED, true, barrier(() -> {})))
+        .isInstanceOf(Outcome.Undone.class);
   }
 
   @ParameterizedTest
   @MethodSource("paths")
-  void a_refusal_counts_even_if_the_participant_hides_it(Protocol protocol, Transport transport) throws Exception {
-    var declining = barrier(() -> { throw new Refusal("declined"); });
+  void a_refusal_counts_even_if_the_participant_hides_it(Protocol protocol, Transport transport)
+      throws Exception {
+    var declining =
+        barrier(
+            () -> {
+              throw new Refusal("declined");
+            });
 
-    assertThat(run(protocol, transport, Check.GUARDED, false, declining.andThen(hidden -> OK))).isInstanceOf(Outcome.Undone.class);
+    assertThat(run(protocol, transport, Check.GUARDED, false, declining.andThen(hidden -> OK)))
+        .isInstanceOf(Outcome.Undone.class);
     assertThat(calls).containsExactly(Phase.TRY);
   }
 
   @ParameterizedTest
   @MethodSource("paths")
-  void a_success_without_a_receipt_parks_without_a_retry(Protocol protocol, Transport transport) throws Exception {
-    assertThat(run(protocol, transport, Check.GUARDED, false, ref -> OK)).isInstanceOf(Outcome.Parked.class).asString().contains("guarded", "Likely causes");
+  void a_success_without_a_receipt_parks_without_a_retry(Protocol protocol, Transport transport)
+      throws Exception {
+    assertThat(run(protocol, transport, Check.GUARDED, false, ref -> OK))
+        .isInstanceOf(Outcome.Parked.class)
+        .asString()
+        .contains("guarded", "Likely causes");
     assertThat(calls).containsExactly(Phase.TRY);
   }
 
   @ParameterizedTest
   @MethodSource("paths")
-  void a_refund_at_another_barrier_parks_even_if_it_is_repeated(Protocol protocol, Transport transport) throws Exception {
+  void a_refund_at_another_barrier_parks_even_if_it_is_repeated(
+      Protocol protocol, Transport transport) throws Exception {
     var own = barrier(() -> {});
     var other = barrier(() -> {});
-    Function<BranchRef, Verdict> bank = ref -> {
-          if (ref.phase() == Phase.TRY) { return own.apply(ref); }
-          Attempt.suspend(() -> other.apply(new BranchRef(ref.tx(), ref.branch(), ref.phase(), 1, ref.epoch(), ref.startedAt())));
+    Function<BranchRef, Verdict> bank =
+        ref -> {
+          if (ref.phase() == Phase.TRY) {
+            return own.apply(ref);
+          }
+          Attempt.suspend(
+              () ->
+                  other.apply(
+                      new BranchRef(
+                          ref.tx(), ref.branch(), ref.phase(), 1, ref.epoch(), ref.startedAt())));
           return other.apply(ref);
         };
 
-    assertThat(run(protocol, transport, Check.GUARDED, true, bank)).isInstanceOf(Outcome.Parked.class).asString().contains("found nothing to undo");
+    assertThat(run(protocol, transport, Check.GUARDED, true, bank))
+        .isInstanceOf(Outcome.Parked.class)
+        .asString()
+        .contains("found nothing to undo");
   }
 
   @ParameterizedTest
   @EnumSource
-  void without_keys_only_a_single_retry_repeats_a_request_that_may_have_arrived(Protocol protocol) throws Exception {
+  void without_keys_only_a_single_retry_repeats_a_request_that_may_have_arrived(Protocol protocol)
+      throws Exception {
     var api = new Check.External(ExternalApi.defaults().withOwnClient(true));
-    Function<BranchRef, Verdict> lost = ref -> { calls.add(ref.phase()); return calls.size() < 3 ? new Verdict.Unknown("lost") : OK; };
+    Function<BranchRef, Verdict> lost =
+        ref -> {
+          calls.add(ref.phase());
+          return calls.size() < 3 ? new Verdict.Unknown("lost") : OK;
+        };
     try (var orders = Orders.open(protocol, directory, api, false, lost)) {
-      assertThat(orders.run().call()).isInstanceOfSatisfying(Outcome.Parked.class, parked -> assertThat(Causes.Mark.KEY_EXPIRED.isOn(parked.why())).isTrue());
+      assertThat(orders.run().call())
+          .isInstanceOfSatisfying(
+              Outcome.Parked.class,
+              parked -> assertThat(Causes.Mark.KEY_EXPIRED.isOn(parked.why())).isTrue());
       assertThat(calls).containsExactly(Phase.TRY, Phase.CANCEL);
-      assertThat(orders.operator().checks(orders.operator().show(Orders.ID).orElseThrow())).containsEntry("charge", "external");
+      assertThat(orders.operator().checks(orders.operator().show(Orders.ID).orElseThrow()))
+          .containsEntry("charge", "external");
     }
     try (var orders = Orders.open(protocol, directory, api, false, lost)) {
       assertThat(orders.operator().retryAll(TxQuery.all(), "ann", "the outage is over")).isZero();
-      orders.operator().resolve(Orders.ID, new Resolution("charge", Resolution.Action.RETRY, "ann", "checked"));
+      orders
+          .operator()
+          .resolve(Orders.ID, new Resolution("charge", Resolution.Action.RETRY, "ann", "checked"));
       await().until(() -> orders.operator().show(Orders.ID).orElseThrow().isEnded());
     }
     assertThat(calls).containsExactly(Phase.TRY, Phase.CANCEL, Phase.CANCEL);
@@ -149,18 +219,34 @@ final class ReceiptsAcrossTransportsTest {
   @ParameterizedTest
   @EnumSource
   void a_valid_key_allows_retries(Protocol protocol) throws Exception {
-    var api = new Check.External(ExternalApi.defaults().withOwnClient(true).withKeyLifetime(Duration.ofDays(1)));
+    var api =
+        new Check.External(
+            ExternalApi.defaults().withOwnClient(true).withKeyLifetime(Duration.ofDays(1)));
 
-    assertThat(run(protocol, Transport.LOCAL, api, false, ref -> calls.size() < 3 ? new Verdict.Unknown("lost") : OK)).isInstanceOf(Outcome.Done.class);
+    assertThat(
+            run(
+                protocol,
+                Transport.LOCAL,
+                api,
+                false,
+                ref -> calls.size() < 3 ? new Verdict.Unknown("lost") : OK))
+        .isInstanceOf(Outcome.Done.class);
     assertThat(calls).startsWith(Phase.TRY, Phase.TRY, Phase.TRY);
   }
 
-@ParameterizedTest
+  @ParameterizedTest
   @EnumSource
   void a_second_call_to_one_barrier_cannot_pass_as_a_duplicate(Protocol protocol) throws Exception {
     var once = barrier(() -> {});
-    Function<BranchRef, Verdict> twice = ref -> { Verdict first = once.apply(ref); return ref.phase() == Phase.TRY ? once.apply(ref) : first; };
+    Function<BranchRef, Verdict> twice =
+        ref -> {
+          Verdict first = once.apply(ref);
+          return ref.phase() == Phase.TRY ? once.apply(ref) : first;
+        };
 
-    assertThat(run(protocol, Transport.LOCAL, Check.GUARDED, false, twice)).isInstanceOf(Outcome.Undone.class).asString().contains("a step for each change");
+    assertThat(run(protocol, Transport.LOCAL, Check.GUARDED, false, twice))
+        .isInstanceOf(Outcome.Undone.class)
+        .asString()
+        .contains("a step for each change");
   }
 }

@@ -63,32 +63,71 @@ enum Transport {
     };
   }
 
-  private static Link http(InetSocketAddress address, Function<BranchRef, Verdict> participant) throws IOException {
+  private static Link http(InetSocketAddress address, Function<BranchRef, Verdict> participant)
+      throws IOException {
     HttpServer server = HttpServer.create(address, 0);
     server.createContext("/", TxHttp.participant((ref, body) -> participant.apply(ref)));
     server.start();
-    var client = HttpParticipant.builder(URI.create("http://127.0.0.1:" + server.getAddress().getPort())).connectTimeout(Duration.ofMinutes(1)).timeout(Duration.ofMinutes(1)).build();
-    return new Link(ref -> client.call(ref, new byte[0]), () -> { client.close(); server.stop(0); });
+    var client =
+        HttpParticipant.builder(URI.create("http://127.0.0.1:" + server.getAddress().getPort()))
+            .connectTimeout(Duration.ofMinutes(1))
+            .timeout(Duration.ofMinutes(1))
+            .build();
+    return new Link(
+        ref -> client.call(ref, new byte[0]),
+        () -> {
+          client.close();
+          server.stop(0);
+        });
   }
 
-  private static Link grpc(InetSocketAddress address, Function<BranchRef, Verdict> participant) throws IOException {
-    var method = MethodDescriptor.newBuilder(new Empty(), new Empty()).setType(MethodDescriptor.MethodType.UNARY).setFullMethodName("test.Bank/Call").build();
-    var service = ServerServiceDefinition.builder("test.Bank").addMethod(method, ServerCalls.asyncUnaryCall((request, response) -> {
+  private static Link grpc(InetSocketAddress address, Function<BranchRef, Verdict> participant)
+      throws IOException {
+    var method =
+        MethodDescriptor.newBuilder(new Empty(), new Empty())
+            .setType(MethodDescriptor.MethodType.UNARY)
+            .setFullMethodName("test.Bank/Call")
+            .build();
+    var service =
+        ServerServiceDefinition.builder("test.Bank")
+            .addMethod(
+                method,
+                ServerCalls.asyncUnaryCall(
+                    (request, response) -> {
                       try {
-                        response.onNext(TxGrpc.resultOf(participant.apply(TxGrpc.current().orElseThrow())));
+                        response.onNext(
+                            TxGrpc.resultOf(participant.apply(TxGrpc.current().orElseThrow())));
                         response.onCompleted();
                       } catch (StatusRuntimeException verdict) {
                         response.onError(verdict);
                       }
-                    })).build();
-    Server server = NettyServerBuilder.forAddress(address).addService(ServerInterceptors.intercept(service, TxGrpc.serverInterceptor())).build().start();
-    ManagedChannel channel = Grpc.newChannelBuilderForAddress("127.0.0.1", server.getPort(), InsecureChannelCredentials.create()).build();
-    return new Link(ref -> {
+                    }))
+            .build();
+    Server server =
+        NettyServerBuilder.forAddress(address)
+            .addService(ServerInterceptors.intercept(service, TxGrpc.serverInterceptor()))
+            .build()
+            .start();
+    ManagedChannel channel =
+        Grpc.newChannelBuilderForAddress(
+                "127.0.0.1", server.getPort(), InsecureChannelCredentials.create())
+            .build();
+    return new Link(
+        ref -> {
           try {
-            return new Verdict.Ok(ClientCalls.blockingUnaryCall(ClientInterceptors.intercept(channel, TxGrpc.attach(ref)), method, CallOptions.DEFAULT, new byte[0]));
+            return new Verdict.Ok(
+                ClientCalls.blockingUnaryCall(
+                    ClientInterceptors.intercept(channel, TxGrpc.attach(ref)),
+                    method,
+                    CallOptions.DEFAULT,
+                    new byte[0]));
           } catch (StatusRuntimeException failed) {
             return TxGrpc.verdictOf(failed);
           }
-        }, () -> { channel.shutdownNow(); server.shutdownNow(); });
+        },
+        () -> {
+          channel.shutdownNow();
+          server.shutdownNow();
+        });
   }
 }

@@ -217,7 +217,7 @@ public final class Attempt implements AutoCloseable {
   }
 
   /** Returns the step's check. */
-public Check check() {
+  public Check check() {
     return check;
   }
 

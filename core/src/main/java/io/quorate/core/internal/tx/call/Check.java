@@ -24,7 +24,7 @@ public sealed interface Check {
   record External(ExternalApi api) implements Check {}
 
   /** Returns whether a normal return counts as success. */
-default boolean isUnchecked() {
+  default boolean isUnchecked() {
     return this instanceof Unchecked;
   }
 

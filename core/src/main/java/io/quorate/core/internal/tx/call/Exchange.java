@@ -113,7 +113,11 @@ public record Exchange(
               && !before.isUndecided()
               && before.request().kind() != Kind.LOCAL;
       // A request that did not leave says nothing about an earlier one that did.
-      boolean isNews = before == null || next.status() == WITHHELD || (next.mayHaveArrived() && !(isSettled && (next.receipt() == null || next.isUndecided())));
+      boolean isNews =
+          before == null
+              || next.status() == WITHHELD
+              || (next.mayHaveArrived()
+                  && !(isSettled && (next.receipt() == null || next.isUndecided())));
       if (next.isChange() && isNews) {
         latest.put(next.request(), next);
       }

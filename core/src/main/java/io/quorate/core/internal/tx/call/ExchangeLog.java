@@ -89,18 +89,26 @@ public final class ExchangeLog {
 
   /** Returns why a request must not follow those before it, or {@code null} if it may. */
   private @Nullable String danger(Exchange.Request request) {
-    if (request.kind() == Exchange.Kind.READ || request.payload() instanceof Receipt) { return null; }
+    if (request.kind() == Exchange.Kind.READ || request.payload() instanceof Receipt) {
+      return null;
+    }
     for (Exchange earlier : exchanges()) {
       Exchange.Request other = earlier.request();
       if (other.equals(request)) {
         if (request.kind() == Exchange.Kind.LOCAL && earlier.receipt() == Receipt.APPLIED) {
-          return request + ": called twice with the same idempotency key, so it would skip the second call (expected: a step for each change)";
+          return request
+              + ": called twice with the same idempotency key, so it would skip the second call"
+              + " (expected: a step for each change)";
         }
-        if (!check.hasKeys() && isRemoteChange(request) && earlier.mayHaveArrived() && !Exchange.isFinalError(earlier.status())) {
+        if (!check.hasKeys()
+            && isRemoteChange(request)
+            && earlier.mayHaveArrived()
+            && !Exchange.isFinalError(earlier.status())) {
           return request + ": repeated by the client, although the API honours no idempotency key";
         }
       } else if (check.hasKeys()
-          && isRemoteChange(request) && isRemoteChange(other)
+          && isRemoteChange(request)
+          && isRemoteChange(other)
           && earlier.status() != Exchange.WITHHELD
           && other.target().equals(request.target())
           && !other.hasOwnKey()

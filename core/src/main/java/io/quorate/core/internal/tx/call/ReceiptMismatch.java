@@ -10,7 +10,7 @@ public final class ReceiptMismatch extends RuntimeException {
   /** Implemented by an observer that counts mismatches. */
   public interface Observer {
     /** Reports a mismatch, on the thread that made the call. */
-void onReceiptMismatch(ProtocolId protocol, BranchRef ref);
+    void onReceiptMismatch(ProtocolId protocol, BranchRef ref);
   }
 
   ReceiptMismatch(String message) {

@@ -1,9 +1,9 @@
 package io.quorate.core.internal.tx.call;
-import io.quorate.core.tx.Refusal;
 
 import io.quorate.core.tx.ExternalApi;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Receipt;
+import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.Verdict;
 import java.util.Collection;
 import java.util.List;
@@ -158,17 +158,23 @@ final class ReceiptRule {
 
   /** Returns whether a compensation has looked up an action in doubt, and it does not exist. */
   private boolean foundNothingToUndo() {
-    return api != null && situation.phase() == Phase.CANCEL && !situation.undoesSuccess() && !exchanges.isEmpty() && api.nothingToUndo().contains(exchanges.getLast().status());
+    return api != null
+        && situation.phase() == Phase.CANCEL
+        && !situation.undoesSuccess()
+        && !exchanges.isEmpty()
+        && api.nothingToUndo().contains(exchanges.getLast().status());
   }
 
-private Verdict checkRefusal(String reason) {
+  private Verdict checkRefusal(String reason) {
     if (situation.phase() != Phase.TRY || (changes.isEmpty() && trustsCode)) {
       return new Verdict.No(reason);
     }
     if (api == null && first(change -> change.receipt() == null).isPresent()) {
       return new Verdict.Unknown("a refusal without a receipt: " + reason);
     }
-    return mayHaveApplied() ? new Failure.PartlyRefused(reason).toVerdict() : new Verdict.No(reason);
+    return mayHaveApplied()
+        ? new Failure.PartlyRefused(reason).toVerdict()
+        : new Verdict.No(reason);
   }
 
   /** Returns whether a change may stand, although the code refuses. */
@@ -176,16 +182,20 @@ private Verdict checkRefusal(String reason) {
     Optional<Exchange> applied = first(change -> change.receipt() == Receipt.APPLIED);
     if (applied.isEmpty()) {
       // Neither the code nor an undeclared status speaks for an earlier request.
-      return situation.isRepeat() || exchanges.stream().anyMatch(each -> each.isChange() && each.mayHaveArrived() && each.isUndecided());
+      return situation.isRepeat()
+          || exchanges.stream()
+              .anyMatch(each -> each.isChange() && each.mayHaveArrived() && each.isUndecided());
     }
     // Some external APIs decline in the body of a 2xx response, which only the step can read. Its
     // explicit refusal is believed if there is no compensation that could settle the question.
-    return api == null || situation.isCompensatable() || changes.size() > 1
+    return api == null
+        || situation.isCompensatable()
+        || changes.size() > 1
         || applied.get().request().kind() == Exchange.Kind.LOCAL
         || (ending instanceof Ending.Threw threw && !(threw.thrown() instanceof Refusal));
   }
 
-private Verdict unconfirmed(Exchange change) {
+  private Verdict unconfirmed(Exchange change) {
     if (change.status() == Exchange.WITHHELD && change.verdict() instanceof Verdict.Unknown why) {
       return unconfirmed(why.cause());
     }
@@ -193,8 +203,8 @@ private Verdict unconfirmed(Exchange change) {
         describe(change)
             + (api == null
                 ? ". Likely causes: the route has no barrier, a proxy or filter responded or"
-                      + " removed Tx-Receipt, the participant runs an earlier release, or the call"
-                      + " belongs in SideCalls"
+                    + " removed Tx-Receipt, the participant runs an earlier release, or the call"
+                    + " belongs in SideCalls"
                 : ", which is neither a success nor a declared status"));
   }
 

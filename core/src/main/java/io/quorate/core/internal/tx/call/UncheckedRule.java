@@ -54,7 +54,7 @@ final class UncheckedRule {
     if (!threw.matches(VerdictException.class::isInstance)) {
       for (Exchange exchange : exchanges.reversed()) {
         // A client that cannot read the body of a success throws with its status too.
-if (!(exchange.verdict() instanceof Verdict.Ok) && threw.reports(exchange)) {
+        if (!(exchange.verdict() instanceof Verdict.Ok) && threw.reports(exchange)) {
           // An ambiguous 409 is an ordinary failure. As "in progress" it would be retried
           // throughout the retry window, and repeat the step's earlier changes each time.
           boolean isOrdinary =

@@ -20,12 +20,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * The rules of {@code docs/reference/receipts.md}, one row each.
  *
- * <p>An exchange is {@code HOST:STATUS[:RECEIPT]}. The host {@code read} gets a GET, {@code key} and
- * {@code nokey} get changes from a general-purpose client, and {@code local} is a barrier.
+ * <p>An exchange is {@code HOST:STATUS[:RECEIPT]}. The host {@code read} gets a GET, {@code key}
+ * and {@code nokey} get changes from a general-purpose client, and {@code local} is a barrier.
  */
 final class CallRulesTest {
   private static final ExternalApi PROVIDER =
-      ExternalApi.defaults().withRefusals(402).withNothingToUndo(404).withKeyLifetime(Duration.ofDays(1));
+      ExternalApi.defaults()
+          .withRefusals(402)
+          .withNothingToUndo(404)
+          .withKeyLifetime(Duration.ofDays(1));
 
   private static final class OpenBreaker extends RuntimeException implements NotSent {
     private static final long serialVersionUID = 1;
@@ -36,7 +39,10 @@ final class CallRulesTest {
   }
 
   @ParameterizedTest(name = "{0} {1}: {2}, {3} is {4}")
-  @CsvSource(delimiter = '|', textBlock = """
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
           guarded   |                | a:200:applied                   | returns  | Ok
           guarded   |                | a:200:applied local:200:applied | returns  | Ok
           guarded   |                | read:500 a:200:applied          | returns  | Ok
@@ -134,10 +140,23 @@ final class CallRulesTest {
           unchecked |                | read:200                        | notSent  | NotSent
           unchecked |                | a:200                           | notSent  | InProgress
           """)
-  void the_verdict_follows_from_the_record(String check, String traits, String record, String ending, String expected) {
+  void the_verdict_follows_from_the_record(
+      String check, String traits, String record, String ending, String expected) {
     Set<String> known = Set.of(Objects.toString(traits, "").split(" "));
-    var situation = new Situation(check(check), known.contains("cancel") ? Phase.CANCEL : Phase.TRY, known.contains("repeat"), !known.contains("pivot"), known.contains("once"), known.contains("success"));
-    List<Exchange> exchanges = record == null ? List.of() : Stream.of(record.split(" ")).map(each -> exchange(each.split(":"), situation)).toList();
+    var situation =
+        new Situation(
+            check(check),
+            known.contains("cancel") ? Phase.CANCEL : Phase.TRY,
+            known.contains("repeat"),
+            !known.contains("pivot"),
+            known.contains("once"),
+            known.contains("success"));
+    List<Exchange> exchanges =
+        record == null
+            ? List.of()
+            : Stream.of(record.split(" "))
+                .map(each -> exchange(each.split(":"), situation))
+                .toList();
 
     Verdict verdict = CallRules.decide(situation, ending(ending), exchanges);
 
@@ -167,7 +186,8 @@ final class CallRulesTest {
   }
 
   private static Exchange exchange(String[] parts, Situation situation) {
-    Exchange.Kind kind = switch (parts[0]) {
+    Exchange.Kind kind =
+        switch (parts[0]) {
           case "read" -> Exchange.Kind.READ;
           case "local" -> Exchange.Kind.LOCAL;
           case "key" -> Exchange.Kind.IDEMPOTENT;
@@ -175,8 +195,19 @@ final class CallRulesTest {
           default -> Exchange.Kind.REMOTE;
         };
     int status = Integer.parseInt(parts[1]);
-    Verdict verdict = status <= 0 ? Verdict.Unknown.inProgress("no response")
-            : HttpVerdicts.parse(status, header -> Optional.empty(), new byte[0], status == 409 && !situation.isRepeat());
-    return new Exchange(new Exchange.Request(kind, parts[0], "POST /", "", false), status, Causes.receipt(parts.length > 2 ? parts[2] : ""), verdict, ClientError.class::isInstance);
+    Verdict verdict =
+        status <= 0
+            ? Verdict.Unknown.inProgress("no response")
+            : HttpVerdicts.parse(
+                status,
+                header -> Optional.empty(),
+                new byte[0],
+                status == 409 && !situation.isRepeat());
+    return new Exchange(
+        new Exchange.Request(kind, parts[0], "POST /", "", false),
+        status,
+        Causes.receipt(parts.length > 2 ? parts[2] : ""),
+        verdict,
+        ClientError.class::isInstance);
   }
 }

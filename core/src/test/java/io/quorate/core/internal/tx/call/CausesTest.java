@@ -16,7 +16,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 final class CausesTest {
   @ParameterizedTest
-  @CsvSource(delimiter = '|', textBlock = """
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
           an earlier call may still be in progress: HTTP 409                       | InProgress
           rejected before it was sent: open                                        | NotSent
           the result cannot be stored: too long                                    | Unstorable
@@ -38,14 +41,20 @@ final class CausesTest {
 
   @ParameterizedTest
   @MethodSource("kinds")
-  void kind_and_delay_cross_every_transport_with_a_cause_of_any_length(Class<?> kind) throws ReflectiveOperationException {
+  void kind_and_delay_cross_every_transport_with_a_cause_of_any_length(Class<?> kind)
+      throws ReflectiveOperationException {
     for (int length : new int[] {0, 440, 490, 5_000}) {
       var failure = (Failure) kind.getConstructor(String.class).newInstance("x".repeat(length));
       Verdict.Unknown sent = failure.toVerdict().retryAfter(Duration.ofMinutes(1));
       HttpVerdicts.Response response = HttpVerdicts.render(sent);
 
-      for (Verdict received : List.of(
-              HttpVerdicts.parse(response.status(), name -> Optional.ofNullable(response.headers().get(name)), response.body(), false),
+      for (Verdict received :
+          List.of(
+              HttpVerdicts.parse(
+                  response.status(),
+                  name -> Optional.ofNullable(response.headers().get(name)),
+                  response.body(),
+                  false),
               TxGrpc.verdictOf(Assertions.catchThrowable(() -> TxGrpc.resultOf(sent))))) {
         assertThat(Failure.of((Verdict.Unknown) received)).isInstanceOf(kind);
         assertThat(((Verdict.Unknown) received).pause(Duration.ZERO)).hasMinutes(1);

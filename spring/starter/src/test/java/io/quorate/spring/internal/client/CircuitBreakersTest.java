@@ -19,7 +19,9 @@ final class CircuitBreakersTest {
     <T> T run(Supplier<T> code);
   }
 
-  /** Has the methods of Spring Cloud's factory, which would configure itself in every other test. */
+  /**
+   * Has the methods of Spring Cloud's factory, which would configure itself in every other test.
+   */
   public static class Factory {
     public Breaker create(String name) {
       return new Breaker() {
@@ -38,16 +40,19 @@ final class CircuitBreakersTest {
   }
 
   @Test
-  void a_guarded_step_crosses_threads_whole_and_an_unchecked_one_only_with_its_headers() throws Exception {
+  void a_guarded_step_crosses_threads_whole_and_an_unchecked_one_only_with_its_headers()
+      throws Exception {
     var ref = new BranchRef(new TxId("order"), "charge", Phase.TRY, 1, Epoch.NONE, Instant.EPOCH);
     try (var step = Attempt.ofStep(ref, Check.GUARDED)) {
       assertThat(step.call(this::seenBehindTheBreaker)).containsSame(step);
     }
     try (var step = Attempt.ofStep(ref, Check.UNCHECKED)) {
-      assertThat(step.call(this::seenBehindTheBreaker)).hasValueSatisfying(there -> {
-        assertThat(there.isHeadersOnly()).isTrue();
-        assertThat(there.headers()).isEqualTo(step.headers());
-      });
+      assertThat(step.call(this::seenBehindTheBreaker))
+          .hasValueSatisfying(
+              there -> {
+                assertThat(there.isHeadersOnly()).isTrue();
+                assertThat(there.headers()).isEqualTo(step.headers());
+              });
     }
     assertThat(seenBehindTheBreaker()).isEmpty();
   }
