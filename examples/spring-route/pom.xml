@@ -9,6 +9,7 @@
 
   <modules>
     <module>shop</module>
+    <module>kafka</module>
   </modules>
 
   <dependencies>

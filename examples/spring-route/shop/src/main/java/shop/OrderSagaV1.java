@@ -17,7 +17,7 @@ class OrderSagaV1 {
                 "reserve",
                 (call, order) -> orders.reserve(order),
                 (call, order) -> orders.release(order)))
-        .then(steps.pivot("charge", (call, order) -> charge(order)))
+        .then(steps.pivot("charge", (call, order) -> charge(order)).unchecked())
         .onEnd(orders::finish)
         .build();
   }

@@ -19,7 +19,7 @@ class OrderSagaV4 {
                 (call, order) -> orders.release(order)))
         .then(approvals.step.when((call, order) -> order.cents() > 100))
         .then(steps.pivot("charge", payments::charge))
-        .then(steps.retriable("ship", (call, order) -> ship()))
+        .then(steps.retriable("ship", (call, order) -> ship()).unchecked())
         .migrate(Migration.<Order>from(3).keep("reserve", "approval", "charge").add("ship"))
         .onEnd(orders::finish)
         .build();

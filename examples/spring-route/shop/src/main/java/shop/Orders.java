@@ -24,6 +24,7 @@ class Orders {
     jdbc.update("update orders set reserved = reserved - 1 where id = ?", order.id());
   }
 
+  @Branch(Phase.TRY)
   void finish(StepContext call, Order order) {
     String status = call.undoReason().orElse("done");
     jdbc.update("update orders set status = ? where id = ?", status, order.id());

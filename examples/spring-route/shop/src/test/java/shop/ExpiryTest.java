@@ -1,6 +1,7 @@
 package shop;
 
 import io.quorate.saga.TestSagas;
+import io.quorate.spring.AssumeReceipts;
 import io.quorate.spring.AutoConfigureSagas;
 import io.quorate.spring.Sagas;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import org.springframework.test.context.bean.override.mockito.MockitoBean;
     classes = {OrderSagaV4.class, Approvals.class},
     properties = {"logging.level.root=error", "spring.main.banner-mode=off"})
 @AutoConfigureSagas
+@AssumeReceipts
 class ExpiryTest {
   @MockitoBean Orders orders;
   @MockitoBean PaymentClient payments;
