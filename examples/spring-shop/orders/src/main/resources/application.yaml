@@ -6,6 +6,7 @@ spring:
   jpa.open-in-view: true # The default; Spring Boot warns unless it is stated.
 
 quorate:
+  receipts: required
   saga-namespace: orders
   log.initialize-schema: always
   registry.etcd: http://127.0.0.1:2379

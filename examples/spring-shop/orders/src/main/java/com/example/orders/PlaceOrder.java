@@ -16,6 +16,15 @@ class PlaceOrder {
   @Bean
   SagaDefinition<Order> placeOrderSaga(Payments payments, OrderRepository orders) {
     Steps<Order> steps = Step.on(Order.class);
+    // This update is idempotent by itself, so it has no barrier that could issue a receipt.
+    Step<Order, Void> finish =
+        steps.retriable(
+            "finish",
+            (call, order) -> {
+              String status = call.undoReason().orElse("paid");
+              LOG.info("order {}: {}", order.id(), status);
+              orders.finish(order.id(), status);
+            });
     return SagaDefinition.named("place-order", 1, Order.class)
         .tag("customer", Order::customer)
         .then(
@@ -24,12 +33,7 @@ class PlaceOrder {
                 (call, order) -> payments.hold(order),
                 (call, order) -> payments.release(order)))
         .then(steps.pivot("capture", (call, order) -> payments.capture(order)))
-        .onEnd(
-            (call, order) -> {
-              String status = call.undoReason().orElse("paid");
-              LOG.info("order {}: {}", order.id(), status);
-              orders.finish(order.id(), status);
-            })
+        .onEnd(finish.unchecked())
         .build();
   }
 }

@@ -6,16 +6,20 @@ import static org.mockito.Mockito.verify;
 
 import io.quorate.core.tx.Refusal;
 import io.quorate.saga.SagaDefinition;
+import io.quorate.spring.AssumeReceipts;
 import io.quorate.spring.AutoConfigureSagas;
 import io.quorate.spring.SagaCrashPoints;
 import io.quorate.spring.Sagas;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.bean.override.mockito.MockitoBean;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 
 @SpringJUnitConfig(PlaceOrder.class)
+@TestPropertySource(properties = "quorate.receipts=required")
 @AutoConfigureSagas
+@AssumeReceipts
 class PlaceOrderTest {
   private final Order order = new Order("order-1", "alice", 1_000);
 
