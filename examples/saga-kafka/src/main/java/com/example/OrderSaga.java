@@ -21,14 +21,15 @@ record OrderSaga(Producer<String, byte[]> producer, DataSource database) {
     var steps = Step.on(Order.class);
     var charge =
         steps
-            .request(
-                "charge", String.class, this::send, (call, order, receipt) -> send(call, order))
+            .request("charge", String.class, this::send, (call, order, result) -> send(call, order))
             .replyTimeout(Duration.ofMinutes(1))
             .retry(Retry.exponential(Duration.ofSeconds(1), Duration.ofSeconds(30)).attempts(20));
+    var finish = steps.retriable("finish", (call, order) -> finish(call, order, charge));
     return SagaDefinition.named("order", 1, Order.class)
+        .guarded()
         .then(charge)
         .then(steps.pivotCall("ship", Codec.nothing(), this::ship))
-        .onEnd((call, order) -> finish(call, order, charge))
+        .onEnd(finish.unchecked()) // An idempotent update, without a barrier.
         .build();
   }
 

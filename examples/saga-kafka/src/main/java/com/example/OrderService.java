@@ -4,7 +4,6 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
-import io.quorate.core.tx.remote.MalformedHeaderException;
 import io.quorate.saga.SagaCoordinator;
 import io.quorate.saga.SagaDefinition;
 import java.sql.SQLException;
@@ -50,11 +49,10 @@ public final class OrderService implements AutoCloseable {
   }
 
   /** Returns once the reply is durable. The coordinator ignores duplicate and outdated replies. */
-  private void onReply(ConsumerRecord<String, byte[]> message) throws MalformedHeaderException {
-    var request = Messages.readBranch(message);
-    String key = request.key();
-    if (!sagas.reply(key, request.attempt(), Messages.readVerdict(message))) {
-      throw new IllegalArgumentException("key: " + key + " (expected: a saga in the log)");
+  private void onReply(ConsumerRecord<String, byte[]> message) {
+    var reply = Messages.readReply(message);
+    if (!sagas.reply(reply)) {
+      throw new IllegalArgumentException("key: " + reply.key() + " (expected: a saga in the log)");
     }
   }
 

@@ -2,10 +2,10 @@ package com.example;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.quorate.core.tx.BranchRef;
-import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.barrier.Barrier;
 import io.quorate.core.tx.barrier.SqlChanges;
 import io.quorate.core.tx.codec.Codec;
+import io.quorate.core.tx.remote.BranchReply;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -42,9 +42,9 @@ public final class PaymentService implements AutoCloseable {
           case CANCEL -> book(order, order.cents());
           case CONFIRM -> SqlChanges.none();
         };
-    // A repeated request changes nothing, and gets the stored receipt or refusal.
-    Verdict verdict = barrier.execute(database, branch, work);
-    producer.send(Messages.reply(branch, verdict)).get();
+    // A repeated request changes nothing, and gets the stored result or refusal.
+    BranchReply reply = BranchReply.of(branch, () -> barrier.execute(database, branch, work));
+    producer.send(Messages.reply(branch, reply)).get();
   }
 
   private static SqlChanges book(Order order, long cents) {

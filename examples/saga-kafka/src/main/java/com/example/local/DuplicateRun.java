@@ -12,6 +12,7 @@ import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.Verdict;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -106,11 +107,7 @@ public record DuplicateRun(String brokers, Admin admin, Databases databases) {
   private void audit(List<String> deliveries) throws Exception {
     List<String> receipts = new CopyOnWriteArrayList<>();
     try (var replies =
-        new Listener(
-            brokers,
-            "audit",
-            Messages.REPLIES,
-            reply -> receipts.add(new String(reply.value(), UTF_8)))) {
+        new Listener(brokers, "audit", Messages.REPLIES, reply -> receipts.add(resultOf(reply)))) {
       Await.until("each delivery has a reply", () -> receipts.size() >= deliveries.size());
     }
     require("deliveries", deliveries.size(), 2);
@@ -118,6 +115,10 @@ public record DuplicateRun(String brokers, Admin admin, Databases databases) {
     require("replies", receipts.size(), 2);
     require("distinct receipts", Set.copyOf(receipts).size(), 1);
     require("ledger rows", ledger().size(), 1);
+  }
+
+  private static String resultOf(ConsumerRecord<String, byte[]> reply) {
+    return new String(((Verdict.Ok) Messages.readReply(reply).verdict()).result(), UTF_8);
   }
 
   private static void require(String name, int actual, int expected) {
