@@ -78,6 +78,9 @@ public record Databases(String serverUrl, String suffix) {
       PGSimpleDataSource orders = new PGSimpleDataSource();
       orders.setUrl(url(Department.ORDERS));
       JdbcTransactionLog.createTables(orders, JdbcLogConfig.builder(orders).build().tablePrefix());
+      try (Connection database = connect(Department.ORDERS)) {
+        Barrier.postgres().createTable(database);
+      }
     }
   }
 
