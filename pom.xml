@@ -139,7 +139,8 @@
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.15</postgresql.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <protobuf.version>4.37.1</protobuf.version>
+    <!-- Compiled against 4.37, generated builders call a method that the supported older runtimes lack. -->
+    <protobuf.version>4.36.2</protobuf.version>
     <!--
       Generated code refuses a runtime that is older than its protoc, so this is the minimum for applications. It is
       the oldest protoc that keeps the released API: earlier outer classes do not extend GeneratedFile.

@@ -16,6 +16,9 @@ updates:
       - dependency-name: "com.google.protobuf:protoc"
       - dependency-name: "io.grpc:protoc-gen-grpc-java"
       - dependency-name: "com.google.api.grpc:proto-google-common-protos"
+      # Generated code that is compiled against these does not link with older runtimes.
+      - dependency-name: "com.google.protobuf:protobuf-java*"
+        versions: ["[4.37,)"]
       # Peers that are declared outside benchmarks/peers.
       - dependency-name: "com.alibaba.csp:*"
       - dependency-name: "com.bucket4j:*"

@@ -10,7 +10,7 @@
     <seconds>300</seconds>
     <seed>random</seed>
     <grpc.version>1.86.0</grpc.version>
-    <protobuf.version>4.37.1</protobuf.version>
+    <protobuf.version>4.36.2</protobuf.version>
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
