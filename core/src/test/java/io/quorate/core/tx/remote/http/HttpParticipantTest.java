@@ -333,7 +333,7 @@ class HttpParticipantTest {
                     })
                 .build()) {
       assertThat(participant.call(Refs.ref(Phase.TRY), BODY))
-          .isEqualTo(new Verdict.Unknown("not sent: IllegalStateException: no token"));
+          .isEqualTo(Verdict.Unknown.notSent("IllegalStateException: no token"));
       assertThat(server.requests()).isEmpty();
     }
   }
