@@ -46,7 +46,7 @@ final class Admission implements Exchange.Listener {
     Admission admission = new Admission(exchange, client, target, memory);
     Metadata headers;
     try {
-      headers = HeaderTranslation.toMetadata(exchange);
+      headers = HeaderTranslation.toMetadata(exchange, target.admitsTransactions());
     } catch (StatusRuntimeException e) {
       return admission.refuse(e);
     }

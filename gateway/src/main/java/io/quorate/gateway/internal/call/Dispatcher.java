@@ -78,11 +78,12 @@ public final class Dispatcher implements Exchange.Handler {
           "content-type: " + contentType + " (expected: messages in protobuf)");
       return Exchange.Listener.ANSWERED;
     }
+    Target target = table.method(path);
+    boolean admitsTransactions = target != null && target.admitsTransactions();
     ClientProtocol client =
         isWeb
-            ? new GrpcWebProtocol(exchange, contentType, bytesMax)
-            : new GrpcProtocol(exchange, bytesMax);
-    Target target = table.method(path);
+            ? new GrpcWebProtocol(exchange, contentType, bytesMax, admitsTransactions)
+            : new GrpcProtocol(exchange, bytesMax, admitsTransactions);
     if (target == null || target.rules().visibility() != CallRules.Visibility.ALL) {
       client.end(
           io.grpc.Status.UNIMPLEMENTED.withDescription(path + ": no such method"), new Metadata());

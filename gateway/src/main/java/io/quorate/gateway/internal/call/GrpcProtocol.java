@@ -26,9 +26,11 @@ final class GrpcProtocol implements ClientProtocol {
 
   private final Exchange exchange;
   private final MessageFrames frames;
+  private final boolean admitsTransactions;
   private boolean hasBegun;
 
-  GrpcProtocol(Exchange exchange, int bytesMax) {
+  GrpcProtocol(Exchange exchange, int bytesMax, boolean admitsTransactions) {
+    this.admitsTransactions = admitsTransactions;
     this.exchange = exchange;
     this.frames = new MessageFrames(bytesMax, isGzip(exchange.request()));
   }
@@ -70,7 +72,7 @@ final class GrpcProtocol implements ClientProtocol {
   @Override
   public void end(Status status, Metadata trailers) {
     exchange.endsWith(status.getCode());
-    Http2Headers last = trailers(status, trailers);
+    Http2Headers last = trailers(status, trailers, admitsTransactions);
     if (hasBegun) {
       exchange.trailers(last);
     } else {
@@ -78,8 +80,11 @@ final class GrpcProtocol implements ClientProtocol {
     }
   }
 
-  static Http2Headers trailers(Status status, Metadata trailers) {
+  static Http2Headers trailers(Status status, Metadata trailers, boolean admitsTransactions) {
     Http2Headers last = HeaderTranslation.toHeaders(trailers);
+    if (admitsTransactions) {
+      HeaderTranslation.copyVerdict(trailers, last);
+    }
     last.set(STATUS, status.isOk() ? STATUS_OK : Integer.toString(status.getCode().value()));
     String description = status.getDescription();
     if (description != null) {

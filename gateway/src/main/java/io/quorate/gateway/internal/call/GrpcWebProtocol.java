@@ -21,13 +21,15 @@ final class GrpcWebProtocol implements ClientProtocol {
   private final MessageFrames frames;
   private final String contentType;
   private final boolean isText;
+  private final boolean admitsTransactions;
   private final StringBuilder undecoded = new StringBuilder();
   private boolean hasBegun;
 
-  GrpcWebProtocol(Exchange exchange, String contentType, int bytesMax) {
+  GrpcWebProtocol(Exchange exchange, String contentType, int bytesMax, boolean admitsTransactions) {
     this.exchange = exchange;
     this.contentType = contentType;
     this.isText = contentType.startsWith("application/grpc-web-text");
+    this.admitsTransactions = admitsTransactions;
     this.frames = new MessageFrames(bytesMax, GrpcProtocol.isGzip(exchange.request()));
   }
 
@@ -88,7 +90,8 @@ final class GrpcWebProtocol implements ClientProtocol {
     }
     exchange.endsWith(status.getCode());
     StringBuilder text = new StringBuilder();
-    for (Map.Entry<CharSequence, CharSequence> each : GrpcProtocol.trailers(status, trailers)) {
+    for (Map.Entry<CharSequence, CharSequence> each :
+        GrpcProtocol.trailers(status, trailers, admitsTransactions)) {
       text.append(each.getKey()).append(": ").append(each.getValue()).append("\r\n");
     }
     write(GrpcProtocol.frame(TRAILERS, text.toString().getBytes(StandardCharsets.US_ASCII)), true);

@@ -5,6 +5,7 @@ import io.grpc.Status;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.NetUtil;
+import io.quorate.gateway.internal.guard.TransactionHeaders;
 import io.quorate.gateway.internal.http.Exchange;
 import io.quorate.gateway.internal.http.Head;
 import io.quorate.gateway.internal.http.Http1Headers;
@@ -98,12 +99,13 @@ final class HeaderTranslation {
   }
 
   /** Returns the upstream metadata: the client's headers plus the gateway's forwarding headers. */
-  static Metadata toMetadata(Exchange exchange) {
+  static Metadata toMetadata(Exchange exchange, boolean admitsTransactions) {
     Metadata metadata = new Metadata();
     StringBuilder cookies = null;
     for (Map.Entry<CharSequence, CharSequence> header : exchange.request()) {
       String name = header.getKey().toString();
-      if (name.startsWith(":") || isReserved(name)) {
+      boolean isAdmitted = admitsTransactions && TransactionHeaders.REQUEST.contains(name);
+      if (!isAdmitted && (name.startsWith(":") || isReserved(name))) {
         continue;
       }
       String value = header.getValue().toString();
@@ -181,16 +183,23 @@ final class HeaderTranslation {
         values(metadata, Metadata.Key.of(name, Metadata.BINARY_BYTE_MARSHALLER))
             .forEach(value -> headers.add(name, TO_BASE64.encodeToString(value)));
       } else {
-        values(metadata, key(name))
-            .forEach(
-                value -> {
-                  if (isPrintable(value)) {
-                    headers.add(name, value.strip());
-                  }
-                });
+        copyText(name, metadata, headers);
       }
     }
     return headers;
+  }
+
+  /** Copies a participant's verdict and receipt, which {@link #toHeaders} drops as reserved. */
+  static void copyVerdict(Metadata trailers, Http2Headers headers) {
+    TransactionHeaders.TRAILERS.forEach(name -> copyText(name, trailers, headers));
+  }
+
+  private static void copyText(String name, Metadata metadata, Http2Headers headers) {
+    for (String value : values(metadata, key(name))) {
+      if (isPrintable(value)) {
+        headers.add(name, value.strip());
+      }
+    }
   }
 
   private static <T> Iterable<T> values(Metadata metadata, Metadata.Key<T> key) {

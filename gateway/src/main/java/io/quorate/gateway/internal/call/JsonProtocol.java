@@ -107,6 +107,9 @@ final class JsonProtocol implements ClientProtocol {
   @Override
   public void end(Status status, Metadata trailers) {
     request.discard();
+    if (stream == null && rule.target().admitsTransactions()) {
+      HeaderTranslation.copyVerdict(trailers, head);
+    }
     if (!status.isOk()) {
       fail(status, trailers);
     } else if (stream != null) {

@@ -26,4 +26,8 @@ record Target(
   CallRules rules() {
     return backend.rules();
   }
+
+  boolean admitsTransactions() {
+    return backend.guard().rules().admitsTransactions();
+  }
 }

@@ -21,7 +21,8 @@ import java.util.Set;
 /** Parses the configuration of authentication, scopes and rate limits. */
 final class GuardFields {
   /** The fields of a route or rule. */
-  static final List<String> NAMES = List.of("public", "scopes", "limit", "importance");
+  static final List<String> NAMES =
+      List.of("public", "scopes", "limit", "importance", "transactions");
 
   private GuardFields() {}
 
@@ -142,7 +143,24 @@ final class GuardFields {
             .optional("limit")
             .map(each -> new GuardRules.Limit(name, each.parse(Rate::parse)))
             .or(route::limit),
-        fields.optional("importance").map(GuardFields::importance).or(route::importance));
+        fields.optional("importance").map(GuardFields::importance).or(route::importance),
+        admitsTransactions(route, isPublic, fields));
+  }
+
+  /** A public rule does not inherit the option, because its callers are not authenticated. */
+  private static boolean admitsTransactions(GuardRules route, boolean isPublic, YamlFields fields) {
+    if (!fields.flag("transactions", route.admitsTransactions() && !isPublic)) {
+      return false;
+    }
+    if (!route.callers().areRequired()) {
+      throw fields
+          .required("transactions")
+          .problem("true without callers", "callers: tokens or keys");
+    }
+    if (isPublic) {
+      throw fields.required("transactions").problem("true on a public route", "public: false");
+    }
+    return true;
   }
 
   private static Importance importance(YamlValue value) {

@@ -15,6 +15,8 @@ import java.util.Optional;
  * @param scopes the scopes that a caller must all have; empty unless {@link #needsCaller}
  * @param limit the rate limit per caller, or per address for anonymous calls
  * @param importance the priority that is passed to the service
+ * @param admitsTransactions whether the {@link TransactionHeaders} are forwarded; false unless
+ *     {@link #needsCaller}, so that an anonymous call never carries them
  */
 public record GuardRules(
     String name,
@@ -22,7 +24,15 @@ public record GuardRules(
     boolean isPublic,
     List<String> scopes,
     Optional<Limit> limit,
-    Optional<Importance> importance) {
+    Optional<Importance> importance,
+    boolean admitsTransactions) {
+
+  public GuardRules {
+    if (admitsTransactions && (isPublic || !callers.areRequired())) {
+      throw new IllegalArgumentException(
+          "admitsTransactions: true for " + name + " (expected: false without authentication)");
+    }
+  }
 
   /**
    * A rate limit. Rules with equal limits share their token buckets.
@@ -38,12 +48,14 @@ public record GuardRules(
 
   /** Returns public rules, from which stricter ones for these callers can be derived. */
   public static GuardRules open(String name, Callers callers) {
-    return new GuardRules(name, callers, true, List.of(), Optional.empty(), Optional.empty());
+    return new GuardRules(
+        name, callers, true, List.of(), Optional.empty(), Optional.empty(), false);
   }
 
   /** Returns rules that admit any of these callers, and no one else. */
   public static GuardRules closed(String name, Callers callers) {
-    return new GuardRules(name, callers, false, List.of(), Optional.empty(), Optional.empty());
+    return new GuardRules(
+        name, callers, false, List.of(), Optional.empty(), Optional.empty(), false);
   }
 
   /** Returns whether calls without a valid token or API key are rejected. */
@@ -56,6 +68,9 @@ public record GuardRules(
     List<String> parts = new ArrayList<>(List.of(needsCaller() ? "authenticated" : "public"));
     if (!scopes.isEmpty()) {
       parts.add("scopes " + String.join(" ", scopes));
+    }
+    if (admitsTransactions) {
+      parts.add("transactions");
     }
     limit.ifPresent(
         each ->

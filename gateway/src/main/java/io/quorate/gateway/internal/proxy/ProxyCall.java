@@ -124,7 +124,7 @@ final class ProxyCall implements Exchange.Listener {
     }
     RequestHead request;
     try {
-      request = RequestHead.of(exchange, binding.route(), target, admitted);
+      request = RequestHead.of(exchange, binding, target, admitted);
     } catch (IllegalArgumentException e) {
       finish();
       JsonError.send(exchange, 400, Code.INVALID_ARGUMENT, String.valueOf(e.getMessage()));

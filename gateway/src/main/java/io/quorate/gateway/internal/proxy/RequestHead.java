@@ -9,6 +9,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
 import io.netty.util.NetUtil;
 import io.quorate.gateway.internal.guard.AccessControl;
+import io.quorate.gateway.internal.guard.TransactionHeaders;
 import io.quorate.gateway.internal.http.Exchange;
 import io.quorate.gateway.internal.http.Http1Headers;
 import io.quorate.gateway.internal.http.Http1Writer;
@@ -90,10 +91,12 @@ record RequestHead(
    * @param admitted the {@link AccessControl#credentials} after the access check
    * @throws IllegalArgumentException if the request cannot be expressed in HTTP/1.1
    */
-  static RequestHead of(Exchange exchange, HttpRoute route, String target, Metadata admitted) {
+  static RequestHead of(
+      Exchange exchange, HttpRoutes.Binding binding, String target, Metadata admitted) {
     if (target.indexOf(' ') >= 0 || target.indexOf('\t') >= 0) {
       throw new IllegalArgumentException("path: white space (expected: percent escapes)");
     }
+    HttpRoute route = binding.route();
     Http2Headers request = exchange.request();
     String method = exchange.method();
     Http1Writer out =
@@ -108,7 +111,7 @@ record RequestHead(
       out.header(HttpHeaderNames.HOST, host == null ? route.name() : host);
     }
     writeAdmitted(out, request, admitted);
-    writeClientHeaders(out, exchange, route);
+    writeClientHeaders(out, exchange, route, binding.guard().rules().admitsTransactions());
     route.requestHeaders().set().forEach(out::header);
     writeForwarding(out, exchange, route);
     CharSequence length = request.get(HttpHeaderNames.CONTENT_LENGTH);
@@ -151,7 +154,8 @@ record RequestHead(
     }
   }
 
-  private static void writeClientHeaders(Http1Writer out, Exchange exchange, HttpRoute route) {
+  private static void writeClientHeaders(
+      Http1Writer out, Exchange exchange, HttpRoute route, boolean admitsTransactions) {
     boolean isTrusted = exchange.trustedProxy() != null;
     StringBuilder cookies = null;
     for (Map.Entry<CharSequence, CharSequence> header : exchange.request()) {
@@ -160,7 +164,8 @@ record RequestHead(
       boolean hasUnderscore = sent.indexOf('_', 0) >= 0;
       AsciiString name = hasUnderscore ? sent.replace('_', '-') : sent;
       if (name.startsWith(":")
-          || isControlled(name)
+          || (isControlled(name)
+              && !(admitsTransactions && TransactionHeaders.REQUEST.contains(sent.toString())))
           || name.equals(PORT)
           || route.requestHeaders().drops(name)
           || (hasUnderscore && route.requestHeaders().drops(sent))

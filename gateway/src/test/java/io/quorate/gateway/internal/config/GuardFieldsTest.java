@@ -76,6 +76,40 @@ class GuardFieldsTest {
         .hasMessageContaining("scopes: scopes with public: true");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          scopes: a          | ''                                | false
+          transactions: true | scopes: a                         | true
+          transactions: true | transactions: false               | false
+          transactions: true | public: true                      | false
+          public: true       | transactions: true, scopes: a     | true
+          public: true       | transactions: true, public: false | true
+          """)
+  void rule_admits_transactions_only_with_authentication(String route, String rule, boolean admits)
+      throws IOException {
+    GuardRules rules =
+        GuardFields.within(
+            GuardFields.rules("route", fields(route), CALLERS), "rule", fields(rule));
+    assertThat(rules.admitsTransactions()).isEqualTo(admits);
+  }
+
+  @Test
+  void transactions_without_authentication_are_a_configuration_error() throws IOException {
+    YamlFields own = fields("transactions: true");
+    GuardRules open = GuardFields.rules("route", fields("public: true"), CALLERS);
+
+    assertThatThrownBy(() -> GuardFields.rules("route", own, Callers.UNKNOWN))
+        .hasMessageContaining("transactions: true without callers (expected: callers: tokens");
+    assertThatThrownBy(() -> GuardFields.within(open, "rule", own))
+        .hasMessageContaining("transactions: true on a public route (expected: public: false)");
+    assertThatThrownBy(
+            () -> GuardFields.rules("route", fields("transactions: true, public: true"), CALLERS))
+        .hasMessageContaining("transactions: true on a public route");
+  }
+
   @Test
   void inherited_limit_shares_the_bucket_and_survives_a_reload() throws Exception {
     try (HandlerServer server = new HandlerServer(this::check)) {

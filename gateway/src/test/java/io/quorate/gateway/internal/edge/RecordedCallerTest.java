@@ -53,7 +53,8 @@ class RecordedCallerTest {
             Optional.empty(),
             ClaimHeaders.NONE);
     GuardRules rules =
-        new GuardRules("docs", callers, false, List.of("docs"), Optional.empty(), Optional.empty());
+        new GuardRules(
+            "docs", callers, false, List.of("docs"), Optional.empty(), Optional.empty(), false);
     RouteTable routes = new RouteTable.Builder(JsonSettings.defaults()).build();
     DocsPages pages =
         new DocsPages("/docs", new Guards().of(rules), routes, each -> Exchange.Listener.ANSWERED);
