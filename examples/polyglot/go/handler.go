@@ -57,7 +57,8 @@ func transact(s *stock, p phase) http.HandlerFunc {
 			respond(w, http.StatusBadRequest, err.Error())
 			return
 		}
-		text, err := s.apply(c)
+		text, issued, err := s.apply(c)
+		w.Header().Set("Tx-Receipt", fmt.Sprintf("%s %s/%s", issued, c.key, strings.ToUpper(string(p))))
 		status := http.StatusOK
 		if err != nil {
 			status, text = classify(err, w.Header()), err.Error()

@@ -31,6 +31,16 @@ type conflict string
 
 func (c conflict) Error() string { return string(c) }
 
+// A receipt states what a call has done to the stock. Guarded steps depend on it.
+type receipt string
+
+const (
+	receiptApplied    receipt = "applied"
+	receiptRefused    receipt = "refused"
+	receiptEmpty      receipt = "empty"
+	receiptRolledBack receipt = "rolled-back"
+)
+
 type state int
 
 const (
@@ -48,6 +58,22 @@ type branch struct {
 	epoch    uint64
 	quantity uint64
 	reason   refusal
+}
+
+// receipt follows the row's state after a call, so a duplicate gets the same receipt.
+func (b branch) receipt(p phase) receipt {
+	switch {
+	case p == try && (b.state == tried || b.state == confirmed),
+		p == confirm && b.state == confirmed,
+		p == cancel && b.state == cancelled:
+		return receiptApplied
+	case p == try && (b.state == refused || b.state == cancelled || b.state == cancelledBeforeTry):
+		return receiptRefused
+	case p == cancel && (b.state == refused || b.state == cancelledBeforeTry):
+		return receiptEmpty
+	default:
+		return receiptRolledBack
+	}
 }
 
 // A stock holds the quantities and their barrier. One mutex covers both, so a call and its effect
@@ -68,12 +94,13 @@ func (s *stock) effects() string {
 	return fmt.Sprintf("free=%d held=%d sold=%d", s.free, s.held, s.sold)
 }
 
-func (s *stock) apply(c call) (result string, err error) {
+// apply returns a receipt only after it has stored the row. With a database, that is after the commit.
+func (s *stock) apply(c call) (result string, issued receipt, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	b := s.branches[c.key]
 	if c.epoch < b.epoch {
-		return "", fmt.Errorf("superseded by epoch %d", b.epoch)
+		return "", receiptRolledBack, fmt.Errorf("superseded by epoch %d", b.epoch)
 	}
 	b.epoch = c.epoch
 	switch c.phase {
@@ -87,7 +114,7 @@ func (s *stock) apply(c call) (result string, err error) {
 	if b.state != unseen {
 		s.branches[c.key] = b
 	}
-	return result, err
+	return result, b.receipt(c.phase), err
 }
 
 func (s *stock) reserve(b *branch, quantity uint64) (string, error) {

@@ -95,6 +95,9 @@ public final class Participant {
       return Response.error(400, e.getMessage());
     }
     Response response = stock.apply(call);
+    // The row is stored by now. With a database, send the receipt only after the commit.
+    String receipt = response.receipt() + " " + call.key() + "/" + phase.name();
+    exchange.getResponseHeaders().set("Tx-Receipt", receipt);
     System.err.println(
         call.key() + " " + phase + " " + response.status() + " trace=" + traceId(exchange));
     return response;
@@ -170,26 +173,34 @@ public final class Participant {
     }
   }
 
-  /** An HTTP response. The coordinator treats any error as an unknown outcome, and retries. */
-  record Response(int status, Map<String, String> headers, String body) {
+  /**
+   * An HTTP response. The coordinator treats any error as an unknown outcome, and retries.
+   *
+   * @param receipt the effect on the stock, which is sent only for a call that reached the barrier
+   */
+  record Response(int status, Map<String, String> headers, String body, String receipt) {
     static Response ok(String result) {
-      return new Response(200, Map.of(), result);
+      return new Response(200, Map.of(), result, "applied");
+    }
+
+    static Response nothingToUndo() {
+      return new Response(200, Map.of(), "", "empty");
     }
 
     static Response refused(String reason) {
-      return new Response(409, Map.of("Tx-Refused", "true"), reason);
+      return new Response(409, Map.of("Tx-Refused", "true"), reason, "refused");
     }
 
     static Response conflict(String fact) {
-      return new Response(409, Map.of("Tx-Conflict", "true"), fact);
+      return new Response(409, Map.of("Tx-Conflict", "true"), fact, "rolled-back");
     }
 
     static Response only(String method) {
-      return new Response(405, Map.of("Allow", method), "");
+      return new Response(405, Map.of("Allow", method), "", "rolled-back");
     }
 
     static Response error(int status, String message) {
-      return new Response(status, Map.of(), message);
+      return new Response(status, Map.of(), message, "rolled-back");
     }
   }
 
@@ -298,7 +309,7 @@ public final class Participant {
         case NEW -> {
           // The try may still be in flight, and must be refused when it arrives.
           branch.state = State.CANCELLED_BEFORE_TRY;
-          yield Response.ok("");
+          yield Response.nothingToUndo();
         }
         case TRIED -> {
           branch.state = State.CANCELLED;
@@ -308,7 +319,7 @@ public final class Participant {
         }
         case CONFIRMED -> Response.conflict("confirmed");
         case CANCELLED -> Response.ok("released " + branch.quantity);
-        case CANCELLED_BEFORE_TRY, REFUSED -> Response.ok("");
+        case CANCELLED_BEFORE_TRY, REFUSED -> Response.nothingToUndo();
       };
     }
   }

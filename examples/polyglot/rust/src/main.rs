@@ -70,8 +70,10 @@ fn route(request: &Request, stock: &Mutex<Stock>) -> Result<Response, Response> 
 fn transact(phase: Phase, request: &Request, stock: &Mutex<Stock>) -> Result<Response, Response> {
     let call = Call::parse(phase, request)?;
     let verdict = lock(stock)?.apply(&call);
+    let word = verdict.receipt();
     let response = match verdict {
         Verdict::Done(result) => Response::new(200, result),
+        Verdict::Empty => Response::new(200, ""),
         Verdict::Refused(reason) => Response::new(409, reason).with("Tx-Refused", "true"),
         Verdict::Conflict(fact) => Response::new(409, fact).with("Tx-Conflict", "true"),
         Verdict::Stale(epoch) => Response::new(500, format!("superseded by epoch {epoch}")),
@@ -80,7 +82,8 @@ fn transact(phase: Phase, request: &Request, stock: &Mutex<Stock>) -> Result<Res
     let (phase, status) = (phase.name(), response.status);
     let trace = trace_id(request).unwrap_or("-");
     eprintln!("{id}#{branch} {phase} {status} trace={trace}");
-    Ok(response)
+    let receipt = format!("{word} {id}#{branch}/{}", phase.to_uppercase());
+    Ok(response.with("Tx-Receipt", &receipt))
 }
 
 /// Fails if a thread has panicked while it held the lock, as the stock may be half updated.

@@ -6,12 +6,26 @@ use crate::call::{Call, Phase};
 
 pub enum Verdict {
     Done(String),
+    /// A cancel found nothing to undo.
+    Empty,
     /// The call was rejected, and has changed nothing.
     Refused(String),
     /// The branch has reached the opposite final state.
     Conflict(&'static str),
     /// A coordinator with this newer epoch has already called for the branch.
     Stale(u64),
+}
+
+impl Verdict {
+    /// Returns the word of the receipt. With a database, send it only after the commit.
+    pub fn receipt(&self) -> &'static str {
+        match self {
+            Verdict::Done(_) => "applied",
+            Verdict::Empty => "empty",
+            Verdict::Refused(_) => "refused",
+            Verdict::Conflict(_) | Verdict::Stale(_) => "rolled-back",
+        }
+    }
 }
 
 /// The state of a branch, with its quantity or the reason for its refusal.
@@ -107,6 +121,6 @@ fn verdict(state: &State, phase: Phase) -> Verdict {
         (CancelledBeforeTry, Confirm) => Verdict::Conflict("cancelled before it was tried"),
         (Refused(reason), Try) => Verdict::Refused(reason.clone()),
         (Refused(_), Confirm) => Verdict::Conflict("refused"),
-        (CancelledBeforeTry | Refused(_), Cancel) => Verdict::Done(String::new()),
+        (CancelledBeforeTry | Refused(_), Cancel) => Verdict::Empty,
     }
 }

@@ -17,6 +17,7 @@ final class OrderSaga {
   static SagaDefinition<Integer> of(
       HttpParticipant java, HttpParticipant go, HttpParticipant rust) {
     return SagaDefinition.named("order", 1, Integer.class)
+        .guarded()
         .then(reserve("java", java))
         .then(reserve("go", go))
         .then(reserve("rust", rust))
