@@ -11,7 +11,6 @@ import static io.quorate.core.tx.Phase.TRY;
 import io.quorate.cli.ProbedBranch.Response;
 import io.quorate.cli.ProbedBranch.Violation;
 import io.quorate.core.tx.Phase;
-import io.quorate.core.tx.remote.http.HttpParticipant;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -27,16 +26,18 @@ final class Conformance {
     void run(ProbedBranch branch) throws Violation, IOException, InterruptedException;
   }
 
-  private final HttpParticipant participant;
+  private final Probe probe;
   private final Effects effects;
+  private final Receipts receipts;
   private final Duration timeout;
   private final PrintStream out;
   private int passed;
   private int failed;
 
-  Conformance(HttpParticipant participant, Effects effects, Duration timeout, PrintStream out) {
-    this.participant = participant;
+  Conformance(Probe probe, Effects effects, Receipts receipts, Duration timeout, PrintStream out) {
+    this.probe = probe;
     this.effects = effects;
+    this.receipts = receipts;
     this.timeout = timeout;
     this.out = out;
   }
@@ -75,6 +76,7 @@ final class Conformance {
       } else {
         checkConfirm(payload);
       }
+      checkReceipts();
     }
     out.printf("%d passed, %d failed%n", passed, failed);
     return failed == 0;
@@ -171,6 +173,14 @@ final class Conformance {
         });
   }
 
+  private void checkReceipts() {
+    if (receipts.areOptionalAndAbsent()) {
+      skip("receipts", Receipts.ABSENT);
+    } else {
+      receipts.fault().ifPresentOrElse(fault -> fail("receipts", fault), () -> pass("receipts"));
+    }
+  }
+
   /** Returns the check that, after these calls have succeeded, the last one has no effect. */
   private static Check after(List<Phase> earlier, Phase last, Response response) {
     return branch -> {
@@ -183,17 +193,25 @@ final class Conformance {
 
   private void check(String name, byte[] payload, Check check)
       throws IOException, InterruptedException {
-    ProbedBranch branch = new ProbedBranch(participant, effects, timeout, payload);
+    ProbedBranch branch = new ProbedBranch(name, probe, effects, receipts, timeout, payload);
     try {
       check.run(branch);
-      passed++;
-      out.println("ok    " + name);
+      pass(name);
     } catch (Violation violation) {
-      failed++;
-      out.println("FAIL  " + name + ": " + violation.getMessage());
+      fail(name, violation.getMessage());
     } finally {
       branch.release();
     }
+  }
+
+  private void pass(String name) {
+    passed++;
+    out.println("ok    " + name);
+  }
+
+  private void fail(String name, String fault) {
+    failed++;
+    out.println("FAIL  " + name + ": " + fault);
   }
 
   private void skip(String name, String reason) {

@@ -42,7 +42,9 @@ final class ParticipantTool {
       return 0;
     }
     try {
-      return check(Arguments.parse(words, OPTIONS, List.of("--saga")), out) ? 0 : FAILED;
+      return check(Arguments.parse(words, OPTIONS, List.of("--saga", "--require-receipts")), out)
+          ? 0
+          : FAILED;
     } catch (IllegalArgumentException wrong) {
       return usage.reject(wrong, err);
     } catch (IOException failed) {
@@ -63,9 +65,10 @@ final class ParticipantTool {
     byte[] payload = payload(arguments);
     HttpParticipantBuilder builder = HttpParticipant.builder(base).timeout(timeout);
     Map<String, String> headers = configureHeaders(arguments, builder);
-    try (HttpParticipant participant = builder.build()) {
+    try (Probe probe = new Probe(base, builder)) {
       Effects effects = new Effects(effectsUrl, headers, timeout);
-      return new Conformance(participant, effects, timeout, out)
+      Receipts receipts = new Receipts(arguments.isOn("--require-receipts"));
+      return new Conformance(probe, effects, receipts, timeout, out)
           .run(
               payload,
               arguments.value("--refused-payload").map(text -> text.getBytes(UTF_8)),

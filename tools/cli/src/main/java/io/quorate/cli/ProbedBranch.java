@@ -1,11 +1,12 @@
 package io.quorate.cli;
 
+import io.quorate.cli.Probe.Reply;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.Receipt;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
-import io.quorate.core.tx.remote.http.HttpParticipant;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,8 +20,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
-/** The only branch of a new transaction. Each call is judged by its response and by its effect. */
+/** The only branch of a new transaction. Calls are judged by response, effect and receipt. */
 final class ProbedBranch {
   private static final Duration POLL_MIN = Duration.ofMillis(50);
 
@@ -46,21 +48,23 @@ final class ProbedBranch {
       this.description = description;
     }
 
-    boolean matches(Verdict verdict) {
-      return switch (verdict) {
+    boolean matches(Reply reply) {
+      return switch (reply.verdict()) {
         case Verdict.Ok ok -> this == OK;
         case Verdict.No no -> this == REFUSED;
         case Verdict.Conflict conflict -> this == CONFLICT;
         // A timeout or a broken connection does not show that the call was rejected.
         case Verdict.Unknown unknown ->
-            this == FENCED && (unknown.isInProgress() || unknown.cause().matches("HTTP [45].*"));
+            this == FENCED && reply.status() >= 400 && reply.status() < 600;
         case Verdict.Ongoing ongoing -> false;
       };
     }
   }
 
-  private final HttpParticipant participant;
+  private final String check;
+  private final Probe probe;
   private final Effects effects;
+  private final Receipts receipts;
   private final Duration timeout;
   private final byte[] payload;
   private final TxId tx = new TxId("check-" + UUID.randomUUID());
@@ -71,9 +75,17 @@ final class ProbedBranch {
   // Numbers of different lengths reveal a participant that compares them as text.
   private long epoch = 9;
 
-  ProbedBranch(HttpParticipant participant, Effects effects, Duration timeout, byte[] payload) {
-    this.participant = participant;
+  ProbedBranch(
+      String check,
+      Probe probe,
+      Effects effects,
+      Receipts receipts,
+      Duration timeout,
+      byte[] payload) {
+    this.check = check;
+    this.probe = probe;
     this.effects = effects;
+    this.receipts = receipts;
     this.timeout = timeout;
     this.payload = payload;
   }
@@ -105,21 +117,30 @@ final class ProbedBranch {
     String kind = isStale ? "stale " : attempts.containsKey(phase) ? "repeated " : "";
     String call = "the " + kind + name(phase);
     String before = effects.read();
-    Verdict verdict = send(phase, isStale ? epoch - 1 : epoch);
+    Reply reply = send(phase, isStale ? epoch - 1 : epoch);
     String after = effects.read();
     if (!after.equals(before)) {
       throw new Violation(
           "%s took effect: it returned %s, and the effects changed %s"
-              .formatted(call, describe(verdict), Effects.difference(before, after)));
+              .formatted(call, describe(reply.verdict()), Effects.difference(before, after)));
     }
-    judge(call, phase, verdict, response);
+    judge(call, phase, reply, response);
   }
 
-  /** Sends copies of a call concurrently. Any response is allowed, as a coordinator would retry. */
+  /**
+   * Sends copies of a call concurrently. Any response is allowed, as a coordinator would retry, but
+   * a success or a final receipt must report that the call has applied.
+   */
   void race(Phase phase, int copies) throws InterruptedException {
-    Callable<Verdict> call = () -> send(phase, epoch);
+    Callable<Reply> call = () -> send(phase, epoch);
     try (ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
-      callers.invokeAll(Collections.nCopies(copies, call));
+      for (Future<Reply> sent : callers.invokeAll(Collections.nCopies(copies, call))) {
+        Reply reply = sent.resultNow();
+        if (reply.verdict() instanceof Verdict.Ok
+            || (reply.receipt() != null && reply.receipt() != Receipt.ROLLED_BACK)) {
+          receipts.expect(check, "a concurrent " + name(phase), reply, Receipt.APPLIED);
+        }
+      }
     }
   }
 
@@ -130,9 +151,9 @@ final class ProbedBranch {
     }
   }
 
-  private void judge(String call, Phase phase, Verdict verdict, Response expected)
-      throws Violation {
-    if (!expected.matches(verdict)) {
+  private void judge(String call, Phase phase, Reply reply, Response expected) throws Violation {
+    Verdict verdict = reply.verdict();
+    if (!expected.matches(reply)) {
       throw new Violation(
           "%s returned %s (expected: %s)".formatted(call, describe(verdict), expected.description));
     }
@@ -140,22 +161,33 @@ final class ProbedBranch {
         && !Arrays.equals(ok.result(), results.computeIfAbsent(phase, first -> ok.result()))) {
       throw new Violation(call + " returned a different body (expected: the stored result)");
     }
+    receipts.expect(check, call, reply, receiptFor(phase, expected));
+  }
+
+  private Receipt receiptFor(Phase phase, Response response) {
+    return switch (response) {
+      case OK ->
+          phase == Phase.CANCEL && !results.containsKey(Phase.TRY)
+              ? Receipt.EMPTY
+              : Receipt.APPLIED;
+      case REFUSED -> Receipt.REFUSED;
+      case CONFLICT, FENCED -> Receipt.ROLLED_BACK;
+    };
   }
 
   /** Polls for as long as the participant responds with 425, up to the timeout. */
-  private Verdict send(Phase phase, long number) throws InterruptedException {
+  private Reply send(Phase phase, long number) throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     Epoch token = new Epoch("check-" + number, number);
     while (true) {
       int attempt = attempts.merge(phase, 1, Integer::sum);
-      Verdict verdict =
-          participant.call(new BranchRef(tx, "check", phase, attempt, token, started), payload);
-      if (!(verdict instanceof Verdict.Ongoing ongoing)) {
-        return verdict;
+      Reply reply = probe.call(new BranchRef(tx, "check", phase, attempt, token, started), payload);
+      if (!(reply.verdict() instanceof Verdict.Ongoing ongoing)) {
+        return reply;
       }
       Duration delay = ongoing.pollAfter().compareTo(POLL_MIN) < 0 ? POLL_MIN : ongoing.pollAfter();
       if (delay.toNanos() > deadline - System.nanoTime()) {
-        return verdict;
+        return reply;
       }
       Thread.sleep(delay);
     }

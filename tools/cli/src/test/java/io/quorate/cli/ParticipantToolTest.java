@@ -3,11 +3,14 @@ package io.quorate.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import com.zaxxer.hikari.HikariDataSource;
+import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.Receipt;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
@@ -98,6 +101,14 @@ final class ParticipantToolTest {
         });
   }
 
+  /** Behaves correctly, but passes no receipt on, because the barrier runs in another attempt. */
+  private Verdict withoutReceipt(BranchRef ref, byte[] body) {
+    BranchRef copy =
+        new BranchRef(
+            ref.tx(), ref.branch(), ref.phase(), ref.attempt(), ref.epoch(), ref.startedAt());
+    return Attempt.suspend(() -> correct(copy, body));
+  }
+
   private boolean isEmptyRollback(BranchRef ref) {
     return ref.phase() == Phase.CANCEL && !tried.contains(ref.tx());
   }
@@ -109,7 +120,11 @@ final class ParticipantToolTest {
   }
 
   private Result check(BranchHandler participant, String... options) throws InterruptedException {
-    server.createContext("/stock", TxHttp.participant(participant));
+    return check(TxHttp.participant(participant), options);
+  }
+
+  private Result check(HttpHandler participant, String... options) throws InterruptedException {
+    server.createContext("/stock", participant);
     String url = "http://127.0.0.1:" + server.getAddress().getPort();
     List<String> words =
         new ArrayList<>(
@@ -121,6 +136,10 @@ final class ParticipantToolTest {
   private static List<String> faults(Result result) {
     assertThat(result.exitCode()).as(result.output()).isEqualTo(1);
     return result.output().lines().filter(line -> line.startsWith("FAIL")).toList();
+  }
+
+  private static List<String> faultsWithoutIds(Result result) {
+    return faults(result).stream().map(line -> line.replaceAll("check-[-\\w]+", "ID")).toList();
   }
 
   @Tag("repeat")
@@ -175,7 +194,8 @@ final class ParticipantToolTest {
   @Test
   void names_a_participant_that_forgets_an_empty_rollback() throws Exception {
     Result result =
-        check((ref, body) -> isEmptyRollback(ref) ? new Verdict.Ok(body) : correct(ref, body));
+        check(
+            (ref, body) -> isEmptyRollback(ref) ? new Verdict.Ok(body) : withoutReceipt(ref, body));
 
     assertThat(faults(result))
         .containsExactly(
@@ -216,6 +236,101 @@ final class ParticipantToolTest {
   }
 
   @Test
+  void a_participant_without_receipts_passes_for_unchecked_steps() throws Exception {
+    Result result = check(this::withoutReceipt, "--payload=1", "--refused-payload=1000");
+
+    assertThat(result.exitCode()).as(result.output()).isZero();
+    assertThat(result.output().lines())
+        .endsWith(
+            "skip  receipts: the participant sends none, so it can serve only unchecked steps",
+            "14 passed, 0 failed");
+  }
+
+  @Test
+  void a_participant_without_receipts_fails_if_they_are_required() throws Exception {
+    assertThat(faults(check(this::withoutReceipt, "--payload=1", "--require-receipts")))
+        .containsExactly(
+            "FAIL  receipts: the participant sends none, so it can serve only unchecked steps");
+  }
+
+  @Test
+  void names_a_participant_that_omits_the_receipt_of_some_calls() throws Exception {
+    Result result =
+        check(
+            (ref, body) ->
+                ref.phase() == Phase.CONFIRM ? withoutReceipt(ref, body) : correct(ref, body));
+
+    assertThat(faultsWithoutIds(result))
+        .containsExactly(
+            "FAIL  receipts: in \"confirm without a try\", the confirm returned no Tx-Receipt"
+                + " (expected: \"rolled-back ID#check/CONFIRM\"); 5 wrong or missing in all");
+  }
+
+  @Test
+  void names_a_participant_whose_repeated_empty_cancel_claims_to_have_applied() throws Exception {
+    Result result =
+        check(
+            (ref, body) -> {
+              if (!isEmptyRollback(ref) || ref.attempt() == 1) {
+                return correct(ref, body);
+              }
+              Receipt.APPLIED.issue(ref);
+              return withoutReceipt(ref, body);
+            });
+
+    assertThat(faultsWithoutIds(result))
+        .containsExactly(
+            "FAIL  receipts: in \"cancel before its try\", the repeated cancel returned \"applied"
+                + " ID#check/CANCEL\" (expected: \"empty ID#check/CANCEL\")");
+  }
+
+  @Test
+  void receipts_with_a_wrong_key_do_not_pass_for_none() throws Exception {
+    HttpHandler participant = TxHttp.participant(this::withoutReceipt);
+    Result result =
+        check(
+            exchange -> {
+              String quoted = exchange.getRequestHeaders().getFirst("Idempotency-Key");
+              exchange.getResponseHeaders().set("Tx-Receipt", "applied " + quoted);
+              participant.handle(exchange);
+            });
+
+    assertThat(faultsWithoutIds(result))
+        .singleElement()
+        .asString()
+        .startsWith(
+            "FAIL  receipts: in \"try and cancel\", the try returned \"applied"
+                + " \"ID#check/TRY\"\" (expected: \"applied ID#check/TRY\")");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"412, 0", "503, 0", "302, 1", "0, 1"})
+  void only_an_error_status_rejects_a_stale_token(int status, int exitCode) throws Exception {
+    Set<String> takenOver = ConcurrentHashMap.newKeySet();
+    HttpHandler participant = TxHttp.participant(this::withoutReceipt);
+    Result result =
+        check(
+            exchange -> {
+              String id = exchange.getRequestHeaders().getFirst("Tx-Id");
+              if ("10".equals(exchange.getRequestHeaders().getFirst("Tx-Epoch"))) {
+                takenOver.add(id);
+              } else if (takenOver.contains(id)) {
+                try (exchange) {
+                  exchange.getRequestBody().readAllBytes();
+                  if (status > 0) { // Otherwise the connection breaks.
+                    exchange.sendResponseHeaders(status, -1);
+                  }
+                }
+                return;
+              }
+              participant.handle(exchange);
+            });
+
+    assertThat(result.exitCode()).as(result.output()).isEqualTo(exitCode);
+    assertThat(result.output()).contains((exitCode == 0 ? "ok    " : "FAIL  ") + "stale fencing");
+  }
+
+  @Test
   void a_saga_participant_with_a_ledger_and_polling_passes(@TempDir Path folder) throws Exception {
     report = () -> "entries=" + entries;
     Result result =
@@ -228,7 +343,7 @@ final class ParticipantToolTest {
             "--header=Authorization: Bearer a:b",
             "--payload-file=" + Files.writeString(folder.resolve("payload"), "2"));
 
-    assertThat(result.output()).contains("skip  concurrent tries", "8 passed, 0 failed");
+    assertThat(result.output()).contains("skip  concurrent tries", "9 passed, 0 failed");
     assertThat(credentials).containsExactly("Bearer a:b");
     assertThat(free).hasValue(100);
   }

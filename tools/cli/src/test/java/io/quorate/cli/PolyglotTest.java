@@ -34,9 +34,10 @@ final class PolyglotTest {
                   "--effects=" + url + "/effects",
                   "--payload=1",
                   "--refused-payload=11",
+                  "--require-receipts",
                   "--timeout=100"));
 
-      assertThat(result.output()).doesNotContain("skip").contains("14 passed, 0 failed");
+      assertThat(result.output()).doesNotContain("skip").contains("15 passed, 0 failed");
     }
   }
 
