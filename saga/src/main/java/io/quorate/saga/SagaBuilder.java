@@ -293,7 +293,7 @@ public final class SagaBuilder<I> {
 
   /** Makes {@link Step#guarded()} the default for this saga's steps. */
   public SagaBuilder<I> guarded() {
-    return checkedBy(Check.GUARDED);
+    return checkedBy(new Check.Guarded(false));
   }
 
   /** Makes {@link Step#external} the default for this saga's steps. */
@@ -306,7 +306,7 @@ public final class SagaBuilder<I> {
    * {@linkplain SagaDefinition#guardedByDefault requires receipts}.
    */
   public SagaBuilder<I> unchecked() {
-    return checkedBy(Check.UNCHECKED);
+    return checkedBy(new Check.Unchecked());
   }
 
   private SagaBuilder<I> checkedBy(Check check) {

@@ -15,13 +15,13 @@ record SagaChecks(@Nullable Check fallback, boolean trustsMocks) {
   Check of(Step<?, ?> step) {
     Check check = step.check() == null ? fallback : step.check();
     if (check == null || !step.role().hasEffect()) {
-      return Check.UNCHECKED;
+      return new Check.Unchecked();
     }
     return trustsMocks ? check.trustingMocks() : check;
   }
 
   SagaChecks orGuarded() {
-    return fallback == null ? new SagaChecks(Check.GUARDED, trustsMocks) : this;
+    return fallback == null ? new SagaChecks(new Check.Guarded(false), trustsMocks) : this;
   }
 
   SagaChecks trustingMocks() {

@@ -473,7 +473,7 @@ final class SagaProtocol<I>
   private Verdict attempt(
       SagaState<I> state, BranchRef ref, Step<I, ?> step, Consumer<Throwable> failed) {
     // A request step's call only publishes a message. Its receipt comes with the reply.
-    Check check = step.role() == StepRole.CALL ? state.check(step) : Check.UNCHECKED;
+    Check check = step.role() == StepRole.CALL ? state.check(step) : new Check.Unchecked();
     boolean isRepeat = ref.phase() == Phase.TRY && state.step(step.name()).wasCalled();
     return CallRules.perform(
         ref,

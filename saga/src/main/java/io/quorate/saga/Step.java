@@ -277,7 +277,7 @@ public final class Step<I, R> {
    * saga.
    */
   public Step<I, R> guarded() {
-    return checkedBy(Check.GUARDED);
+    return checkedBy(new Check.Guarded(false));
   }
 
   /** Makes this step external: it calls another party's API, which behaves as {@code api} says. */
@@ -290,7 +290,7 @@ public final class Step<I, R> {
    * success. Use it for local code, reads, and participants that issue no receipts.
    */
   public Step<I, R> unchecked() {
-    return checkedBy(Check.UNCHECKED);
+    return checkedBy(new Check.Unchecked());
   }
 
   private Step<I, R> checkedBy(Check check) {

@@ -201,7 +201,7 @@ public final class Participant<I, R> {
    * the transaction.
    */
   public Participant<I, R> guarded() {
-    return checkedBy(Check.GUARDED);
+    return checkedBy(new Check.Guarded(false));
   }
 
   /**
@@ -219,7 +219,7 @@ public final class Participant<I, R> {
 
   /** Returns an unchecked copy, whose normal return counts as success. This is the default. */
   public Participant<I, R> unchecked() {
-    return checkedBy(Check.UNCHECKED);
+    return checkedBy(new Check.Unchecked());
   }
 
   /** Returns a copy that is {@link #guarded}, unless it was made external or unchecked. */
@@ -233,7 +233,7 @@ public final class Participant<I, R> {
   }
 
   Check check() {
-    return check == null ? Check.UNCHECKED : check;
+    return check == null ? new Check.Unchecked() : check;
   }
 
   Duration retryWindow() {

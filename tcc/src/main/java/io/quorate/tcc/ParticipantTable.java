@@ -79,7 +79,7 @@ final class ParticipantTable implements Participants, CheckedCalls {
   public Check check(String participant) {
     Participant<?, ?> known = byName.get(participant);
     // An ended transaction may name a participant that is no longer registered.
-    return known == null ? Check.UNCHECKED : known.check();
+    return known == null ? new Check.Unchecked() : known.check();
   }
 
   @Override

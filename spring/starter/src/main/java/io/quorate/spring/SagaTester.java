@@ -55,7 +55,7 @@ public final class SagaTester {
     BranchRef ref = new BranchRef(new TxId(id), step, phase, 1, EPOCH, startedAt);
     return InMemorySagas.detached(
         () -> {
-          try (Attempt attempt = Attempt.ofStep(ref, Check.UNCHECKED)) {
+          try (Attempt attempt = Attempt.ofStep(ref, new Check.Unchecked())) {
             return attempt.call(code);
           } catch (Exception thrown) {
             throw new CompletionException(thrown);

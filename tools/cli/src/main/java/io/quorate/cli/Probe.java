@@ -53,7 +53,7 @@ final class Probe implements AutoCloseable {
   }
 
   Reply call(BranchRef ref, byte[] payload) {
-    try (Attempt attempt = Attempt.ofStep(ref, Check.UNCHECKED)) {
+    try (Attempt attempt = Attempt.ofStep(ref, new Check.Unchecked())) {
       Verdict verdict = participant.call(ref, payload);
       Exchange exchange = attempt.exchanges().getLast();
       Receipt receipt = exchange.receipt();

@@ -110,7 +110,7 @@ final class ReceiptsAcrossTransportsTest {
             Orders.open(
                 protocol,
                 directory,
-                Check.UNCHECKED,
+                new Check.Unchecked(),
                 true,
                 ref -> {
                   Verdict verdict = link.call().apply(ref);
@@ -130,9 +130,9 @@ final class ReceiptsAcrossTransportsTest {
   @ParameterizedTest
   @MethodSource("paths")
   void a_barrier_confirms_every_phase(Protocol protocol, Transport transport) throws Exception {
-    assertThat(run(protocol, transport, Check.GUARDED, false, barrier(() -> {})))
+    assertThat(run(protocol, transport, new Check.Guarded(false), false, barrier(() -> {})))
         .isInstanceOf(Outcome.Done.class);
-    assertThat(run(protocol, transport, Check.GUARDED, true, barrier(() -> {})))
+    assertThat(run(protocol, transport, new Check.Guarded(false), true, barrier(() -> {})))
         .isInstanceOf(Outcome.Undone.class);
   }
 
@@ -146,7 +146,13 @@ final class ReceiptsAcrossTransportsTest {
               throw new Refusal("declined");
             });
 
-    assertThat(run(protocol, transport, Check.GUARDED, false, declining.andThen(hidden -> OK)))
+    assertThat(
+            run(
+                protocol,
+                transport,
+                new Check.Guarded(false),
+                false,
+                declining.andThen(hidden -> OK)))
         .isInstanceOf(Outcome.Undone.class);
     assertThat(calls).containsExactly(Phase.TRY);
   }
@@ -155,7 +161,7 @@ final class ReceiptsAcrossTransportsTest {
   @MethodSource("paths")
   void a_success_without_a_receipt_parks_without_a_retry(Protocol protocol, Transport transport)
       throws Exception {
-    assertThat(run(protocol, transport, Check.GUARDED, false, ref -> OK))
+    assertThat(run(protocol, transport, new Check.Guarded(false), false, ref -> OK))
         .isInstanceOf(Outcome.Parked.class)
         .asString()
         .contains("guarded", "Likely causes");
@@ -181,7 +187,7 @@ final class ReceiptsAcrossTransportsTest {
           return other.apply(ref);
         };
 
-    assertThat(run(protocol, transport, Check.GUARDED, true, bank))
+    assertThat(run(protocol, transport, new Check.Guarded(false), true, bank))
         .isInstanceOf(Outcome.Parked.class)
         .asString()
         .contains("found nothing to undo");
@@ -244,7 +250,7 @@ final class ReceiptsAcrossTransportsTest {
           return ref.phase() == Phase.TRY ? once.apply(ref) : first;
         };
 
-    assertThat(run(protocol, Transport.LOCAL, Check.GUARDED, false, twice))
+    assertThat(run(protocol, Transport.LOCAL, new Check.Guarded(false), false, twice))
         .isInstanceOf(Outcome.Undone.class)
         .asString()
         .contains("a step for each change");

@@ -78,7 +78,7 @@ public final class Attempt implements AutoCloseable {
 
   /** Opens the handling of a request or a message. */
   public static Attempt ofServer(BranchRef ref) {
-    return open(ref, Check.UNCHECKED, Role.SERVER);
+    return open(ref, new Check.Unchecked(), Role.SERVER);
   }
 
   /** Reports the {@link #receipt} whenever it may have changed, until the attempt is closed. */

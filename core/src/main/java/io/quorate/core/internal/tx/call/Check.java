@@ -7,9 +7,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The evidence that the verdict of a step or participant needs. */
 public sealed interface Check {
-  Check UNCHECKED = new Unchecked();
-  Check GUARDED = new Guarded(false);
-
   /** Takes the verdict from how the code ends. */
   record Unchecked() implements Check {}
 

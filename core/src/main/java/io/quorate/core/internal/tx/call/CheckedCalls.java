@@ -7,6 +7,8 @@ public interface CheckedCalls {
 
   /** Returns the check of a participant, which is unchecked unless its table implements this. */
   static Check of(Object participants, String participant) {
-    return participants instanceof CheckedCalls calls ? calls.check(participant) : Check.UNCHECKED;
+    return participants instanceof CheckedCalls calls
+        ? calls.check(participant)
+        : new Check.Unchecked();
   }
 }

@@ -166,11 +166,11 @@ final class CallRulesTest {
 
   private static Check check(String name) {
     return switch (name) {
-      case "guarded" -> Check.GUARDED;
-      case "mocks" -> Check.GUARDED.trustingMocks();
+      case "guarded" -> new Check.Guarded(false);
+      case "mocks" -> new Check.Guarded(false).trustingMocks();
       case "external" -> new Check.External(PROVIDER);
       case "sdk" -> new Check.External(PROVIDER.withOwnClient(true));
-      default -> Check.UNCHECKED;
+      default -> new Check.Unchecked();
     };
   }
 

@@ -43,10 +43,10 @@ final class CircuitBreakersTest {
   void a_guarded_step_crosses_threads_whole_and_an_unchecked_one_only_with_its_headers()
       throws Exception {
     var ref = new BranchRef(new TxId("order"), "charge", Phase.TRY, 1, Epoch.NONE, Instant.EPOCH);
-    try (var step = Attempt.ofStep(ref, Check.GUARDED)) {
+    try (var step = Attempt.ofStep(ref, new Check.Guarded(false))) {
       assertThat(step.call(this::seenBehindTheBreaker)).containsSame(step);
     }
-    try (var step = Attempt.ofStep(ref, Check.UNCHECKED)) {
+    try (var step = Attempt.ofStep(ref, new Check.Unchecked())) {
       assertThat(step.call(this::seenBehindTheBreaker))
           .hasValueSatisfying(
               there -> {
