@@ -34,6 +34,7 @@ import io.quorate.core.tx.remote.http.TxHttp;
 import io.quorate.gateway.shop.CreateItemRequest;
 import io.quorate.gateway.shop.Item;
 import io.quorate.gateway.shop.ShopGrpc;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
@@ -62,7 +63,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Guarded calls through the gateway, to an HTTP and a gRPC participant with a real barrier. */
 @Timeout(300)
 class TransactionsTest {
-  private static final InetSocketAddress LOOPBACK = new InetSocketAddress("127.0.0.1", 0);
+  private static final InetSocketAddress LOOPBACK =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Instant STARTED = Instant.parse("2026-01-31T12:00:00Z");
   private static final String KEY = "secret of the coordinator";
@@ -86,8 +88,13 @@ class TransactionsTest {
   private Connection keepsDatabase;
   private HttpServer http;
   private Server grpc;
+
+  @SuppressWarnings("NullAway.Init") // Each test starts it with its own configuration.
   private Gateway gateway;
+
+  @SuppressWarnings("NullAway.Init") // Opened with the gateway.
   private ManagedChannel channel;
+
   @TempDir Path directory;
 
   @BeforeEach

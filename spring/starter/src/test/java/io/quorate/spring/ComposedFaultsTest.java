@@ -275,7 +275,8 @@ final class ComposedFaultsTest {
   }
 
   private Verdict send(UnreliableBank bank, HttpParticipant direct, BranchRef ref, Plan plan) {
-    if (plan.habit() == Habit.NEVER_SENDS && ref.phase().ordinal() == plan.seed() % 3) {
+    if (plan.habit() == Habit.NEVER_SENDS
+        && ref.phase() == Phase.values()[(int) (plan.seed() % 3)]) {
       return OK;
     }
     for (int left = plan.habit() == Habit.REPEATS ? 1 : 0; ; left--) {

@@ -198,7 +198,7 @@ final class Conformance {
       check.run(branch);
       pass(name);
     } catch (Violation violation) {
-      fail(name, violation.getMessage());
+      fail(name, String.valueOf(violation.getMessage()));
     } finally {
       branch.release();
     }

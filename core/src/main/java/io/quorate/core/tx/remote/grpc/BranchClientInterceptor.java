@@ -32,7 +32,7 @@ record BranchClientInterceptor(BranchRef ref, TraceHeaders trace) implements Cli
     return new ForwardingClientCall.SimpleForwardingClientCall<>(next.newCall(method, options)) {
       private volatile ExchangeLog.@Nullable Entry entry;
 
-      /** Records the result. A call can fail before its first message is sent. */
+      // Records the result, because a call can fail before its first message is sent.
       private volatile Consumer<ExchangeLog.Entry> closed = sent -> {};
 
       @Override
