@@ -293,6 +293,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Spring Boot prefers it, and it repeats requests and closes streams by itself. -->
+      <groupId>org.apache.httpcomponents.client5</groupId>
+      <artifactId>httpclient5</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.mybatis</groupId>
       <artifactId>mybatis</artifactId>
       <scope>test</scope>

@@ -8,9 +8,11 @@ import feign.RequestLine;
 import io.quorate.spring.internal.client.ClientKind;
 import java.io.IOException;
 import java.net.URI;
+import org.apache.hc.client5.http.classic.HttpClient;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.restclient.RestTemplateBuilder;
 import org.springframework.context.ApplicationContext;
+import org.springframework.http.client.HttpComponentsClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
@@ -24,6 +26,9 @@ final class Clients {
 
     @RequestLine("GET")
     String get(URI url);
+
+    @RequestLine("POST")
+    String capture(URI url);
 
     @RequestLine("POST")
     feign.Response exchange(URI url, String body);
@@ -93,5 +98,13 @@ final class Clients {
         }
       }
     };
+  }
+
+  @Nullable String postWithoutBody(URI url) {
+    return feignApi.capture(url);
+  }
+
+  HttpClient apacheClient() {
+    return ((HttpComponentsClientHttpRequestFactory) template.getRequestFactory()).getHttpClient();
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
+import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.ExternalApi;
 import io.quorate.core.tx.Outcome;
@@ -21,9 +22,12 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +73,9 @@ final class OrdinaryApiTest {
               requests.add(exchange.getRequestHeaders());
             }
             exchange.getRequestBody().readAllBytes();
+            if (status == 0) {
+              return; // Closes the connection.
+            }
             exchange.getResponseHeaders().set("Location", url("other").toString());
             exchange.sendResponseHeaders(status, path.length());
             exchange.getResponseBody().write(path.getBytes(UTF_8));
@@ -204,5 +211,52 @@ final class OrdinaryApiTest {
         .asString()
         .contains("SideCalls");
     assertThat(requests).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"REST_CLIENT", "REST_TEMPLATE"})
+  void apache_does_not_repeat_a_change_by_itself(ClientKind client) {
+    assertThat(clients.apacheClient()).isNotNull();
+    assertThat(run(steps.pivot("charge", posting(client, "503/409/200"))))
+        .isInstanceOf(Outcome.Done.class);
+    assertThat(requests).hasSize(3);
+  }
+
+  @Test
+  void without_keys_a_failure_before_the_request_is_retried_and_a_lost_response_is_not() {
+    var tokens = new AtomicInteger();
+    Step.Work<String> capture =
+        (call, order) -> {
+          if (tokens.incrementAndGet() == 1) {
+            throw new IOException("the token service is down");
+          }
+          clients.postWithoutBody(url("0/200"));
+        };
+
+    assertThat(run(steps.pivot("capture", capture).external(ExternalApi.defaults())))
+        .isInstanceOf(Outcome.Parked.class);
+    assertThat(requests).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void a_call_on_another_thread_leaves_an_unchecked_step_its_headers_and_a_key(ClientKind client) {
+    Step.Work<String> quoteAndCharge =
+        (call, order) -> {
+          CompletableFuture.supplyAsync(
+                  Attempt.propagate(() -> clients.post(ClientKind.FEIGN, url("200"), "quote")),
+                  Thread::startVirtualThread)
+              .join();
+          clients.post(client, url("200/409"), order);
+        };
+
+    assertThat(run(steps.pivot("charge", quoteAndCharge))).isInstanceOf(Outcome.Undone.class);
+    assertThat(requests)
+        .extracting(headers -> headers.getFirst(TxHeaders.ID))
+        .containsExactly("order", "order");
+    assertThat(requests)
+        .extracting(headers -> headers.getFirst(TxHeaders.IDEMPOTENCY_KEY))
+        .doesNotContainNull()
+        .doesNotHaveDuplicates();
   }
 }

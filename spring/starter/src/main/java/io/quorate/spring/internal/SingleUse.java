@@ -1,11 +1,15 @@
 package io.quorate.spring.internal;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.core.internal.tx.call.Attempt;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects a second change that one step makes at the same participant. Both would have the same
@@ -18,6 +22,7 @@ public final class SingleUse {
 
   private final Map<String, Use> uses = new ConcurrentHashMap<>();
   private final AtomicBoolean hasChanged = new AtomicBoolean();
+  private final AtomicReference<@Nullable SingleUse> otherThreads = new AtomicReference<>();
 
   /** Returns whether an HTTP method can change something. */
   public static boolean isChange(String httpMethod) {
@@ -51,5 +56,21 @@ public final class SingleUse {
               .formatted(operation, first.operation(), participant));
     }
     return false;
+  }
+
+  /** Returns the separate tracker for an unchecked step's requests on other threads. */
+  public SingleUse onOtherThreads() {
+    return requireNonNull(
+        otherThreads.updateAndGet(known -> known == null ? new SingleUse() : known));
+  }
+
+  /** Returns whether a change at this participant has been recorded. */
+  public boolean has(String participant) {
+    return uses.containsKey(participant);
+  }
+
+  /** Records a change that has reached a barrier, unless there is one already. */
+  public void reserve(String participant, String operation, Object arguments) {
+    uses.putIfAbsent(participant, new Use(operation, arguments));
   }
 }

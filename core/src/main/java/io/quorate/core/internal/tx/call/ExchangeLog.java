@@ -70,7 +70,13 @@ public final class ExchangeLog {
 
   Entry begin(Exchange.Request request, boolean hasAttemptsKey) {
     String danger = check.isUnchecked() ? null : danger(request);
-    Entry entry = new Entry(this, request, hasAttemptsKey);
+    // An unchecked step may send any number of changes, so their payloads are not kept.
+    Exchange.Request kept =
+        check.isUnchecked() && request.kind() != Exchange.Kind.LOCAL
+            ? new Exchange.Request(
+                request.kind(), request.target(), request.operation(), "", request.hasOwnKey())
+            : request;
+    Entry entry = new Entry(this, kept, hasAttemptsKey);
     // Of successive reads only the last is kept, so that a long scan needs no memory.
     latest.updateAndGet(
         last ->

@@ -123,6 +123,10 @@ final class ReceiptRule {
       case Verdict.Ok ok -> checkSuccess(ok);
       case Verdict.No no -> checkRefusal(no.reason());
       case Verdict.Conflict conflict -> checkRefusal(conflict.fact());
+      // Without keys, a retry needs the knowledge that this attempt failed before its request.
+      case Verdict.Unknown unknown
+          when changes.isEmpty() && !trustsCode && !situation.check().hasKeys() ->
+          Verdict.Unknown.notSent(Failure.of(unknown).detail());
       case Verdict.Unknown unknown -> claim;
       case Verdict.Ongoing ongoing -> claim;
     };

@@ -25,15 +25,15 @@ final class CircuitBreakers {
         call -> {
           Object result = call.proceed();
           return result != null && call.getMethod().getName().equals("create")
-              ? adaptBreaker(result, call.getMethod().getReturnType())
+              ? adaptBreaker(result)
               : result;
         });
   }
 
-  private static Object adaptBreaker(Object breaker, Class<?> declared) {
+  private static Object adaptBreaker(Object breaker) {
     return proxy(
         breaker,
-        !declared.isInterface(),
+        !Modifier.isFinal(breaker.getClass().getModifiers()),
         call -> {
           if (call.getMethod().getName().equals("run")
               && call.getArguments()[0] instanceof Supplier<?> code) {

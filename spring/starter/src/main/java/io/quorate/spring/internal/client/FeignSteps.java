@@ -29,7 +29,8 @@ public record FeignSteps(boolean isEnabled) implements Capability {
     };
   }
 
-  /** Links the exception of the application's error decoder to its response. Feign calls this. */
+  /** Links the exception of the application's error decoder to its response. */
+  @Override
   public ErrorDecoder enrich(ErrorDecoder decoder) {
     return !isEnabled
         ? decoder
@@ -56,6 +57,12 @@ public record FeignSteps(boolean isEnabled) implements Capability {
             request.body(),
             headers.containsKey(TxHeaders.IDEMPOTENCY_KEY));
     contract.headers().forEach((name, value) -> headers.put(name, List.of(value)));
+    byte[] body = request.body();
+    if (body == null
+        && request.httpMethod() == Request.HttpMethod.POST
+        && !step.check().hasKeys()) {
+      body = new byte[0]; // HttpURLConnection silently repeats a POST unless it streams a body.
+    }
     Response response;
     try {
       response =
@@ -64,7 +71,7 @@ public record FeignSteps(boolean isEnabled) implements Capability {
                   request.httpMethod(),
                   request.url(),
                   headers,
-                  request.body(),
+                  body,
                   request.charset(),
                   request.requestTemplate()),
               new Request.Options(

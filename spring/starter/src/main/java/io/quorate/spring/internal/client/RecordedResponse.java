@@ -2,15 +2,13 @@ package io.quorate.spring.internal.client;
 
 import java.io.IOException;
 import java.io.InputStream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.web.client.RestClientResponseException;
 
 /** A response of Spring's blocking clients that has been recorded, and can still be read whole. */
-record RecordedResponse(
-    ClientHttpResponse original, StepRequest.Response meaning, @Nullable InputStream body)
+record RecordedResponse(ClientHttpResponse original, StepRequest.Response meaning, byte[] beginning)
     implements ClientHttpResponse {
   static RecordedResponse of(StepRequest request, ClientHttpResponse response) throws IOException {
     int status = response.getStatusCode().value();
@@ -24,20 +22,19 @@ record RecordedResponse(
             thrown ->
                 thrown instanceof RestClientResponseException usual
                     && usual.getStatusCode().value() == status);
-    return new RecordedResponse(
-        response,
-        meaning,
-        beginning.length == 0 ? null : StepRequest.rejoin(beginning, response.getBody()));
+    return new RecordedResponse(response, meaning, beginning);
   }
 
   /** Returns the response for the client: the original one, unless a part of it has been read. */
   ClientHttpResponse forClient() {
-    return body == null ? original : this;
+    return beginning.length == 0 ? original : this;
   }
 
   @Override
   public InputStream getBody() throws IOException {
-    return body == null ? original.getBody() : body;
+    return beginning.length == 0
+        ? original.getBody()
+        : StepRequest.rejoin(beginning, original.getBody());
   }
 
   @Override

@@ -22,6 +22,7 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,6 +45,7 @@ final class StepRequest {
   private final Attempt step;
   private final String service;
   private final Map<String, String> headers;
+  private final Exchange.Request request;
   private final ExchangeLog.Entry entry;
 
   /** Whether the client behaves as it does outside a step. */
@@ -83,25 +85,32 @@ final class StepRequest {
       if (hasOwnKey || (isExternal && !isChange)) {
         headers.remove(TxHeaders.IDEMPOTENCY_KEY);
       }
-      entry =
-          step.begin(
-              new Exchange.Request(kind, target, operation, payload, hasOwnKey && isExternal));
+      request = new Exchange.Request(kind, target, operation, payload, hasOwnKey && isExternal);
+      entry = step.begin(request);
       return;
     }
+    SingleUse uses = SingleUse.of(step);
     boolean isLenient = client != ClientKind.REST_CLIENT || step.isHeadersOnly();
+    boolean needsKey = isChange && !hasOwnKey;
+    // A request on a circuit breaker's thread never takes the key from one on the step's own.
+    SingleUse own = step.isHeadersOnly() ? uses.onOtherThreads() : uses;
     boolean hasKey =
-        claimKey(
-            method,
-            isLenient,
-            () -> hasOwnKey || !isChange || SingleUse.of(step).claim(target, operation, payload));
-    headers = hasKey && !hasOwnKey ? step.headers() : Map.of();
+        !(needsKey && step.isHeadersOnly() && uses.has(target))
+            && claimKey(
+                own, method, isLenient, () -> !needsKey || own.claim(target, operation, payload));
+    headers = hasKey && !hasOwnKey ? step.headers() : new HashMap<>();
+    if (needsKey && !step.isHeadersOnly() && uses.onOtherThreads().has(target)) {
+      headers.computeIfPresent(
+          TxHeaders.IDEMPOTENCY_KEY, (name, key) -> key.replaceFirst("\"$", "/2\""));
+    }
     if (isChange && isLenient && !step.isHeadersOnly()) {
       kind =
           hasKey || !Set.of("POST", "PATCH").contains(method)
               ? Exchange.Kind.IDEMPOTENT
               : Exchange.Kind.NOT_IDEMPOTENT;
     }
-    entry = step.begin(new Exchange.Request(kind, target, operation, "", hasOwnKey));
+    request = new Exchange.Request(kind, target, operation, payload, hasOwnKey);
+    entry = step.begin(request);
   }
 
   /**
@@ -109,8 +118,9 @@ final class StepRequest {
    * a second change without the key instead of throwing. A participant with a barrier then rejects
    * it, while a step that makes several calls to an ordinary API keeps working.
    */
-  private boolean claimKey(String method, boolean isLenient, BooleanSupplier isNew) {
-    boolean followsChange = SingleUse.of(step).followsChange(method);
+  private boolean claimKey(
+      SingleUse uses, String method, boolean isLenient, BooleanSupplier isNew) {
+    boolean followsChange = uses.followsChange(method);
     try {
       isFirst =
           isNew.getAsBoolean()
@@ -204,9 +214,14 @@ final class StepRequest {
         parsed instanceof Verdict.Unknown unknown && UNAVAILABLE.contains(status)
             ? Verdict.Unknown.inProgress(unknown.cause())
             : parsed;
+    Receipt receipt =
+        Receipt.parse(responseHeaders.apply(TxHeaders.RECEIPT), step.ref()).orElse(null);
+    if (receipt != null && step.isHeadersOnly()) {
+      SingleUse.of(step).reserve(request.target(), request.operation(), request.payload());
+    }
     entry.end(
         status,
-        Receipt.parse(responseHeaders.apply(TxHeaders.RECEIPT), step.ref()).orElse(null),
+        receipt,
         verdict,
         step.isHeadersOnly()
             ? thrown -> false
@@ -272,8 +287,18 @@ final class StepRequest {
     }
   }
 
-  /** Returns the whole body, of which {@link #read} has consumed the beginning. */
+  /**
+   * Returns the whole body, of which {@link #read} has consumed the beginning. A stream that has
+   * ended is not read again, because Apache HttpClient has closed it.
+   */
   static InputStream rejoin(byte[] beginning, InputStream rest) {
-    return new SequenceInputStream(new ByteArrayInputStream(beginning), rest);
+    return beginning.length == ERROR_BYTES_MAX
+        ? new SequenceInputStream(new ByteArrayInputStream(beginning), rest)
+        : new ByteArrayInputStream(beginning) {
+          @Override
+          public void close() throws IOException {
+            rest.close();
+          }
+        };
   }
 }
