@@ -107,7 +107,8 @@
     <errorprone.version>2.53.0</errorprone.version>
     <flyway.version>13.13.0</flyway.version>
     <google-java-format.version>1.37.0</google-java-format.version>
-    <grpc.version>1.86.0</grpc.version>
+    <!-- From 1.86, grpc-netty needs a class that Netty 4.1, and so Spring Boot 3.5, lacks. -->
+    <grpc.version>1.85.1</grpc.version>
     <jboss-transaction-spi.version>8.0.0.Final</jboss-transaction-spi.version>
     <!-- The oldest generator that writes the released stubs; see protoc.version. -->
     <grpc-generator.version>1.74.0</grpc-generator.version>

@@ -19,6 +19,9 @@ updates:
       # Generated code that is compiled against these does not link with older runtimes.
       - dependency-name: "com.google.protobuf:protobuf-java*"
         versions: ["[4.37,)"]
+      # These need a newer Netty than the supported minimum.
+      - dependency-name: "io.grpc:*"
+        versions: ["[1.86,)"]
       # Peers that are declared outside benchmarks/peers.
       - dependency-name: "com.alibaba.csp:*"
       - dependency-name: "com.bucket4j:*"

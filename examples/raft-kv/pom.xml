@@ -9,7 +9,7 @@
     <main.class>com.example.kv.ShortRun</main.class>
     <seconds>300</seconds>
     <seed>random</seed>
-    <grpc.version>1.86.0</grpc.version>
+    <grpc.version>1.85.1</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
