@@ -202,6 +202,7 @@ function node(step, steps, view) {
     },
     element('strong', '', step.name, step.options?.winner && ` → ${step.options.winner}`),
     element('small', 'state', text().states[step.state]),
-    element('small', 'muted', text().kinds[step.kind], step.check && ` · ${text().checks[step.check]}`),
+    element('small', 'muted', text().kinds[step.kind]),
+    step.check && element('small', 'check muted', text().checks[step.check]),
   );
 }

@@ -173,6 +173,7 @@ function callout(step, view) {
       'row',
       element('h2', '', step.name),
       badge(step.state),
+      step.check && element('span', 'muted', text().checks[step.check]),
       step.attempts > 0 && element('span', 'muted', format(text().attempts, step.attempts)),
       step.until && element('span', 'muted', text().until, ' ', time(step.until)),
     ),
