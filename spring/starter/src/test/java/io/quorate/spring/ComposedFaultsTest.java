@@ -276,13 +276,13 @@ final class ComposedFaultsTest {
 
   private Verdict send(UnreliableBank bank, HttpParticipant direct, BranchRef ref, Plan plan) {
     if (plan.habit() == Habit.NEVER_SENDS
-        && ref.phase() == Phase.values()[(int) (plan.seed() % 3)]) {
+        && ref.phase() == List.of(Phase.values()).get((int) (plan.seed() % 3))) {
       return OK;
     }
     for (int left = plan.habit() == Habit.REPEATS ? 1 : 0; ; left--) {
       try {
         if (plan.client() < ClientKind.values().length) {
-          clients.post(ClientKind.values()[plan.client()], bank.url("/proxy"), "lamp");
+          clients.post(List.of(ClientKind.values()).get(plan.client()), bank.url("/proxy"), "lamp");
           return OK;
         }
         Verdict verdict = direct.call(ref, new byte[0]);

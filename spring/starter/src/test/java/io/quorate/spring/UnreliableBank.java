@@ -104,7 +104,7 @@ final class UnreliableBank implements AutoCloseable {
     return JdbcClient.create(database)
         .sql("select phase from booking where id = ? order by phase desc")
         .param(id)
-        .query(String.class)
+        .query((row, index) -> row.getString(1))
         .list();
   }
 

@@ -50,32 +50,41 @@ record Orders(TransactionLog log, Runnable stop, Operator operator, Callable<Out
             throw new Refusal("sold out");
           }
         };
-    if (protocol == Protocol.SAGA) {
-      var steps = Step.on(String.class);
-      var charge =
-          steps
-              .compensatableCall(
-                  "charge",
-                  Codec.nothing(),
-                  (call, order) -> bank.apply(call.branch()),
-                  (call, order, done) -> bank.apply(call.branch()))
-              .retry(THREE)
-              .undoRetry(THREE)
-              .retryWindow(Duration.ZERO)
-              .timeout(LONG);
-      var saga =
-          SagaDefinition.named("order", 1, String.class)
-              .then(
-                  switch (check) {
-                    case Check.Unchecked unchecked -> charge;
-                    case Check.Guarded guarded -> charge.guarded();
-                    case Check.External external -> charge.external(external.api());
-                  })
-              .then(steps.pivot("ship", (call, order) -> ship.run()))
-              .build();
-      var sagas = SagaCoordinator.open(log, saga);
-      return new Orders(log, sagas::close, sagas.operator(), () -> sagas.run(saga, ID, "lamp"));
-    }
+    return protocol == Protocol.SAGA ? saga(log, check, ship, bank) : tcc(log, check, ship, bank);
+  }
+
+  private static Orders saga(
+      TransactionLog log, Check check, Runnable ship, Function<BranchRef, Verdict> bank)
+      throws Exception {
+    var steps = Step.on(String.class);
+    var charge =
+        steps
+            .compensatableCall(
+                "charge",
+                Codec.nothing(),
+                (call, order) -> bank.apply(call.branch()),
+                (call, order, done) -> bank.apply(call.branch()))
+            .retry(THREE)
+            .undoRetry(THREE)
+            .retryWindow(Duration.ZERO)
+            .timeout(LONG);
+    var saga =
+        SagaDefinition.named("order", 1, String.class)
+            .then(
+                switch (check) {
+                  case Check.Unchecked unchecked -> charge;
+                  case Check.Guarded guarded -> charge.guarded();
+                  case Check.External external -> charge.external(external.api());
+                })
+            .then(steps.pivot("ship", (call, order) -> ship.run()))
+            .build();
+    var sagas = SagaCoordinator.open(log, saga);
+    return new Orders(log, sagas::close, sagas.operator(), () -> sagas.run(saga, ID, "lamp"));
+  }
+
+  private static Orders tcc(
+      TransactionLog log, Check check, Runnable ship, Function<BranchRef, Verdict> bank)
+      throws Exception {
     var plain =
         Participant.named("charge", Codec.of(String.class), Codec.bytes())
             .calls((ref, order) -> bank.apply(ref))

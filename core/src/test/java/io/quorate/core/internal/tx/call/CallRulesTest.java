@@ -30,6 +30,106 @@ final class CallRulesTest {
           .withNothingToUndo(404)
           .withKeyLifetime(Duration.ofDays(1));
 
+  private static final String RULES =
+      """
+      guarded   |                | a:200:applied                   | returns  | Ok
+      guarded   |                | a:200:applied local:200:applied | returns  | Ok
+      guarded   |                | read:500 a:200:applied          | returns  | Ok
+      guarded   |                | a:504 a:200:applied             | returns  | Ok
+      guarded   |                | a:200:applied a:504             | returns  | Ok
+      guarded   |                | a:200:applied                   | throws   | Ordinary
+      guarded   |                | a:409:refused                   | refuses  | No
+      guarded   |                | a:409:refused                   | returns  | No
+      guarded   |                | a:200:refused                   | returns  | No
+      guarded   | repeat         | a:409:refused                   | throws   | No
+      guarded   |                | a:200:applied b:409:refused     | refuses  | PartlyRefused
+      guarded   |                | a:0 b:409:refused               | returns  | PartlyRefused
+      guarded   |                | a:200:rolled-back               | returns  | Ordinary
+      guarded   |                | a:402:rolled-back               | failsOn  | Ordinary
+      guarded   |                | a:409                           | refuses  | InProgress
+      guarded   |                | a:429                           | failsOn  | Ordinary
+      guarded   |                | a:500                           | returns  | Ordinary
+      guarded   |                | a:0                             | returns  | InProgress
+      guarded   |                | a:-1                            | returns  | InProgress
+      guarded   |                | a:200:applied b:0               | returns  | InProgress
+      guarded   |                | a:425                           | returns  | Ongoing
+      guarded   |                | a:404                           | failsOn  | Ordinary
+      guarded   |                |                                 | returns  | Unconfirmed
+      guarded   |                | read:200                        | returns  | Unconfirmed
+      guarded   |                | a:200                           | returns  | Unconfirmed
+      guarded   |                | a:200                           | throws   | Unconfirmed
+      guarded   |                | a:302                           | throws   | Unconfirmed
+      guarded   |                | a:404                           | returns  | Unconfirmed
+      guarded   |                | a:200:empty                     | returns  | Unconfirmed
+      guarded   |                | a:200 b:200:applied             | returns  | Unconfirmed
+      guarded   |                | a:200:applied a:-2              | returns  | Unconfirmed
+      guarded   |                |                                 | refuses  | No
+      guarded   |                | read:200                        | failsOn  | No
+      guarded   | repeat         |                                 | refuses  | PartlyRefused
+      guarded   |                | local:200:applied               | refuses  | PartlyRefused
+      guarded   |                |                                 | notSent  | NotSent
+      guarded   |                | local:200:applied               | notSent  | InProgress
+      guarded   | cancel         | a:200:empty                     | returns  | Ok
+      guarded   | cancel success | a:200:empty                     | returns  | Unconfirmed
+      guarded   | cancel success | a:200:applied                   | returns  | Ok
+      guarded   | cancel         | a:200                           | returns  | Unconfirmed
+      guarded   | cancel         | a:409:refused                   | returns  | No
+      mocks     |                |                                 | returns  | Ok
+      mocks     |                | a:200                           | returns  | Ok
+      mocks     |                | a:409                           | refuses  | No
+      mocks     |                | a:500                           | returns  | Ordinary
+      mocks     | cancel success | local:200:empty                 | returns  | Unconfirmed
+      external  |                | a:201                           | returns  | Ok
+      external  |                | a:402                           | throws   | No
+      external  | repeat         | a:402                           | returns  | No
+      external  |                | a:409                           | failsOn  | InProgress
+      external  |                | a:504                           | refuses  | Ordinary
+      external  |                | a:0                             | returns  | InProgress
+      external  |                | a:-1                            | throws   | NotSent
+      external  |                | a:0 a:-1                        | throws   | InProgress
+      external  |                | a:303                           | returns  | Unconfirmed
+      external  |                | a:400                           | returns  | Unconfirmed
+      external  |                | a:400                           | throws   | Ordinary
+      external  |                | a:400                           | refuses  | No
+      external  |                | a:404                           | throws   | Ordinary
+      external  |                | a:200                           | refuses  | PartlyRefused
+      external  | pivot          | a:200                           | refuses  | No
+      external  | pivot          | a:200                           | failsOn  | PartlyRefused
+      external  | pivot repeat   | a:401                           | failsOn  | PartlyRefused
+      external  | pivot          | a:504 a:401                     | failsOn  | PartlyRefused
+      external  |                |                                 | returns  | Unconfirmed
+      external  | cancel         | a:404                           | throws   | Ok
+      external  | cancel         | a:404                           | other    | Ordinary
+      external  | cancel success | a:404                           | throws   | Unconfirmed
+      external  | cancel         | read:404                        | returns  | Ok
+      external  | cancel         | read:200                        | returns  | Unconfirmed
+      external  | cancel success | read:404                        | returns  | Unconfirmed
+      external  | cancel         |                                 | returns  | Unconfirmed
+      sdk       |                |                                 | returns  | Ok
+      sdk       | repeat pivot   |                                 | refuses  | No
+      unchecked |                |                                 | returns  | Ok
+      unchecked |                | a:409:refused                   | returns  | Ok
+      unchecked |                | key:409                         | throws   | No
+      unchecked |                | key:409                         | other    | Ordinary
+      unchecked | repeat         | key:409                         | throws   | Ordinary
+      unchecked |                | key:402                         | failsOn  | No
+      unchecked |                | key:429                         | failsOn  | No
+      unchecked | repeat         | key:429                         | failsOn  | Ordinary
+      unchecked | repeat         | key:409                         | failsOn  | Ordinary
+      unchecked |                | key:504                         | failsOn  | Ordinary
+      unchecked |                | key:504                         | refuses  | No
+      unchecked |                | a:504                           | failsOn  | No
+      unchecked |                | key:303                         | throws   | Unrepeatable
+      unchecked |                | key:200 nokey:504               | throws   | Unrepeatable
+      unchecked |                | key:200 nokey:200               | other    | Unrepeatable
+      unchecked |                | key:200 nokey:-1                | throws   | InProgress
+      unchecked | once           | key:504                         | throws   | Unrepeatable
+      unchecked | once           | key:-1                          | throws   | InProgress
+      unchecked | once           | read:0                          | throws   | InProgress
+      unchecked |                | read:200                        | notSent  | NotSent
+      unchecked |                | a:200                           | notSent  | InProgress
+      """;
+
   private static final class OpenBreaker extends RuntimeException implements NotSent {
     private static final long serialVersionUID = 1;
   }
@@ -39,107 +139,7 @@ final class CallRulesTest {
   }
 
   @ParameterizedTest(name = "{0} {1}: {2}, {3} is {4}")
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-          guarded   |                | a:200:applied                   | returns  | Ok
-          guarded   |                | a:200:applied local:200:applied | returns  | Ok
-          guarded   |                | read:500 a:200:applied          | returns  | Ok
-          guarded   |                | a:504 a:200:applied             | returns  | Ok
-          guarded   |                | a:200:applied a:504             | returns  | Ok
-          guarded   |                | a:200:applied                   | throws   | Ordinary
-          guarded   |                | a:409:refused                   | refuses  | No
-          guarded   |                | a:409:refused                   | returns  | No
-          guarded   |                | a:200:refused                   | returns  | No
-          guarded   | repeat         | a:409:refused                   | throws   | No
-          guarded   |                | a:200:applied b:409:refused     | refuses  | PartlyRefused
-          guarded   |                | a:0 b:409:refused               | returns  | PartlyRefused
-          guarded   |                | a:200:rolled-back               | returns  | Ordinary
-          guarded   |                | a:402:rolled-back               | failsOn  | Ordinary
-          guarded   |                | a:409                           | refuses  | InProgress
-          guarded   |                | a:429                           | failsOn  | Ordinary
-          guarded   |                | a:500                           | returns  | Ordinary
-          guarded   |                | a:0                             | returns  | InProgress
-          guarded   |                | a:-1                            | returns  | InProgress
-          guarded   |                | a:200:applied b:0               | returns  | InProgress
-          guarded   |                | a:425                           | returns  | Ongoing
-          guarded   |                | a:404                           | failsOn  | Ordinary
-          guarded   |                |                                 | returns  | Unconfirmed
-          guarded   |                | read:200                        | returns  | Unconfirmed
-          guarded   |                | a:200                           | returns  | Unconfirmed
-          guarded   |                | a:200                           | throws   | Unconfirmed
-          guarded   |                | a:302                           | throws   | Unconfirmed
-          guarded   |                | a:404                           | returns  | Unconfirmed
-          guarded   |                | a:200:empty                     | returns  | Unconfirmed
-          guarded   |                | a:200 b:200:applied             | returns  | Unconfirmed
-          guarded   |                | a:200:applied a:-2              | returns  | Unconfirmed
-          guarded   |                |                                 | refuses  | No
-          guarded   |                | read:200                        | failsOn  | No
-          guarded   | repeat         |                                 | refuses  | PartlyRefused
-          guarded   |                | local:200:applied               | refuses  | PartlyRefused
-          guarded   |                |                                 | notSent  | NotSent
-          guarded   |                | local:200:applied               | notSent  | InProgress
-          guarded   | cancel         | a:200:empty                     | returns  | Ok
-          guarded   | cancel success | a:200:empty                     | returns  | Unconfirmed
-          guarded   | cancel success | a:200:applied                   | returns  | Ok
-          guarded   | cancel         | a:200                           | returns  | Unconfirmed
-          guarded   | cancel         | a:409:refused                   | returns  | No
-          mocks     |                |                                 | returns  | Ok
-          mocks     |                | a:200                           | returns  | Ok
-          mocks     |                | a:409                           | refuses  | No
-          mocks     |                | a:500                           | returns  | Ordinary
-          mocks     | cancel success | local:200:empty                 | returns  | Unconfirmed
-          external  |                | a:201                           | returns  | Ok
-          external  |                | a:402                           | throws   | No
-          external  | repeat         | a:402                           | returns  | No
-          external  |                | a:409                           | failsOn  | InProgress
-          external  |                | a:504                           | refuses  | Ordinary
-          external  |                | a:0                             | returns  | InProgress
-          external  |                | a:-1                            | throws   | NotSent
-          external  |                | a:0 a:-1                        | throws   | InProgress
-          external  |                | a:303                           | returns  | Unconfirmed
-          external  |                | a:400                           | returns  | Unconfirmed
-          external  |                | a:400                           | throws   | Ordinary
-          external  |                | a:400                           | refuses  | No
-          external  |                | a:404                           | throws   | Ordinary
-          external  |                | a:200                           | refuses  | PartlyRefused
-          external  | pivot          | a:200                           | refuses  | No
-          external  | pivot          | a:200                           | failsOn  | PartlyRefused
-          external  | pivot repeat   | a:401                           | failsOn  | PartlyRefused
-          external  | pivot          | a:504 a:401                     | failsOn  | PartlyRefused
-          external  |                |                                 | returns  | Unconfirmed
-          external  | cancel         | a:404                           | throws   | Ok
-          external  | cancel         | a:404                           | other    | Ordinary
-          external  | cancel success | a:404                           | throws   | Unconfirmed
-          external  | cancel         | read:404                        | returns  | Ok
-          external  | cancel         | read:200                        | returns  | Unconfirmed
-          external  | cancel success | read:404                        | returns  | Unconfirmed
-          external  | cancel         |                                 | returns  | Unconfirmed
-          sdk       |                |                                 | returns  | Ok
-          sdk       | repeat pivot   |                                 | refuses  | No
-          unchecked |                |                                 | returns  | Ok
-          unchecked |                | a:409:refused                   | returns  | Ok
-          unchecked |                | key:409                         | throws   | No
-          unchecked |                | key:409                         | other    | Ordinary
-          unchecked | repeat         | key:409                         | throws   | Ordinary
-          unchecked |                | key:402                         | failsOn  | No
-          unchecked |                | key:429                         | failsOn  | No
-          unchecked | repeat         | key:429                         | failsOn  | Ordinary
-          unchecked | repeat         | key:409                         | failsOn  | Ordinary
-          unchecked |                | key:504                         | failsOn  | Ordinary
-          unchecked |                | key:504                         | refuses  | No
-          unchecked |                | a:504                           | failsOn  | No
-          unchecked |                | key:303                         | throws   | Unrepeatable
-          unchecked |                | key:200 nokey:504               | throws   | Unrepeatable
-          unchecked |                | key:200 nokey:200               | other    | Unrepeatable
-          unchecked |                | key:200 nokey:-1                | throws   | InProgress
-          unchecked | once           | key:504                         | throws   | Unrepeatable
-          unchecked | once           | key:-1                          | throws   | InProgress
-          unchecked | once           | read:0                          | throws   | InProgress
-          unchecked |                | read:200                        | notSent  | NotSent
-          unchecked |                | a:200                           | notSent  | InProgress
-          """)
+  @CsvSource(delimiter = '|', textBlock = RULES)
   void the_verdict_follows_from_the_record(
       String check, String traits, String record, String ending, String expected) {
     Set<String> known = Set.of(Objects.toString(traits, "").split(" "));
