@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -348,13 +347,12 @@ public final class SagaBuilder<I> {
               .formatted(id, durability));
     }
     migrations.values().forEach(migration -> migration.check(id, shape));
-    Stream.of(
-            steps.stream(),
-            Stream.ofNullable(onEnd),
-            migrations.values().stream()
-                .flatMap(migration -> migration.retired().values().stream()))
-        .<Step<I, ?>>flatMap(group -> group)
-        .forEach(step -> checks.validate(id.toString(), step, durability));
+    List<Step<I, ?>> all = new ArrayList<>(steps);
+    migrations.values().forEach(migration -> all.addAll(migration.retired().values()));
+    if (onEnd != null) {
+      all.add(onEnd);
+    }
+    all.forEach(step -> checks.validate(id.toString(), step, durability));
     return new SagaDefinition<>(
         id,
         input,

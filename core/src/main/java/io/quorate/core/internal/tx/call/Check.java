@@ -45,7 +45,7 @@ public sealed interface Check {
 
   /** Returns whether the participant recognizes a repeated request at all. */
   default boolean hasKeys() {
-    return !(this instanceof External(ExternalApi api)) || api.keyLifetime().isPositive();
+    return !(this instanceof External(ExternalApi api)) || !api.keyLifetime().isZero();
   }
 
   /**
@@ -59,7 +59,7 @@ public sealed interface Check {
       return null;
     }
     Duration lifetime = api.keyLifetime();
-    if (lifetime.isPositive() && arrival.isBefore(firstUse.plus(lifetime))) {
+    if (!lifetime.isZero() && arrival.isBefore(firstUse.plus(lifetime))) {
       return null;
     }
     return Causes.Mark.KEY_EXPIRED.with(
