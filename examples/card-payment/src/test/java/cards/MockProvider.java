@@ -23,7 +23,7 @@ final class MockProvider implements AutoCloseable {
   private static final Duration KEY_LIFETIME = Duration.ofHours(24);
   private static final String TOKEN = "test-token";
 
-  /** What happens to requests for a charge. */
+  /** The fault that requests for a charge meet. */
   enum Fault {
     NONE,
     /** The charge is made, and the connection closes without a response. */

@@ -37,7 +37,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
  * says.
  */
 final class UnreliableBank implements AutoCloseable {
-  /** What happens to one request. Those up to the declines must never park. */
+  /** The fault that one request meets. Those up to the declines must never park. */
   enum Fault {
     REPEAT,
     LOST_RESPONSE,
