@@ -102,7 +102,8 @@ final class SnippetRules {
     Path page = House.ROOT.resolve(file.name());
     Path source = House.ROOT.resolve(region.source());
     if (file.links().stream()
-        .noneMatch(link -> page.resolveSibling(link.target()).normalize().equals(source))) {
+        .map(link -> link.target().replaceFirst("#.*", "")) // An anchor may be no valid file name.
+        .noneMatch(path -> page.resolveSibling(path).normalize().equals(source))) {
       findings.add(finding(file, block, "no link to " + region.source()));
     }
     return findings;
