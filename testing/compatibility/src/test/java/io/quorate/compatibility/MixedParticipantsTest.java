@@ -26,16 +26,20 @@ final class MixedParticipantsTest {
   @MethodSource("releases")
   void outcomes_and_effects_are_those_of_the_earlier_release_alone(Release earlier)
       throws Exception {
-    String before = run("before", earlier, earlier);
+    List<String> before = run("before", earlier, earlier);
 
-    assertThat(before.lines())
+    assertThat(before)
+        .hasSize(9)
         .startsWith("Done", "Undone", "Done", "Undone", "Done", "Undone", "Done", "Undone");
     assertThat(run("new-participant", earlier, Release.current())).isEqualTo(before);
     assertThat(run("new-coordinator", Release.current(), earlier)).isEqualTo(before);
   }
 
-  private String run(String name, Release coordinator, Release participant) throws Exception {
-    return ChildJvm.run(
-        participant, MixedParticipants.class, directory.resolve(name), coordinator.classPath());
+  /** Returns the outcomes and the participant's effects, without the log lines between them. */
+  private List<String> run(String name, Release coordinator, Release participant) throws Exception {
+    String output =
+        ChildJvm.run(
+            participant, MixedParticipants.class, directory.resolve(name), coordinator.classPath());
+    return output.lines().filter(line -> line.matches("\\w+|\\[fine#.*")).toList();
   }
 }
