@@ -30,7 +30,7 @@
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-sdk</artifactId>
-      <version>1.68.0</version>
+      <version>1.67.0</version>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
