@@ -3,6 +3,9 @@ package io.quorate.core.internal;
 import java.net.UnknownHostException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
+import java.sql.SQLRecoverableException;
+import java.sql.SQLTransientConnectionException;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import javax.sql.XAConnection;
@@ -46,11 +49,24 @@ public final class DataSources {
       if (!mask(each).equals(String.valueOf(each.getMessage()))) {
         String cause =
             depth == 0 ? "" : " (%s: %s)".formatted(each.getClass().getSimpleName(), mask(each));
-        return new SQLException(
-            mask(failure) + cause, failure.getSQLState(), failure.getErrorCode());
+        return copy(failure, mask(failure) + cause);
       }
     }
     return failure;
+  }
+
+  /** Keeps the JDBC types by which callers recognize an outage. */
+  private static SQLException copy(SQLException failure, String message) {
+    String state = failure.getSQLState();
+    int code = failure.getErrorCode();
+    return switch (failure) {
+      case SQLTransientConnectionException e ->
+          new SQLTransientConnectionException(message, state, code);
+      case SQLNonTransientConnectionException e ->
+          new SQLNonTransientConnectionException(message, state, code);
+      case SQLRecoverableException e -> new SQLRecoverableException(message, state, code);
+      default -> new SQLException(message, state, code);
+    };
   }
 
   private static String mask(Throwable failure) {
