@@ -83,6 +83,7 @@
     <!-- The artifacts of the BOM set this to false. -->
     <unpublished>true</unpublished>
     <maven.install.skip>${unpublished}</maven.install.skip>
+    <parent.install.skip>false</parent.install.skip>
     <maven.deploy.skip>${unpublished}</maven.deploy.skip>
     <maven.javadoc.skip>${unpublished}</maven.javadoc.skip>
     <maven.source.skip>${unpublished}</maven.source.skip>
@@ -877,7 +878,7 @@
         <artifactId>maven-install-plugin</artifactId>
         <inherited>false</inherited>
         <configuration>
-          <skip>false</skip>
+          <skip>${parent.install.skip}</skip>
         </configuration>
       </plugin>
     </plugins>
