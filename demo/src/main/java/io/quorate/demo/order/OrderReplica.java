@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,15 +77,18 @@ public final class OrderReplica {
         RuntimeConfig.defaults()
             .withLease(LEASE)
             .withObserver(TxTelemetry.of(runtime.telemetry().sdk()));
+    DataSource orders = runtime.pool(Department.ORDERS, 4);
     wallet =
         new WalletPayment(
             log,
             config,
             requireNonNull(channels.get(Department.PAYMENT)),
-            runtime.pool(Department.ORDERS, 4),
+            orders,
             runtime::settings);
     settlement = settlement(log, config, runtime);
-    placeOrder = new PlaceOrder(channels, runtime::settings, wallet::pay).definition();
+    placeOrder =
+        new PlaceOrder(channels, runtime::settings, wallet::pay, new LocalDecisions(orders))
+            .definition();
     activity = new Activity(log, placeOrder, Thread::startVirtualThread);
     sagas = SagaCoordinator.share(log, config.withObserver(activity), placeOrder);
   }

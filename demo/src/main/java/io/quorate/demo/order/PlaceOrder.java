@@ -7,7 +7,6 @@ import com.google.protobuf.Parser;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.AbstractStub;
 import io.quorate.core.retry.Retry;
-import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.remote.grpc.GrpcParticipant;
@@ -42,8 +41,8 @@ import java.util.function.Supplier;
  *   authorize-payment ─┘                                         └── ship
  * </pre>
  *
- * <p>Only a large order waits for an approval, and checks it. An order that is paid from the wallet
- * needs no authorization, and its pivot is a TCC transaction. Before the pivot everything can be
+ * <p>Only a large order waits for an approval. An order that is paid from the wallet needs no
+ * authorization, and its pivot is a TCC transaction. Before the pivot everything can be
  * compensated; after it the steps are retried until they succeed.
  */
 final class PlaceOrder {
@@ -60,28 +59,17 @@ final class PlaceOrder {
           .await("approval", Boolean.class, Duration.ofMinutes(10))
           .when((saga, order) -> Pricing.needsApproval(order));
 
-  /** Changes nothing, and therefore needs no receipt. */
-  private static final Step<Order, Void> CHECK_APPROVAL =
-      Step.on(Order.class)
-          .compensatable(
-              "check-approval",
-              (saga, order) -> {
-                if (!saga.result(APPROVAL)) {
-                  throw new Refusal("approval declined");
-                }
-              },
-              (saga, order) -> {})
-          .when((saga, order) -> Pricing.needsApproval(order))
-          .unchecked();
-
   private final Map<Department, ManagedChannel> channels;
   private final Supplier<Settings> settings;
   private final Step.Call<Order> payFromWallet;
+  private final LocalDecisions decisions;
 
   PlaceOrder(
       Map<Department, ManagedChannel> channels,
       Supplier<Settings> settings,
-      Step.Call<Order> payFromWallet) {
+      Step.Call<Order> payFromWallet,
+      LocalDecisions decisions) {
+    this.decisions = decisions;
     this.channels = channels;
     this.settings = settings;
     this.payFromWallet = payFromWallet;
@@ -137,7 +125,6 @@ final class PlaceOrder {
         .guarded()
         .allOf(hold.undoRetry(AFTER), authorize.undoRetry(AFTER))
         .then(APPROVAL)
-        .then(CHECK_APPROVAL)
         .then(capture)
         .allOf(pick, ship)
         .build();
@@ -145,8 +132,11 @@ final class PlaceOrder {
 
   private Verdict pay(Desk<PaymentGrpc.PaymentBlockingStub> payment, StepContext saga, Order order)
       throws Exception {
+    if (!saga.optionalResult(APPROVAL).orElse(true)) {
+      return decisions.store(saga, new Verdict.No("approval declined"));
+    }
     return Pricing.usesWallet(order)
-        ? payFromWallet.run(saga, order)
+        ? decisions.store(saga, payFromWallet.run(saga, order))
         : payment.ask(saga, stub -> stub.capture(paymentOf(order)));
   }
 

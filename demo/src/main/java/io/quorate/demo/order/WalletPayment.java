@@ -1,10 +1,8 @@
 package io.quorate.demo.order;
 
 import io.grpc.ManagedChannel;
-import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
-import io.quorate.core.tx.barrier.Barrier;
 import io.quorate.core.tx.log.JoinableLog;
 import io.quorate.core.tx.log.LogFullException;
 import io.quorate.core.tx.remote.grpc.GrpcParticipant;
@@ -29,12 +27,10 @@ import javax.sql.DataSource;
  */
 final class WalletPayment implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final Barrier BARRIER = Barrier.postgres();
 
   private final Participant<Charge, Ack> giftCard;
   private final Participant<Charge, Ack> points;
   private final TccCoordinator tcc;
-  private final DataSource database;
 
   WalletPayment(
       JoinableLog log,
@@ -42,7 +38,6 @@ final class WalletPayment implements AutoCloseable {
       ManagedChannel paymentService,
       DataSource database,
       Supplier<Settings> settings) {
-    this.database = database;
     var payment = GrpcParticipant.of(PaymentGrpc.newBlockingStub(paymentService));
     giftCard =
         Wallet.named(Wallet.GIFT_CARD)
@@ -57,30 +52,14 @@ final class WalletPayment implements AutoCloseable {
     tcc = TccCoordinator.share(log, TccConfig.defaults().withRuntime(config), giftCard, points);
   }
 
-  /**
-   * The step's idempotency key is the transaction's id, so a retry returns the first outcome. The
-   * participants' receipts carry their own keys, so the step gets its receipt by storing that
-   * outcome in the local barrier.
-   */
+  /** The step's idempotency key is the transaction's id, so a retry returns the first outcome. */
   Verdict pay(StepContext saga, Order order) throws LogFullException {
-    Verdict outcome =
-        tcc.run(
-                new TxId(saga.key()),
-                TIMEOUT,
-                giftCard.with(Pricing.giftCard(order)),
-                points.with(Pricing.points(order)))
-            .toVerdict(results -> Ack.getDefaultInstance().toByteArray());
-    return switch (outcome) {
-      case Verdict.Ok paid -> BARRIER.execute(database, saga.branch(), sql -> paid.result());
-      case Verdict.No cancelled ->
-          BARRIER.execute(
-              database,
-              saga.branch(),
-              sql -> {
-                throw new Refusal(cancelled.reason());
-              });
-      default -> outcome;
-    };
+    return tcc.run(
+            new TxId(saga.key()),
+            TIMEOUT,
+            giftCard.with(Pricing.giftCard(order)),
+            points.with(Pricing.points(order)))
+        .toVerdict(results -> Ack.getDefaultInstance().toByteArray());
   }
 
   @Override

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /** The very saga the shop runs dies at every append and every message. */
 @Verifies({
@@ -49,7 +50,11 @@ final class PlaceOrderCrashTest {
                   department -> ManagedChannelBuilder.forAddress("localhost", 1).build()));
 
   private final SagaDefinition<Order> placeOrder =
-      new PlaceOrder(channels, () -> Settings.DEFAULTS, (saga, order) -> new Verdict.No("unused"))
+      new PlaceOrder(
+              channels,
+              () -> Settings.DEFAULTS,
+              (saga, order) -> new Verdict.No("unused"),
+              new LocalDecisions(new PGSimpleDataSource()))
           .definition();
 
   @AfterEach
