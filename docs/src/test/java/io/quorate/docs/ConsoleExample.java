@@ -69,7 +69,7 @@ final class ConsoleExample {
       HttpServer server =
           HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
       mount(server, orders.coordinator(), tcc, login(), Set.of("on-call"));
-      server.createContext("/ops/", TxHttp.operator(orders.coordinator().operator()));
+      server.createContext("/ops/", TxHttp.operator(orders.coordinator().operator(), Set.of()));
       mountImports(server, imports);
       server.createContext(
           "/contracts/",

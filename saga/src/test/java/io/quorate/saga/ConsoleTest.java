@@ -57,6 +57,10 @@ final class ConsoleTest {
     sagas.close();
   }
 
+  private String showToOperator(String id) throws IOException {
+    return client.send("GET", "/api/transaction?source=shop&id=" + id, OPERATOR, "").body();
+  }
+
   private void assertUnchanged() throws IOException {
     assertThat(client.show("a")).contains("'state':'WAITING'", "'total':2");
   }
@@ -81,7 +85,7 @@ final class ConsoleTest {
   @Test
   void a_cancellation_without_effect_is_an_error() throws IOException {
     assertThat(client.act(CANCEL, OPERATOR).status()).isEqualTo(200);
-    assertThat(client.show("a")).contains("T-1 (by on-call)", "'canCancel':false");
+    assertThat(showToOperator("a")).contains("T-1 (by on-call)", "'canCancel':false");
     assertThat(client.act(CANCEL, OPERATOR).status()).isEqualTo(409);
 
     sagas.run(saga, new TxId("b"), "");
@@ -228,7 +232,7 @@ final class ConsoleTest {
     assertThat(retry("&tags=length=12", "T-1", OPERATOR).status()).isEqualTo(400);
     assertThat(retry("&tag=length=12", "T-1", OPERATOR).body()).isEqualTo("{'retried':1}");
 
-    assertThat(client.show("a")).contains("'T-1','by':'on-call'");
+    assertThat(showToOperator("a")).contains("'T-1','by':'on-call'");
     assertThat(client.show("b")).doesNotContain("on-call");
   }
 }

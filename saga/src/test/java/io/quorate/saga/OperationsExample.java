@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.concurrent.Executors;
 
 /** The operations examples that the documentation quotes. */
@@ -21,7 +22,7 @@ final class OperationsExample {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     HttpServer server = HttpServer.create(address, 0);
     server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
-    server.createContext("/ops/", TxHttp.operator(sagas.operator()));
+    server.createContext("/ops/", TxHttp.operator(sagas.operator(), Set.of()));
     server.start();
     // #endregion
     return server;

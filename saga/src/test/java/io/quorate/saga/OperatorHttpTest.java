@@ -2,7 +2,9 @@ package io.quorate.saga;
 
 import static io.quorate.saga.Shop.ORDER;
 import static io.quorate.testsupport.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.core.retry.Retry;
@@ -12,6 +14,7 @@ import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.file.FileTransactionLog;
 import io.quorate.core.tx.remote.http.TxHttp;
 import io.quorate.core.tx.runtime.RuntimeConfig;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
@@ -127,6 +131,31 @@ class OperatorHttpTest {
     for (String id : ids) {
       assertThat(sagas.run(deliver, new TxId(id), ORDER)).isInstanceOf(Outcome.Parked.class);
     }
+  }
+
+  /** Uses a socket, because the JDK's HTTP client does not let callers set {@code Host}. */
+  private String sendWithHost(String host, String request) throws Exception {
+    try (var socket = new Socket(server.getAddress().getAddress(), server.getAddress().getPort())) {
+      String head = "%s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n".formatted(request, host);
+      socket.getOutputStream().write(head.getBytes(UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), UTF_8);
+    }
+  }
+
+  @Test
+  void the_host_check_is_optional_and_covers_the_api_and_its_console() throws Exception {
+    server.createContext("/named/", TxHttp.operator(sagas.operator(), Set.of("Ops.example")));
+
+    for (String request :
+        List.of("GET /ops/inventory", "POST /ops/cancel/a", "GET /ops/console/")) {
+      assertThat(sendWithHost("ops.example", request)).contains(" 403 ", "Host: ops.example");
+    }
+    for (String path : List.of("/named/inventory", "/named/console/", "/bare/inventory")) {
+      assertThat(sendWithHost("ops.example:8090", "GET " + path)).startsWith("HTTP/1.1 200");
+    }
+    assertThat(sendWithHost("localhost", "GET /ops/inventory")).startsWith("HTTP/1.1 200");
+    assertThatThrownBy(() -> TxHttp.operator(sagas.operator(), Set.of("ops.example:80")))
+        .hasMessageContaining("host: \"ops.example:80\" (expected: a host name");
   }
 
   @Test

@@ -31,6 +31,7 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
@@ -106,7 +107,7 @@ public final class OrderReplica {
 
   /** Starts taking orders. */
   public NamedServer serve() throws IOException {
-    runtime.mountOnLoopback("/ops/", TxHttp.operator(sagas.operator()));
+    runtime.mountOnLoopback("/ops/", TxHttp.operator(sagas.operator(), Set.of()));
     OrderService service = new OrderService(sagas, placeOrder, runtime::settings, this::standing);
     // No span of its own: a saga that is taken over then has a parent that survives the kill.
     ServerInterceptor traced = runtime.telemetry().interceptor(false);

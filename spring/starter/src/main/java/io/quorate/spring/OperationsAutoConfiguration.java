@@ -198,6 +198,7 @@ public final class OperationsAutoConfiguration {
     @ConditionalOnMissingBean
     TxConsole quorateConsole(
         ObjectProvider<CoordinatorView> coordinators,
+        ObjectProvider<TxConsole.Readers> readers,
         ObjectProvider<TxConsole.Authorizer> authorizer,
         QuorateProperties properties) {
       return StrictBinding.validated(
@@ -209,6 +210,7 @@ public final class OperationsAutoConfiguration {
                 .sorted(Comparator.comparing(CoordinatorView::name))
                 .forEach(each -> console.coordinator(each.name(), each.operator()));
             properties.console().allowedHosts().forEach(console::allowHost);
+            readers.ifAvailable(console::readers);
             authorizer.ifAvailable(console::authorizer);
             return console.build();
           });

@@ -45,6 +45,7 @@ class OperationsTest {
   @RestController
   static class Shop {
     final AtomicBoolean isBroken = new AtomicBoolean(true);
+    final AtomicBoolean isConsoleClosed = new AtomicBoolean();
 
     @Bean
     SagaDefinition<String> order() {
@@ -71,6 +72,11 @@ class OperationsTest {
     @Bean
     TxConsole.Authorizer operators() {
       return caller -> caller.principal().map(Principal::getName);
+    }
+
+    @Bean
+    TxConsole.Readers readers() {
+      return caller -> !isConsoleClosed.get();
     }
 
     @GetMapping({"/limited", "/free"})
@@ -166,6 +172,9 @@ class OperationsTest {
 
     assertThat(awaitOutcome(context.getBean(Sagas.class), "order/1"))
         .isInstanceOf(Outcome.Done.class);
+
+    context.getBean(Shop.class).isConsoleClosed.set(true);
+    assertThat(send(console + "/api/counts?source=sagas", null)).startsWith("403 ");
   }
 
   @Test

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Authorizes and parses the actions that operators request in the console. */
-record ConsoleActions(TxConsole.Authorizer authorizer) {
+record ConsoleActions(ConsoleAccess access) {
   private static final Logger LOG = LoggerFactory.getLogger(TxConsole.class);
 
   // A cancellation stores the reason and then the user name in one string of limited length, so
@@ -25,15 +25,8 @@ record ConsoleActions(TxConsole.Authorizer authorizer) {
   private static final int USER_LENGTH_MAX = 200;
   private static final int WHY_LENGTH_MAX = 500;
 
-  Optional<String> user(ConsoleRequest request, String source) {
-    try {
-      return authorizer
-          .authorize(new TxConsole.Caller(request, source))
-          .map(name -> requireText("user", name, USER_LENGTH_MAX));
-    } catch (Throwable failed) {
-      LOG.warn("console authorizer failed coordinator={}", source, failed);
-      throw new AdminException(500, "the authorization check failed; see the application's log");
-    }
+  static String requireUserName(String name) {
+    return requireText("user", name, USER_LENGTH_MAX);
   }
 
   void perform(ConsoleRequest request, String name, ConsoleSource source) throws IOException {
@@ -73,7 +66,8 @@ record ConsoleActions(TxConsole.Authorizer authorizer) {
   }
 
   private String requireUser(ConsoleRequest request, String source) {
-    return user(request, source)
+    return access
+        .user(request, source)
         .orElseThrow(() -> new AdminException(403, "you have read-only access"));
   }
 

@@ -1,5 +1,7 @@
 package io.quorate.core.tx.remote.http;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.core.internal.tx.admin.AdminException;
 import io.quorate.core.internal.tx.console.ConsoleRequest;
 import java.util.Locale;
@@ -8,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Protects the console from other sites that are open in an operator's browser. */
+/** Protects the console and the operator API from other sites in an operator's browser. */
 record ConsoleGuard(Set<String> hosts) {
   /** Sent with every response. Trusted Types make the browser reject any string used as markup. */
   static final Map<String, String> HEADERS =
@@ -32,12 +34,20 @@ record ConsoleGuard(Set<String> hosts) {
   private static final Pattern LITERAL =
       Pattern.compile("localhost|\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.]+]");
 
-  void requireKnownHost(ConsoleRequest request) {
-    String name = authority(request).replaceFirst(":\\d+$", "");
+  /** Validates a host name that the application allows, and returns it in lower case. */
+  static String hostName(String host) {
+    if (!requireNonNull(host, "host").matches("[A-Za-z0-9._-]{1,253}")) {
+      throw new IllegalArgumentException(
+          "host: \"%s\" (expected: a host name without scheme or port)".formatted(host));
+    }
+    return host.toLowerCase(Locale.ROOT);
+  }
+
+  void requireKnownHost(String hostHeader) {
+    String name = hostHeader.toLowerCase(Locale.ROOT).replaceFirst(":\\d+$", "");
     if (!LITERAL.matcher(name).matches() && !hosts.contains(name)) {
       throw new AdminException(
-          403,
-          "Host: " + name + " (expected: localhost, an IP address, or a name given to allowHost)");
+          403, "Host: " + name + " (expected: localhost, an IP address, or an allowed host name)");
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
 /** Routes the console's requests to its static files and its JSON API, and reports failures. */
 record ConsoleRouter(
     ConsoleGuard guard,
+    ConsoleAccess access,
     Map<String, ConsoleSource> sources,
     ConsoleQueries queries,
     ConsoleActions actions) {
@@ -57,7 +59,7 @@ record ConsoleRouter(
   }
 
   private ConsoleResponse route(ConsoleRequest request) throws IOException {
-    guard.requireKnownHost(request);
+    guard.requireKnownHost(request.headers().apply("Host").orElse(""));
     String path = request.path();
     List<String> methods =
         path.equals(ACTION) || path.equals(RETRY_SEARCH) ? List.of("POST") : List.of("GET", "HEAD");
@@ -86,54 +88,80 @@ record ConsoleRouter(
     return switch (request.path()) {
       case "/api/session" -> ConsoleJson.SESSION.encode(session(request));
       case "/api/counts" ->
-          ConsoleJson.COUNTS.encode(queries.counts(source(query(request, "source"))));
+          ConsoleJson.COUNTS.encode(read(request, query(request, "source"), queries::counts));
       case "/api/transactions" -> {
         RequestQuery query =
             query(request, "source", "status", "tag", "definition", "from", "before", "after");
-        yield ConsoleJson.PAGE.encode(queries.find(source(query), query));
+        yield ConsoleJson.PAGE.encode(read(request, query, source -> queries.find(source, query)));
       }
       case "/api/transaction" -> {
         RequestQuery query = query(request, "source", "id", "step", "end");
-        yield ConsoleJson.DETAIL.encode(queries.detail(source(query), query));
+        ConsoleJson.Detail detail = read(request, query, source -> queries.detail(source, query));
+        yield ConsoleJson.DETAIL.encode(
+            seesErrors(request, query) ? detail : ConsoleRedaction.redact(detail));
       }
       case "/api/inventory" ->
-          OperatorJson.INVENTORY.encode(source(query(request, "source")).inventory());
+          OperatorJson.INVENTORY.encode(
+              read(request, query(request, "source"), ConsoleSource::inventory));
       case RETRY_SEARCH -> {
         RequestQuery query = query(request, "source", "tag", "definition", "from", "before");
         yield OperatorJson.RETRIED.encode(
-            new OperatorJson.Retried(actions.retrySearch(request, query, source(query))));
+            new OperatorJson.Retried(actions.retrySearch(request, query, source(request, query))));
       }
       case ACTION -> {
         RequestQuery query = query(request, "source");
-        actions.perform(request, query.value("source", ""), source(query));
+        actions.perform(request, query.value("source", ""), source(request, query));
         yield "{}".getBytes(UTF_8);
       }
       default -> throw new AdminException(404, "no such path");
     };
   }
 
+  private <T> T read(ConsoleRequest request, RequestQuery query, Function<ConsoleSource, T> read) {
+    ConsoleSource source = source(request, query);
+    try {
+      return read.apply(source);
+    } catch (RuntimeException failed) {
+      throw seesErrors(request, query) ? failed : ConsoleRedaction.redact(failed);
+    }
+  }
+
+  private boolean seesErrors(ConsoleRequest request, RequestQuery query) {
+    return access.seesErrors(request, query.value("source", ""));
+  }
+
   private ConsoleJson.Session session(ConsoleRequest request) {
     List<ConsoleJson.Source> all = new ArrayList<>();
-    for (var source : sources.entrySet()) {
-      boolean hasCoordinator = source.getValue() instanceof ConsoleSource.OfCoordinator;
+    for (String name : readable(request)) {
+      boolean hasCoordinator = sources.get(name) instanceof ConsoleSource.OfCoordinator;
       all.add(
           new ConsoleJson.Source(
-              source.getKey(),
-              hasCoordinator ? actions.user(request, source.getKey()).orElse(null) : null));
+              name, hasCoordinator ? access.user(request, name).orElse(null) : null));
     }
     return new ConsoleJson.Session(all);
+  }
+
+  /** Returns the names of the sources that the caller may read, and rejects a caller with none. */
+  private List<String> readable(ConsoleRequest request) {
+    List<String> names =
+        sources.keySet().stream().filter(name -> access.mayRead(request, name)).toList();
+    if (names.isEmpty()) {
+      throw new AdminException(403, "you have no access to this console");
+    }
+    return names;
   }
 
   private static RequestQuery query(ConsoleRequest request, String... names) {
     return RequestQuery.of(request.query(), Set.of(names));
   }
 
-  private ConsoleSource source(RequestQuery query) {
+  /** Every route gets its source here. A forbidden source looks like one that does not exist. */
+  private ConsoleSource source(ConsoleRequest request, RequestQuery query) {
     String name = query.value("source", "");
     ConsoleSource source = sources.get(name);
-    if (source == null) {
+    if (source == null || !access.mayRead(request, name)) {
       throw new AdminException(
-          404, "source: %s (expected: one of %s)".formatted(name, sources.keySet()));
+          404, "source: %s (expected: one of %s)".formatted(name, readable(request)));
     }
     return source;
   }

@@ -16,13 +16,20 @@ import io.quorate.core.tx.runtime.SetAsideTransaction;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The operator HTTP API; see {@link TxHttp#operator}. */
-record OperatorHandler(Operator operator, HttpHandler console) implements HttpHandler {
+/**
+ * The operator HTTP API; see {@link TxHttp#operator(Operator)}.
+ *
+ * @param guard checks the {@code Host} header; {@code null} accepts any host
+ */
+record OperatorHandler(Operator operator, @Nullable ConsoleGuard guard, HttpHandler console)
+    implements HttpHandler {
   private static final Logger LOG = LoggerFactory.getLogger(OperatorHandler.class);
 
   static final int LIMIT_DEFAULT = 100;
@@ -71,6 +78,10 @@ record OperatorHandler(Operator operator, HttpHandler console) implements HttpHa
   }
 
   private byte[] route(HttpExchange exchange) throws IOException {
+    if (guard != null) {
+      guard.requireKnownHost(
+          Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Host"), ""));
+    }
     String below = RequestPath.below(exchange);
     int slash = below.indexOf('/');
     String what = slash < 0 ? below : below.substring(0, slash);

@@ -11,30 +11,34 @@ import java.io.IOException;
 import java.security.Principal;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The web console for sagas, TCC and two-phase commit. Mount it with {@link TxHttp#console}.
  * Immutable and thread-safe; it holds no resources and closes neither coordinators nor logs.
  *
  * <p><b>Security.</b> The console is read-only unless it has an {@link Authorizer}. It does not
- * authenticate readers: any client that reaches it sees IDs, tags and error messages. Serve it on
- * loopback, or behind authentication and TLS.
+ * authenticate: serve it on loopback, or behind authentication and TLS. Any client that reaches it
+ * sees IDs and tags, unless {@link Builder#readers} denies that. Error texts and reasons can quote
+ * payloads. A console that has an authorizer and hides payloads therefore shows them only to the
+ * users that the authorizer names; any other console shows them to all readers.
  */
 public final class TxConsole {
   private final ConsoleRouter router;
 
   private TxConsole(Builder builder) {
+    var access = new ConsoleAccess(builder.readers, builder.authorizer, builder.showPayloads);
     router =
         new ConsoleRouter(
             new ConsoleGuard(Set.copyOf(builder.hosts)),
+            access,
             new LinkedHashMap<>(builder.sources),
             new ConsoleQueries(builder.showPayloads),
-            new ConsoleActions(builder.authorizer));
+            new ConsoleActions(access));
   }
 
   /** Returns a builder for a read-only console that hides payloads. */
@@ -56,13 +60,25 @@ public final class TxConsole {
   public interface Authorizer {
     /**
      * Returns the user name to record with the caller's actions (1 to 200 characters), or empty for
-     * read-only access. It is called when the page loads and again for each action, possibly
-     * concurrently. If it throws, the request fails and nothing changes.
+     * read-only access. It is called when the page loads, for each action, and before error texts
+     * are shown, possibly concurrently. If it throws, the page or the action fails and nothing
+     * changes, and error texts are hidden.
      */
     Optional<String> authorize(Caller caller);
   }
 
-  /** The request that an {@link Authorizer} checks. */
+  /** Decides who may read a coordinator or log. */
+  @FunctionalInterface
+  public interface Readers {
+    /**
+     * Returns whether the caller may read {@link Caller#coordinator}. A caller who may not read it
+     * cannot act on it either. It is called for each request for data, possibly concurrently. If it
+     * throws, the request fails and nothing changes.
+     */
+    boolean admits(Caller caller);
+  }
+
+  /** The request that an {@link Authorizer} or {@link Readers} checks. */
   public static final class Caller {
     private final ConsoleRequest request;
     private final String coordinator;
@@ -85,7 +101,7 @@ public final class TxConsole {
       return request.headers().apply(name);
     }
 
-    /** Returns the name of the coordinator, as given to {@link Builder#coordinator}. */
+    /** Returns the name given to {@link Builder#coordinator} or {@link Builder#log}. */
     public String coordinator() {
       return coordinator;
     }
@@ -97,7 +113,8 @@ public final class TxConsole {
   public static final class Builder {
     private final Map<String, ConsoleSource> sources = new LinkedHashMap<>();
     private final Set<String> hosts = new HashSet<>();
-    private Authorizer authorizer = caller -> Optional.empty();
+    private Readers readers = caller -> true;
+    private @Nullable Authorizer authorizer;
     private boolean showPayloads;
 
     private Builder() {}
@@ -131,7 +148,18 @@ public final class TxConsole {
       return this;
     }
 
-    /** Enables actions for the users that {@code authorizer} accepts. */
+    /**
+     * Restricts the console to the callers that {@code readers} admits. By default, all may read.
+     */
+    public Builder readers(Readers readers) {
+      this.readers = requireNonNull(readers, "readers");
+      return this;
+    }
+
+    /**
+     * Enables actions for the users that {@code authorizer} accepts. Other readers no longer see
+     * error texts and reasons, unless payloads are shown.
+     */
     public Builder authorizer(Authorizer authorizer) {
       this.authorizer = requireNonNull(authorizer, "authorizer");
       return this;
@@ -148,11 +176,7 @@ public final class TxConsole {
      * {@code localhost} and IP addresses are accepted by default.
      */
     public Builder allowHost(String host) {
-      if (!requireNonNull(host, "host").matches("[A-Za-z0-9._-]{1,253}")) {
-        throw new IllegalArgumentException(
-            "host: \"%s\" (expected: a host name without scheme or port)".formatted(host));
-      }
-      hosts.add(host.toLowerCase(Locale.ROOT));
+      hosts.add(ConsoleGuard.hostName(host));
       return this;
     }
 

@@ -10,7 +10,10 @@ import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.remote.BranchHandler;
 import io.quorate.core.tx.runtime.Operator;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handlers for the JDK's built-in HTTP server, so that small services and tests need no framework:
@@ -133,17 +136,41 @@ public final class TxHttp {
    * <p><b>Security.</b> This API has no authentication and does not verify {@code by}. Any client
    * that can reach it can decide the outcome of transactions and read participants' results. Mount
    * it on a separate server that listens on the loopback interface, or protect it with an
-   * authenticator ({@code HttpContext.setAuthenticator}) and TLS.
+   * authenticator ({@code HttpContext.setAuthenticator}) and TLS. This handler accepts any {@code
+   * Host} header, so prefer {@link #operator(Operator, Set)}.
    */
   public static HttpHandler operator(Operator operator) {
+    return operatorHandler(operator, null);
+  }
+
+  /**
+   * Returns a handler like {@link #operator(Operator)} that responds with status 403 unless the
+   * {@code Host} header is {@code localhost}, an IP address or an allowed name. This prevents DNS
+   * rebinding, by which a web page in an operator's browser can reach a loopback server.
+   *
+   * @param allowedHosts further host names, without scheme or port; may be empty
+   * @throws IllegalArgumentException if a name is invalid
+   */
+  public static HttpHandler operator(Operator operator, Set<String> allowedHosts) {
+    Set<String> hosts =
+        requireNonNull(allowedHosts, "allowedHosts").stream()
+            .map(ConsoleGuard::hostName)
+            .collect(Collectors.toUnmodifiableSet());
+    return operatorHandler(operator, new ConsoleGuard(hosts));
+  }
+
+  private static HttpHandler operatorHandler(Operator operator, @Nullable ConsoleGuard guard) {
     requireNonNull(operator, "operator");
-    TxConsole readOnly = TxConsole.builder().coordinator("default", () -> operator).build();
-    return new OperatorHandler(operator, new ConsoleHandler(readOnly, "/console"));
+    TxConsole.Builder readOnly = TxConsole.builder().coordinator("default", () -> operator);
+    if (guard != null) {
+      guard.hosts().forEach(readOnly::allowHost);
+    }
+    return new OperatorHandler(operator, guard, new ConsoleHandler(readOnly.build(), "/console"));
   }
 
   /**
    * Returns a handler that serves a web console at the context's path, which may be any path. It
-   * does not include the unauthenticated routes of {@link #operator}.
+   * does not include the unauthenticated routes of {@link #operator(Operator)}.
    */
   public static HttpHandler console(TxConsole console) {
     return new ConsoleHandler(requireNonNull(console, "console"), "");
