@@ -81,7 +81,7 @@ record AddressedSignal(
           signal.to(step),
           isRenamedHere ? former.getLast() : step,
           shape.has(step) ? shape.step(step).codec() : senders,
-          true,
+          canDecodeValues(state),
           state.ledger().version() == history.id().version()
               ? List.of()
               : skippedNames(state, step));
@@ -98,6 +98,19 @@ record AddressedSignal(
       return reader == null ? null : history.resume(reader, recovery).state();
     } catch (UnreadableHistoryException ofAnotherRelease) {
       return null;
+    }
+  }
+
+  /**
+   * Returns whether this release can decode the saga's stored results and signals. If it cannot,
+   * its coordinator skips the saga, and a sender would wait in vain for the delivery.
+   */
+  private static <I> boolean canDecodeValues(SagaState<I> state) {
+    try {
+      new SagaProtocol<>(state.definition()).requireReadable(state);
+      return true;
+    } catch (UnreadableHistoryException ofAnotherRelease) {
+      return false;
     }
   }
 
