@@ -51,7 +51,13 @@ final class SagaLists<I> {
       }
       expanded = state.definition().expanded(state.ledger().apply(items)::flow);
     } catch (RuntimeException failed) {
-      builder.park(name, Phase.TRY, 0, "the list cannot be computed: " + failed.getMessage());
+      // The warning precedes the cause, because a long reason is truncated.
+      builder.park(
+          name,
+          Phase.TRY,
+          0,
+          "the list cannot be computed: no item has run, and TAKE_AS_DONE skips them all; cause: "
+              + failed.getMessage());
       return;
     }
     builder.note(items);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.machine.Resolution;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -93,6 +94,18 @@ class ParallelListTest extends LongRunning {
     assertThat(sagas.coordinator().cancel(ID, "too long").join().outcome())
         .isInstanceOf(Outcome.Undone.class);
     assertThat(calls).isEmpty();
+  }
+
+  @Test
+  void the_reason_for_a_parked_list_warns_that_taking_it_as_done_skips_its_items() {
+    TestSagas sagas = run(hold, "x".repeat(1_500));
+    assertThat(sagas.outcome(ID)).asString().contains("no item has run", "TAKE_AS_DONE skips");
+
+    var skip = new Resolution("line", Resolution.Action.TAKE_AS_DONE, "support", "held by hand");
+    sagas.coordinator().operator().resolve(ID, skip);
+
+    assertThat(sagas.outcome(ID)).isInstanceOf(Outcome.Done.class);
+    assertThat(calls).containsExactly("pay");
   }
 
   @Test
