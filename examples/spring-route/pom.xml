@@ -10,6 +10,7 @@
   <modules>
     <module>shop</module>
     <module>kafka</module>
+    <module>security</module>
   </modules>
 
   <dependencies>

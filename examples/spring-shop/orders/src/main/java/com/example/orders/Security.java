@@ -22,7 +22,7 @@ class Security {
                     .requestMatchers("/orders/**", "/actuator/health/**", "/error")
                     .permitAll()
                     .anyRequest()
-                    .authenticated())
+                    .hasRole("OPERATOR")) // A login is not enough once customers have one.
         .httpBasic(Customizer.withDefaults())
         .sessionManagement(
             sessions -> sessions.sessionCreationPolicy(SessionCreationPolicy.STATELESS))
@@ -36,7 +36,7 @@ class Security {
       if (!name.equals("operator")) {
         throw new UsernameNotFoundException(name);
       }
-      return User.withUsername(name).password("{noop}" + password).build();
+      return User.withUsername(name).password("{noop}" + password).roles("OPERATOR").build();
     };
   }
 }
