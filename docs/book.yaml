@@ -80,6 +80,7 @@ navigation:
       - { page: docs/cloud-native.md, keywords: [Docker, containers, 容器化] }
       - { page: docs/operations/transactions.md }
       - { page: docs/operations/console.md }
+      - { page: docs/operations/personal-data.md, keywords: [GDPR, PII, privacy, right to be forgotten, 隐私, 个人信息保护] }
       - { page: docs/operations/replicas.md }
       - { page: docs/operations/two-phase-commit.md }
       - { page: docs/operations/raft.md }
