@@ -9,6 +9,13 @@ groups:
         annotations:
           summary: "Transactions are waiting for an operator."
           description: "Find them in the console or the sagas endpoint, remove the cause, and retry them."
+      - alert: TransactionBranchStuck
+        expr: sum by (job, quorate_tx_protocol_family, quorate_tx_branch) (rate(quorate_tx_stuck_retries_total[5m])) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A confirm, cancel or compensation of {{ $labels.quorate_tx_branch }} keeps failing."
+          description: "Find the cause in the call failed log line. Repair the participant, or end a TCC branch by hand."
       - alert: TransactionRecoveryLagging
         expr: max by (job) (quorate_tx_recovery_lag_seconds) > 60
         for: 5m

@@ -66,6 +66,12 @@ final class FactCodec {
   private static final Resolution TIME =
       new Resolution(TRACE_BRANCH, Resolution.Action.UNDO, "#", "#time");
 
+  /**
+   * Marks a {@link SagaFact.Due} in a resolution of {@link #TRACE_BRANCH}, followed by the phase.
+   * Earlier releases ignore it, and count the age of a call from the start of its saga.
+   */
+  private static final String DUE = "#due-";
+
   private FactCodec() {}
 
   /** Writes without the lock that would otherwise be taken for every field. */
@@ -158,6 +164,11 @@ final class FactCodec {
     switch (fact) {
       case SagaFact.Began began -> writeBegan(out, began);
       case SagaFact.Traced(String trace) -> write(out, asResolution(trace));
+      case SagaFact.Due(String step, Phase phase, Instant at) ->
+          write(
+              out,
+              new SagaFact.Resolved(
+                  new Resolution(TRACE_BRANCH, Resolution.Action.UNDO, step, DUE + phase), at));
       case SagaFact.Locked(String step) -> named(out, 2, step);
       case SagaFact.Tried(String step, Phase phase, int attempt, Instant at, String cause) -> {
         out.writeByte(3);
@@ -225,6 +236,10 @@ final class FactCodec {
   private static SagaFact readResolved(DataInputStream in) throws IOException {
     Resolution resolution = resolution(in);
     Instant at = instant(in);
+    if (resolution.branch().equals(TRACE_BRANCH) && resolution.why().startsWith(DUE)) {
+      return new SagaFact.Due(
+          resolution.by(), Phase.valueOf(resolution.why().substring(DUE.length())), at);
+    }
     return resolution.branch().equals(TRACE_BRANCH) && !resolution.why().equals(TIME.why())
         ? new SagaFact.Traced(resolution.why())
         : new SagaFact.Resolved(resolution, at);

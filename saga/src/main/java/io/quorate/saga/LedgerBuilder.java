@@ -86,6 +86,8 @@ final class LedgerBuilder {
     switch (fact) {
       case SagaFact.Began again ->
           throw new IllegalStateException("duplicate Began fact at " + again.startedAt());
+      case SagaFact.Due(String step, Phase phase, Instant at) ->
+          put(step, flow(step).with(flow(step).evidence().withDue(phase, at)));
       case SagaFact.Locked(String step) -> put(step, step(step).withLock());
       case SagaFact.Tried t ->
           settle(t.step(), step(t.step()).tried(t.attempt(), t.retryAt(), t.cause()));

@@ -7,6 +7,7 @@ import io.quorate.core.internal.tx.SharedLog;
 import io.quorate.core.internal.tx.SignalStore;
 import io.quorate.core.internal.tx.StoredTags;
 import io.quorate.core.internal.tx.StoredTrace;
+import io.quorate.core.internal.tx.engine.OutcomeWait;
 import io.quorate.core.internal.tx.host.Platform;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
@@ -78,13 +79,14 @@ public final class SagaCoordinator implements AutoCloseable {
     if (sagas.length == 0) {
       throw new IllegalArgumentException("sagas: none (expected: at least one definition)");
     }
-    Scheduler scheduler = Platform.of(config).scheduler();
+    Platform platform = Platform.of(config);
+    Scheduler scheduler = platform.scheduler();
     Signals signals = new Signals(log, List.of(sagas), scheduler);
     List<SagaProtocol<?>> protocols = new ArrayList<>();
     boolean receives = false;
     boolean hasTags = false;
     for (SagaDefinition<?> saga : sagas) {
-      protocols.add(new SagaProtocol<>(saga, signals, true));
+      protocols.add(new SagaProtocol<>(saga, signals, true, platform.barrierRetentionLeast()));
       hasTags |= !saga.tags().isEmpty();
       receives |= saga.shape().uses(role -> role == StepRole.AWAIT || role == StepRole.REQUEST);
     }
@@ -210,13 +212,12 @@ public final class SagaCoordinator implements AutoCloseable {
 
   /**
    * Runs a saga and waits for its outcome without a timeout. Returns {@link Outcome.Pending} if the
-   * waiting thread is interrupted or the coordinator loses the log. If the thread is already
-   * interrupted, starts the saga and returns {@code Pending} immediately, preserving the interrupt
-   * status.
+   * waiting thread is interrupted or the coordinator loses the log. {@code Pending} means that the
+   * start is durable, so even an interrupted thread waits up to 5 s for that. The interrupt status
+   * is preserved.
    *
-   * <p>A {@code Pending} that is undecided and waits for nothing does not prove that the start is
-   * durable. Start the saga again with the same id, on any instance.
-   *
+   * @throws io.quorate.core.tx.log.IndeterminateException if the saga may or may not have started;
+   *     run it again with the same id, on any instance
    * @throws io.quorate.core.tx.runtime.ReusedIdException if the id belongs to a saga with a
    *     different definition or input
    * @throws LogFullException if the log is full; the saga was not started
@@ -233,8 +234,8 @@ public final class SagaCoordinator implements AutoCloseable {
 
   /**
    * Runs a saga like {@link #run}, but returns {@link Outcome.Pending} if it has no outcome after
-   * {@code wait}. The saga then continues in the background, unless its start cannot be recorded.
-   * Use {@link #start} to be sure of a durable start.
+   * {@code wait}. The start is then durable, and the saga continues in the background. With a
+   * shorter {@code wait}, this method still waits up to 5 s for the start.
    *
    * @param wait from zero, which only starts the saga, to {@link RuntimeConfig#DURATION_MAX}
    * @throws IllegalArgumentException if {@code wait} is out of range; the saga was not started
@@ -255,8 +256,7 @@ public final class SagaCoordinator implements AutoCloseable {
    */
   public <I> CompletableFuture<Outcome<SagaResults>> runAsync(
       SagaDefinition<I> saga, TxId id, I input) {
-    return OutcomeFutures.mapped(
-        begin(saga, id, encode(saga, id, input)), SagaCoordinator::decoded);
+    return begin(saga, id, input).async(SagaCoordinator::decoded);
   }
 
   /**
@@ -268,21 +268,7 @@ public final class SagaCoordinator implements AutoCloseable {
    *     start it again with the same id
    */
   public <I> void start(SagaDefinition<I> saga, TxId id, I input) throws LogFullException {
-    byte[] encoded = encode(saga, id, input);
-    DurableStart start = new DurableStart(scheduler);
-    start.await(
-        id,
-        runtime
-            .active()
-            .map(local -> local.start(saga.id(), id, encoded, start::onBegun))
-            .orElseGet(() -> begin(saga, id, encoded)),
-        () -> {
-          List<LogRecord> history = log.read(id);
-          if (!history.isEmpty()) {
-            TransactionReader.requireSame(saga.protocol(), id, history, encoded);
-          }
-          return !history.isEmpty();
-        });
+    begin(saga, id, input).start();
   }
 
   /**
@@ -420,9 +406,12 @@ public final class SagaCoordinator implements AutoCloseable {
         reply.key(), reply.attempt(), reply.verdict(), reply.receipt().orElse(null));
   }
 
-  private <I> CompletableFuture<Outcome<byte[]>> begin(
-      SagaDefinition<I> saga, TxId id, byte[] encoded) {
-    return runtime.start(saga.id(), id, encoded, now -> firstRecord(saga, id, encoded, now));
+  private <I> OutcomeWait begin(SagaDefinition<I> saga, TxId id, I input) {
+    byte[] encoded = encode(saga, id, input);
+    return new OutcomeWait(
+        scheduler,
+        id,
+        runtime.start(saga.id(), id, encoded, now -> firstRecord(saga, id, encoded, now)));
   }
 
   /**
@@ -452,9 +441,7 @@ public final class SagaCoordinator implements AutoCloseable {
 
   private <I> Outcome<SagaResults> runAndWait(
       SagaDefinition<I> saga, TxId id, I input, @Nullable Duration wait) throws LogFullException {
-    return decoded(
-        OutcomeFutures.await(
-            begin(saga, id, encode(saga, id, input)), wait, () -> runtime.pending(id)));
+    return decoded(begin(saga, id, input).outcome(wait, () -> runtime.pending(id)));
   }
 
   private static Outcome<SagaResults> decoded(Outcome<byte[]> outcome) {

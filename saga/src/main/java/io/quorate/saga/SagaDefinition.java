@@ -181,9 +181,9 @@ public final class SagaDefinition<I> {
 
   /**
    * Returns an estimate of how long a saga can stay open without an operator: the longest path
-   * through its waits, timeouts and retries, forward and back. A participant's barrier must retain
-   * its rows for longer. A computed wait counts as zero, a list as one item, and unlimited retries
-   * as one attempt.
+   * through its waits, timeouts and retries, forward and back. A barrier that ignores the due times
+   * of calls must retain its rows for longer. A computed wait counts as zero, a list as one item,
+   * and unlimited retries as one attempt.
    */
   public Duration longestDuration() {
     return SagaDurations.longest(shape, deadline);

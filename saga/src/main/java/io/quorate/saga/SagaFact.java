@@ -74,6 +74,9 @@ sealed interface SagaFact {
   record Tried(String step, Phase phase, int attempt, Instant retryAt, String cause)
       implements SagaFact {}
 
+  /** A call of an old saga has become due, and has never been sent; see {@link SagaDueTimes}. */
+  record Due(String step, Phase phase, Instant at) implements SagaFact {}
+
   /** A step is done. */
   record Done(String step, byte[] result) implements SagaFact {}
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -84,9 +85,12 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
     if (!migration.isEmpty()) {
       requireNothingThatCouldStillFail(state);
     }
+    // A migration has marked every step that may have run under the old version.
+    Predicate<StepState> wasNeverCalled =
+        step -> isFirstStart || (!migration.isEmpty() && !mayHaveLostResults && !step.mayHaveRun());
     SagaTransitionBuilder<I> builder =
         new SagaTransitionBuilder<>(
-            withStepsInDoubt(state, isFirstStart, recovery.afterCrash(), mayHaveLostResults),
+            withStepsInDoubt(state, wasNeverCalled, recovery.afterCrash(), mayHaveLostResults),
             recovery.now());
     if (isFirstStart) {
       builder.markFirstStart();
@@ -128,7 +132,10 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
    * flight.
    */
   private static <I> SagaState<I> withStepsInDoubt(
-      SagaState<I> state, boolean isFirstStart, boolean afterCrash, boolean mayHaveLostResults) {
+      SagaState<I> state,
+      Predicate<StepState> wasNeverCalled,
+      boolean afterCrash,
+      boolean mayHaveLostResults) {
     LedgerBuilder seen = new LedgerBuilder(state.ledger());
     if (!afterCrash) {
       for (var step : state.ledger().steps().entrySet()) {
@@ -140,7 +147,8 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
     if (state.ledger().forward()) {
       for (Step<I, ?> step : state.definition().steps()) {
         if (state.mayRun(step.name())) {
-          seen.put(step.name(), seen.step(step.name()).inDoubt(isFirstStart));
+          StepState known = seen.step(step.name());
+          seen.put(step.name(), known.inDoubt(wasNeverCalled.test(known)));
         } else if (mayHaveLostResults) {
           seen.put(step.name(), seen.step(step.name()).perhapsCalled());
         }

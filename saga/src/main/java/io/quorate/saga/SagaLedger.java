@@ -1,5 +1,6 @@
 package io.quorate.saga;
 
+import io.quorate.core.tx.Phase;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -183,8 +184,18 @@ record SagaLedger(
       if (hasBegun && !old.isConditional() && flow.isSelected() == null) {
         flow = flow.selected(true);
       }
+      if (flow.evidence().undoDue() == null && mayBeUndoing(old.step())) {
+        // The new order may hold this compensation back, and then make it look like a first call.
+        flow = flow.with(flow.evidence().withDue(Phase.CANCEL, began.startedAt()));
+      }
       renamed.put(name, flow);
     }
     return renamed;
+  }
+
+  private boolean mayBeUndoing(String name) {
+    return !forward()
+        && began.outline().stream()
+            .allMatch(later -> !later.after().contains(name) || step(later.step()).hasNoEffect());
   }
 }

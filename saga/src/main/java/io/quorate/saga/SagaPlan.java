@@ -7,6 +7,7 @@ import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.machine.Transition;
 import io.quorate.core.tx.machine.TxEvent;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,6 +28,7 @@ final class SagaPlan<I> {
   private final SagaTransitionBuilder<I> builder;
   private final Map<String, TxId> busyLocks;
   private final boolean probes;
+  private final SagaDueTimes<I> dueTimes;
 
   /**
    * Creates the planner for one transition.
@@ -34,8 +36,14 @@ final class SagaPlan<I> {
    * @param busyLocks the locks that the log has just denied, with their holders; they are not
    *     requested again in this transition
    * @param probes see {@link SagaWaits#advance}
+   * @param dueAfter the age from which the saga records {@link SagaDueTimes}
    */
-  SagaPlan(SagaTransitionBuilder<I> builder, Map<String, TxId> busyLocks, boolean probes) {
+  SagaPlan(
+      SagaTransitionBuilder<I> builder,
+      Map<String, TxId> busyLocks,
+      boolean probes,
+      Duration dueAfter) {
+    dueTimes = new SagaDueTimes<>(builder, dueAfter);
     this.probes = probes;
     this.builder = builder;
     this.busyLocks = busyLocks;
@@ -175,6 +183,9 @@ final class SagaPlan<I> {
 
   /** Calls a step, unless that would repeat a request to an external API without a valid key. */
   private void call(Step<I, ?> step, Phase phase) {
+    if (phase == Phase.TRY) {
+      dueTimes.onAction(step.name());
+    }
     String expiry =
         builder.state().check(step) instanceof Check.External api ? useKey(step, api, phase) : null;
     if (expiry == null) {
@@ -265,6 +276,7 @@ final class SagaPlan<I> {
     SagaLists<I> lists = new SagaLists<>(builder);
     steps.stream().filter(this::isBusy).forEach(lists::count);
     for (Step<I, ?> step : steps.reversed()) {
+      dueTimes.onRollback(step);
       boolean wasBusy = isBusy(step);
       hasWorkLeft |=
           (wasBusy || lists.admits(step))
@@ -278,6 +290,7 @@ final class SagaPlan<I> {
       }
     }
     for (Step<I, ?> retired : start.retired().values()) {
+      dueTimes.onRollback(retired);
       hasWorkLeft |= undo(retired);
     }
     return !hasWorkLeft;

@@ -10,6 +10,7 @@ import io.quorate.core.internal.tx.UnstorableResultException;
 import io.quorate.core.internal.tx.call.CallRules;
 import io.quorate.core.internal.tx.call.Check;
 import io.quorate.core.internal.tx.call.DescribedChecks;
+import io.quorate.core.internal.tx.call.DueTimes;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.CallLimit;
 import io.quorate.core.tx.Epoch;
@@ -34,6 +35,7 @@ import io.quorate.core.tx.machine.Transition;
 import io.quorate.core.tx.machine.TxEvent;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
 import io.quorate.core.tx.remote.RepeatedCalls;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -74,11 +76,18 @@ final class SagaProtocol<I>
    */
   private final boolean checksValues;
 
+  private final Duration dueAfter;
+
   SagaProtocol(SagaDefinition<I> definition) {
-    this(definition, null, true);
+    this(definition, null, true, DueTimes.RETENTION_LEAST);
   }
 
-  SagaProtocol(SagaDefinition<I> definition, @Nullable SignalPort signals, boolean checksValues) {
+  SagaProtocol(
+      SagaDefinition<I> definition,
+      @Nullable SignalPort signals,
+      boolean checksValues,
+      Duration dueAfter) {
+    this.dueAfter = dueAfter;
     this.definition = definition;
     this.signals = signals;
     this.checksValues = checksValues;
@@ -184,7 +193,7 @@ final class SagaProtocol<I>
   }
 
   private SagaPlan<I> plan(SagaTransitionBuilder<I> builder, Map<String, TxId> busyLocks) {
-    return new SagaPlan<>(builder, busyLocks, signals != null && signals.hasSlots());
+    return new SagaPlan<>(builder, busyLocks, signals != null && signals.hasSlots(), dueAfter);
   }
 
   @Override
@@ -431,7 +440,8 @@ final class SagaProtocol<I>
     return isPlain
         ? Optional.empty()
         : Optional.of(
-            new SagaSimulation<>(new SagaProtocol<>(definition.trustingMocks(), null, false)));
+            new SagaSimulation<>(
+                new SagaProtocol<>(definition.trustingMocks(), null, false, dueAfter)));
   }
 
   @Override
@@ -472,6 +482,7 @@ final class SagaProtocol<I>
 
   private Verdict attempt(
       SagaState<I> state, BranchRef ref, Step<I, ?> step, Consumer<Throwable> failed) {
+    SagaDueTimes.attach(state, step.name(), ref);
     // A request step's call only publishes a message. Its receipt comes with the reply.
     Check check = step.role() == StepRole.CALL ? state.check(step) : new Check.Unchecked();
     boolean isRepeat = ref.phase() == Phase.TRY && state.step(step.name()).wasCalled();

@@ -302,6 +302,8 @@ final class SagaTransitionBuilder<I> {
       // If this were lost in a crash, another saga could take the lock after this step has had its
       // effect.
       case SagaFact.Locked l -> true;
+      // If this were lost in a crash, a retry would carry another time than the first attempt.
+      case SagaFact.Due d -> true;
       case SagaFact.Traced t -> false;
       case SagaFact.Tried t -> CrashCount.isForced(t.cause());
       // If it is lost, the next coordinator writes it again.

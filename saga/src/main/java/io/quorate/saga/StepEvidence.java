@@ -5,14 +5,21 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a step's history that only guarded and external steps use.
+ * What a step's participant has reported, and since when it may know the step's keys.
  *
  * @param action what the participant has reported for the action
  * @param keyPhase the phase whose idempotency key was last used, or allowed by an operator
  * @param keyUsedSince the first use of that key; {@code null} after the operator's permission
+ * @param actionDue see {@link SagaDueTimes}
+ * @param undoDue the same for the compensation
  */
-record StepEvidence(Action action, @Nullable Phase keyPhase, @Nullable Instant keyUsedSince) {
-  static final StepEvidence NONE = new StepEvidence(Action.NOTHING_UNUSUAL, null, null);
+record StepEvidence(
+    Action action,
+    @Nullable Phase keyPhase,
+    @Nullable Instant keyUsedSince,
+    @Nullable Instant actionDue,
+    @Nullable Instant undoDue) {
+  static final StepEvidence NONE = new StepEvidence(Action.NOTHING_UNUSUAL, null, null, null, null);
 
   enum Action {
     NOTHING_UNUSUAL,
@@ -23,11 +30,17 @@ record StepEvidence(Action action, @Nullable Phase keyPhase, @Nullable Instant k
   }
 
   StepEvidence with(Action value) {
-    return new StepEvidence(value, keyPhase, keyUsedSince);
+    return new StepEvidence(value, keyPhase, keyUsedSince, actionDue, undoDue);
   }
 
   StepEvidence withKey(Phase phase, @Nullable Instant since) {
-    return new StepEvidence(action, phase, since);
+    return new StepEvidence(action, phase, since, actionDue, undoDue);
+  }
+
+  StepEvidence withDue(Phase phase, Instant at) {
+    return phase == Phase.TRY
+        ? new StepEvidence(action, keyPhase, keyUsedSince, at, undoDue)
+        : new StepEvidence(action, keyPhase, keyUsedSince, actionDue, at);
   }
 
   /** Returns whether a compensation must find something to undo. */

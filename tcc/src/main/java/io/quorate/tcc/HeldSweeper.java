@@ -86,13 +86,16 @@ public final class HeldSweeper implements AutoCloseable {
           "participants: %s (expected: at least one, each in a database)"
               .formatted(Arrays.toString(participants)));
     }
-    return started(new HeldSweeper(inquiry, lease, jdbcBackends));
+    return started(new HeldSweeper(inquiry, lease, jdbcBackends), Scheduler.system());
   }
 
   /** Starts a sweeper for those of a coordinator's participants that use a database barrier. */
   static HeldSweeper startForCoordinator(
-      Inquiry inquiry, Duration lease, Collection<Participant<?, ?>> participants) {
-    return started(new HeldSweeper(inquiry, lease, jdbcBackends(participants)));
+      Inquiry inquiry,
+      Duration lease,
+      Collection<Participant<?, ?>> participants,
+      Scheduler scheduler) {
+    return started(new HeldSweeper(inquiry, lease, jdbcBackends(participants)), scheduler);
   }
 
   private static List<JdbcBackend> jdbcBackends(Collection<Participant<?, ?>> participants) {
@@ -105,8 +108,8 @@ public final class HeldSweeper implements AutoCloseable {
     return List.copyOf(jdbcBackends);
   }
 
-  private static HeldSweeper started(HeldSweeper sweeper) {
-    Scheduler.system().start(sweeper.loop, sweeper.lease);
+  private static HeldSweeper started(HeldSweeper sweeper, Scheduler scheduler) {
+    scheduler.start(sweeper.loop, sweeper.lease);
     return sweeper;
   }
 

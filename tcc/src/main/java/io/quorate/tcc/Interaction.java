@@ -1,17 +1,16 @@
 package io.quorate.tcc;
 
+import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.commitment.Ask;
 import io.quorate.core.tx.commitment.BranchPlan;
 import io.quorate.core.tx.machine.Standing;
-import io.quorate.core.tx.runtime.CoordinatorStoppedException;
 import io.quorate.core.tx.runtime.TransactionRuntime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -21,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class Interaction {
   private final TransactionRuntime runtime;
+  private final Scheduler scheduler;
   private final ParticipantTable registry;
   private final PendingReservations pendingReservations;
   private final TxId tx;
@@ -30,10 +30,12 @@ final class Interaction {
 
   Interaction(
       TransactionRuntime runtime,
+      Scheduler scheduler,
       ParticipantTable registry,
       PendingReservations pendingReservations,
       TxId tx) {
     this.runtime = runtime;
+    this.scheduler = scheduler;
     this.registry = registry;
     this.pendingReservations = pendingReservations;
     this.tx = tx;
@@ -41,6 +43,10 @@ final class Interaction {
 
   TxId tx() {
     return tx;
+  }
+
+  Scheduler scheduler() {
+    return scheduler;
   }
 
   void claimName(String name) {
@@ -82,8 +88,8 @@ final class Interaction {
     // Request the cancellation of the scope's branches. The protocol rejects this if the whole
     // transaction is already being cancelled, which is harmless because that includes this scope.
     try {
-      runtime.request(tx, new Ask.LetGo(scope).encode()).join();
-    } catch (CompletionException | CoordinatorStoppedException cancelled) {
+      var unused = scheduler.join(runtime.request(tx, new Ask.LetGo(scope).encode()));
+    } catch (RuntimeException cancelled) {
       cause.addSuppressed(cancelled);
     }
   }

@@ -1,5 +1,6 @@
 package io.quorate.tcc;
 
+import io.quorate.core.internal.tx.CommitRules;
 import io.quorate.core.internal.tx.StoredInputs;
 import io.quorate.core.internal.tx.call.Check;
 import io.quorate.core.internal.tx.call.CheckedCalls;
@@ -19,7 +20,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The participants of a coordinator, and the limits on callers' reservations. */
-final class ParticipantTable implements Participants, CheckedCalls {
+final class ParticipantTable implements Participants, CheckedCalls, CommitRules {
 
   /**
    * The maximum number of branches. Even with responses and a return value of the maximum size, the
@@ -80,6 +81,11 @@ final class ParticipantTable implements Participants, CheckedCalls {
     Participant<?, ?> known = byName.get(participant);
     // An ended transaction may name a participant that is no longer registered.
     return known == null ? new Check.Unchecked() : known.check();
+  }
+
+  @Override
+  public boolean allowsManualCompletion() {
+    return true;
   }
 
   @Override

@@ -2,7 +2,10 @@ package io.quorate.tcc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.internal.tx.CallbackFailures;
+import io.quorate.core.internal.tx.engine.OutcomeWait;
+import io.quorate.core.internal.tx.host.Platform;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Refusal;
@@ -32,10 +35,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,6 +59,7 @@ public final class TccCoordinator implements AutoCloseable {
   private final RuntimeHandle runtime;
   private final ParticipantTable registry;
   private final TccConfig config;
+  private final Scheduler scheduler;
   private final PendingReservations pendingReservations;
   private final @Nullable HeldSweeper sweeper;
 
@@ -71,11 +71,12 @@ public final class TccCoordinator implements AutoCloseable {
     this.runtime = runtime;
     this.registry = registry;
     this.config = config;
+    this.scheduler = Platform.of(config.runtime()).scheduler();
     this.pendingReservations = pendingReservations;
     this.sweeper =
         config.lease() == null
             ? null
-            : HeldSweeper.startForCoordinator(this::ask, config.lease(), registry.all());
+            : HeldSweeper.startForCoordinator(this::ask, config.lease(), registry.all(), scheduler);
   }
 
   /**
@@ -198,10 +199,14 @@ public final class TccCoordinator implements AutoCloseable {
    *
    * <p>Waits for at most {@code timeout} plus {@link TccConfig#outcomeWait}. After that time, or if
    * the waiting thread is interrupted, returns {@link Outcome.Pending} while the transaction
-   * continues in the background.
+   * continues in the background. {@code Pending} means that the start is durable, for which this
+   * method waits up to 5 s in any case.
    *
    * @param timeout the time after which an undecided transaction is cancelled; positive, and
-   *     shorter than the {@link TccConfig#lease} if there is one
+   *     shorter than the {@link TccConfig#lease} if there is one. A repeated request may have
+   *     another timeout, which limits only its own wait
+   * @throws io.quorate.core.tx.log.IndeterminateException if the transaction may or may not have
+   *     started; run it again with the same id
    * @throws io.quorate.core.tx.runtime.ReusedIdException if the id belongs to a different
    *     transaction
    * @throws IllegalArgumentException if the reservations or the timeout are invalid; the
@@ -225,9 +230,8 @@ public final class TccCoordinator implements AutoCloseable {
    */
   public CompletableFuture<Outcome<TccResults>> runAsync(
       TxId id, Duration timeout, Reservation<?>... reservations) {
-    return OutcomeFutures.mapped(
-        begin(id, timeout, reservations),
-        outcome -> OutcomeFutures.mapValue(outcome, TccResults::decode));
+    return new OutcomeWait(scheduler, id, begin(id, timeout, reservations))
+        .async(outcome -> OutcomeFutures.mapValue(outcome, TccResults::decode));
   }
 
   private CompletableFuture<Outcome<byte[]>> begin(
@@ -276,52 +280,25 @@ public final class TccCoordinator implements AutoCloseable {
     CompletableFuture<Boolean> begunByThisCall = new CompletableFuture<>();
     CompletableFuture<Outcome<byte[]>> result =
         runtime.get().start(PROTOCOL, id, opening, () -> begunByThisCall.complete(true));
-    CompletableFuture<Outcome<byte[]>> derived =
-        result.whenComplete((outcome, refused) -> begunByThisCall.complete(false));
-    if (awaitBegin(id, begunByThisCall, timeout)) {
+    scheduler.awaitInterruptibly(
+        CompletableFuture.anyOf(begunByThisCall, result), timeout.plus(config.outcomeWait()));
+    if (begunByThisCall.isDone()) {
       pendingReservations.begin(id);
-      CompletableFuture<?> unused =
-          derived.whenComplete(
+      var unused =
+          result.whenComplete(
               (outcome, lost) ->
                   pendingReservations.end(
                       id, "transaction " + id + ": its outcome is not known here"));
       runWork(id, returned, work);
+    } else {
+      // If this call still begins the transaction, no code will run in it.
+      var unused =
+          begunByThisCall.thenRunAsync(
+              () -> requestCancel(id, "its caller stopped waiting before anything was reserved"),
+              scheduler::execute);
     }
-    // Wait for the outcome. If the start is still pending, wait on the derived future, because a
-    // wait that times out abandons its future. Abandoning the original would complete
-    // begunByThisCall with false, and a transaction that begins later would not be cancelled.
     return OutcomeFutures.mapValue(
-        await(id, begunByThisCall.isDone() ? result : derived, timeout),
-        done -> TccResults.decode(done).value(returned));
-  }
-
-  /**
-   * Returns whether this call began the transaction, and so must run its code. After a timeout or
-   * interrupt it returns false, and arranges to cancel the transaction if this call still begins
-   * it.
-   */
-  private boolean awaitBegin(
-      TxId id, CompletableFuture<Boolean> begunByThisCall, Duration timeout) {
-    try {
-      return begunByThisCall.get(
-          timeout.plus(config.outcomeWait()).toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-    } catch (TimeoutException notYet) {
-      LOGGER.warn(
-          "transaction not begun in time, no response from the log or another run tx={}", id);
-    } catch (ExecutionException impossible) {
-      throw new CompletionException(impossible.getCause());
-    }
-    CompletableFuture<Void> unused =
-        begunByThisCall.thenAcceptAsync(
-            begun -> {
-              if (begun) {
-                requestCancel(id, "its caller stopped waiting before anything was reserved");
-              }
-            },
-            task -> Thread.startVirtualThread(task));
-    return false;
+        await(id, result, timeout), done -> TccResults.decode(done).value(returned));
   }
 
   private <T> void runWork(TxId id, Codec<T> returned, TccWork<T> work) {
@@ -331,7 +308,8 @@ public final class TccCoordinator implements AutoCloseable {
           returned.encode(
               work.run(
                   new TccScope(
-                      new Interaction(runtime.get(), registry, pendingReservations, id), "")));
+                      new Interaction(runtime.get(), scheduler, registry, pendingReservations, id),
+                      "")));
       if (value.length > ParticipantTable.VALUE_BYTES_MAX) {
         throw new IllegalArgumentException(
             "value: %d bytes (expected: <= %d)"
@@ -374,14 +352,13 @@ public final class TccCoordinator implements AutoCloseable {
   private Outcome<byte[]> await(
       TxId id, CompletableFuture<Outcome<byte[]>> result, Duration timeout)
       throws LogFullException {
-    if (Thread.currentThread().isInterrupted()) {
-      OutcomeFutures.abandon(result);
-      return pendingFromMemory(id);
-    }
-    return OutcomeFutures.await(
-        result,
-        timeout.plus(config.outcomeWait()),
-        () -> Thread.currentThread().isInterrupted() ? pendingFromMemory(id) : currentOutcome(id));
+    return new OutcomeWait(scheduler, id, result)
+        .outcome(
+            timeout.plus(config.outcomeWait()),
+            () ->
+                Thread.currentThread().isInterrupted()
+                    ? pendingFromMemory(id)
+                    : currentOutcome(id));
   }
 
   /**

@@ -59,7 +59,7 @@ public final class TccScope {
         .getFirst()
         .thenApplyAsync(
             answer -> reservation.participant().answer().decode(answer),
-            task -> Thread.startVirtualThread(task));
+            interaction.scheduler().executor(Thread::startVirtualThread));
   }
 
   /**
@@ -95,7 +95,8 @@ public final class TccScope {
     }
   }
 
-  private static <T> T await(CompletableFuture<T> answer) throws InterruptedException {
+  private <T> T await(CompletableFuture<T> answer) throws InterruptedException {
+    interaction.scheduler().awaitInterruptibly(answer, null);
     if (Thread.interrupted()) {
       // Check explicitly, because get() ignores the interrupt if the future is already complete.
       throw new InterruptedException();

@@ -1,6 +1,9 @@
 package io.quorate.twopc;
 
+import io.quorate.core.internal.concurrent.Scheduler;
+import io.quorate.core.internal.tx.CommitRules;
 import io.quorate.core.internal.tx.PooledCalls;
+import io.quorate.core.internal.tx.host.Platform;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
@@ -9,13 +12,14 @@ import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.commitment.BranchPlan;
 import io.quorate.core.tx.commitment.Participants;
 import io.quorate.core.tx.commitment.Terms;
-import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The protocol's try, confirm and cancel phases correspond to prepare, commit and rollback.
  */
-final class Branches implements Participants, PooledCalls {
+final class Branches implements Participants, PooledCalls, CommitRules {
   /** The participant name of resources that the application enlisted itself. */
   static final String ENLISTED = "enlisted";
 
@@ -42,10 +46,12 @@ final class Branches implements Participants, PooledCalls {
 
   private final Map<String, Participant> participants = new LinkedHashMap<>();
   private final ConcurrentMap<TxId, TwoPhaseTransaction> live = new ConcurrentHashMap<>();
+  private final Scheduler scheduler;
   private final Terms twoPhaseTerms;
   private final Terms readBackTerms;
 
-  Branches(List<Participant> known, Duration callTimeout) {
+  Branches(List<Participant> known, TwoPhaseConfig config) {
+    scheduler = Platform.of(config.runtime()).scheduler();
     for (Participant participant : known) {
       if (participant.name().equals(ENLISTED)
           || participants.put(participant.name(), participant) != null) {
@@ -54,12 +60,16 @@ final class Branches implements Participants, PooledCalls {
                 .formatted(participant.name()));
       }
     }
-    twoPhaseTerms = new Terms(callTimeout, Retry.never(), Retry.forever());
-    readBackTerms = new Terms(callTimeout, Retry.forever(), Retry.forever());
+    twoPhaseTerms = new Terms(config.callTimeout(), Retry.never(), Retry.forever());
+    readBackTerms = new Terms(config.callTimeout(), Retry.forever(), Retry.forever());
   }
 
   Collection<Participant> participants() {
     return participants.values();
+  }
+
+  Scheduler scheduler() {
+    return scheduler;
   }
 
   boolean hasXa() {
@@ -82,8 +92,46 @@ final class Branches implements Participants, PooledCalls {
   }
 
   /** Returns the transactions in flight in this process. The recovery scan skips their branches. */
-  ConcurrentMap<TxId, TwoPhaseTransaction> live() {
-    return live;
+  Map<TxId, TwoPhaseTransaction> live() {
+    return Collections.unmodifiableMap(live);
+  }
+
+  void add(TwoPhaseTransaction tx) {
+    live.put(tx.id(), tx);
+  }
+
+  /**
+   * Forgets a transaction if only its runtime could finish it, and that has stopped. Its databases
+   * roll back the unprepared branches, and another coordinator ends the prepared ones.
+   */
+  void handOverIfStranded(TwoPhaseTransaction tx) {
+    if (tx.hasCommitReturned() && live.containsKey(tx.id()) && tx.completion().wasReplaced()) {
+      remove(tx, Branch::leave);
+    }
+  }
+
+  void handOverStranded() {
+    live.values().forEach(this::handOverIfStranded);
+  }
+
+  /** Forgets a transaction that has timed out, whose application may still use its connections. */
+  void abandon(TwoPhaseTransaction tx) {
+    // Use other threads, because a driver may block until the running statement returns.
+    remove(tx, branch -> scheduler.execute(branch::abandon));
+  }
+
+  /** The only way out of {@link #live}, so that no exit can keep a connection. */
+  private void remove(TwoPhaseTransaction tx, Consumer<Branch> release) {
+    live.remove(tx.id());
+    for (EnlistedBranch part : tx.all()) {
+      release.accept(part.branch());
+    }
+  }
+
+  /** Ends the read-only branches of a transaction that has ended, and forgets it. */
+  void end(TwoPhaseTransaction tx, boolean isCommitted) {
+    tx.releaseReaders(isCommitted);
+    remove(tx, Branch::leave);
   }
 
   /** Returns the protocol's description of a branch for an ordinary two-phase commit. */
@@ -114,6 +162,11 @@ final class Branches implements Participants, PooledCalls {
           "participant: %s (expected: one of %s)".formatted(name, participants.keySet()));
     }
     return outcome ? readBackTerms : twoPhaseTerms;
+  }
+
+  @Override
+  public boolean hasDecided(String participant) {
+    return participant.endsWith(OUTCOME);
   }
 
   /** Returns whether the branch needs a second phase. An empty result is a read-only vote. */
@@ -157,19 +210,17 @@ final class Branches implements Participants, PooledCalls {
       return verdict;
     }
     String name = plan.participant();
-    if (ref.phase() == Phase.TRY) {
-      return recoverVote(new BranchId(ref.tx(), plan.name()), name, plan.input());
-    }
-    if (name.endsWith(OUTCOME)) {
+    if (hasDecided(name)) {
       Participant registered =
           participants.get(name.substring(0, name.length() - OUTCOME.length()));
       Verdict commitResult =
           registered == null
               ? new Verdict.Unknown("no such participant")
               : registered.store().readBack(plan.input());
-      return ref.phase() == Phase.CONFIRM
-          ? EnlistedBranch.asConfirmResult(commitResult)
-          : EnlistedBranch.asCancelResult(commitResult);
+      return EnlistedBranch.asResponse(ref.phase(), commitResult);
+    }
+    if (ref.phase() == Phase.TRY) {
+      return recoverVote(new BranchId(ref.tx(), plan.name()), name, plan.input());
     }
     byte[] evidence = held == null ? plan.input() : held;
     return finish(new BranchId(ref.tx(), plan.name()), name, ref, evidence);

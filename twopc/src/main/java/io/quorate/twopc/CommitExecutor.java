@@ -1,11 +1,13 @@
 package io.quorate.twopc;
 
 import io.quorate.core.internal.DetachedThreads;
+import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.runtime.CallScope;
 import io.quorate.core.tx.runtime.OutcomeFutures;
 import io.quorate.core.tx.runtime.TransactionRuntime;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -21,6 +23,7 @@ import java.util.function.Supplier;
  */
 final class CommitExecutor {
   private final TransactionRuntime runtime;
+  private final Scheduler scheduler;
   private final TwoPhaseConfig config;
   private final CommitStrategies strategies;
 
@@ -34,7 +37,12 @@ final class CommitExecutor {
           new SynchronousQueue<>(),
           DetachedThreads.of(Thread.ofPlatform().daemon().name("quorate-twopc-commit-", 0)));
 
-  CommitExecutor(TransactionRuntime runtime, TwoPhaseConfig config, CommitStrategies strategies) {
+  CommitExecutor(
+      TransactionRuntime runtime,
+      Scheduler scheduler,
+      TwoPhaseConfig config,
+      CommitStrategies strategies) {
+    this.scheduler = scheduler;
     this.runtime = runtime;
     this.config = config;
     this.strategies = strategies;
@@ -54,13 +62,16 @@ final class CommitExecutor {
           }
         };
     return CompletableFuture.supplyAsync(
-            commit, Thread.currentThread().isVirtual() ? Thread::startVirtualThread : threads)
+            commit,
+            scheduler.executor(
+                Thread.currentThread().isVirtual() ? Thread::startVirtualThread : threads))
         .thenCompose(Function.identity());
   }
 
   Outcome<TxId> await(TwoPhaseTransaction tx, CompletableFuture<Outcome<TxId>> future) {
+    scheduler.awaitInterruptibly(future, config.commitWait());
     try {
-      return OutcomeFutures.get(future, config.commitWait(), tx::stopWaiting);
+      return OutcomeFutures.get(future, Duration.ZERO, tx::stopWaiting);
     } catch (ExecutionException broken) {
       if (broken.getCause() instanceof Error error) {
         throw error;

@@ -1,10 +1,10 @@
 package io.quorate.twopc;
 
+import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Verdict;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class EnlistedBranch {
   private static final Verdict BUSY = new Verdict.Ongoing(Duration.ofMillis(50));
 
-  private static final int FINISH_SECONDS = 5;
+  private static final Duration FINISH_WAIT = Duration.ofSeconds(5);
 
   private final Branch branch;
   private final AtomicBoolean busy = new AtomicBoolean();
@@ -26,8 +26,8 @@ final class EnlistedBranch {
   /** The outcome of the one-phase commit, if it is known without a lookup. */
   private volatile @Nullable Verdict commitResult;
 
-  /** Released when the second phase has a definite result, or the branch votes read-only. */
-  private final CountDownLatch finished = new CountDownLatch(1);
+  /** Completes when the second phase has a definite result, or the branch votes read-only. */
+  private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
 
   EnlistedBranch(Branch branch) {
     this.branch = branch;
@@ -53,14 +53,16 @@ final class EnlistedBranch {
     }
     try {
       Verdict verdict =
-          switch (phase) {
-            case TRY -> inDoubt ? vote(readBack()) : branch.prepare();
-            case CONFIRM -> inDoubt ? asConfirmResult(readBack()) : branch.commit(attempt);
-            case CANCEL -> inDoubt ? asCancelResult(readBack()) : branch.rollback(attempt);
-          };
+          inDoubt
+              ? asResponse(phase, readBack())
+              : switch (phase) {
+                case TRY -> branch.prepare();
+                case CONFIRM -> branch.commit(attempt);
+                case CANCEL -> branch.rollback(attempt);
+              };
       if (verdict instanceof Verdict.Conflict
           || (verdict instanceof Verdict.Ok ok && ok.result().length == 0)) {
-        finished.countDown();
+        finished.complete(true);
       }
       return verdict;
     } catch (Throwable broken) {
@@ -82,19 +84,18 @@ final class EnlistedBranch {
   }
 
   /**
-   * Converts the outcome of a one-phase commit to a vote. An undeterminable outcome votes yes, so
-   * that the second phase reports a hazard. In the first phase, the protocol would treat a conflict
-   * as a refusal and abort.
+   * Converts the outcome of a one-phase commit to the response to a call. An undeterminable outcome
+   * votes yes, so that the second phase reports a hazard. In the first phase, the protocol would
+   * treat a conflict as a refusal and abort.
    */
-  private static Verdict vote(Verdict commitResult) {
-    return commitResult instanceof Verdict.Conflict ? new Verdict.Ok(new byte[] {1}) : commitResult;
-  }
-
-  /** Converts the outcome of a one-phase commit to the response to a confirm. */
-  static Verdict asConfirmResult(Verdict commitResult) {
-    return commitResult instanceof Verdict.No(String reason)
-        ? new Verdict.Conflict(reason)
-        : commitResult;
+  static Verdict asResponse(Phase phase, Verdict commitResult) {
+    return switch (commitResult) {
+      case Verdict.Conflict unknowable when phase == Phase.TRY -> new Verdict.Ok(new byte[] {1});
+      case Verdict.No(String reason) when phase == Phase.CONFIRM -> new Verdict.Conflict(reason);
+      case Verdict.No no when phase == Phase.CANCEL -> Branch.NOTHING;
+      case Verdict.Ok ok when phase == Phase.CANCEL -> new Verdict.Conflict("it has committed");
+      default -> commitResult;
+    };
   }
 
   /** See {@link EnlistedConnection#commitOrder}. */
@@ -104,19 +105,13 @@ final class EnlistedBranch {
   }
 
   boolean isFinished() {
-    return finished.getCount() == 0;
+    return finished.isDone();
   }
 
-  /**
-   * Waits up to {@value #FINISH_SECONDS} seconds for the second phase; returns whether it ended.
-   */
-  boolean awaitFinished() {
-    try {
-      return finished.await(FINISH_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
+  /** Waits a few seconds for the second phase; returns whether it ended. */
+  boolean awaitFinished(Scheduler scheduler) {
+    scheduler.awaitInterruptibly(finished, FINISH_WAIT);
+    return isFinished();
   }
 
   /** Calls {@link Branch#detach}, unless another call is using the connection. */
@@ -136,16 +131,5 @@ final class EnlistedBranch {
     } catch (Throwable broken) {
       return new Verdict.Unknown(broken.toString());
     }
-  }
-
-  /** Converts the outcome of a one-phase commit to the response to a cancel. */
-  static Verdict asCancelResult(Verdict commitResult) {
-    return switch (commitResult) {
-      case Verdict.Ok ok -> new Verdict.Conflict("it has committed");
-      case Verdict.No no -> Branch.NOTHING;
-      case Verdict.Ongoing ongoing -> ongoing;
-      case Verdict.Conflict conflict -> conflict;
-      case Verdict.Unknown unknown -> unknown;
-    };
   }
 }

@@ -5,6 +5,8 @@ import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.log.LogUnavailableException;
+import io.quorate.core.tx.runtime.CoordinatorStoppedException;
 import io.quorate.core.tx.runtime.RuntimeHandle;
 import io.quorate.core.tx.runtime.TransactionView;
 import io.quorate.twopc.TwoPhaseTransaction.Stage;
@@ -48,18 +50,18 @@ final class InDoubtRecovery {
     this.ticker = ticker;
   }
 
-  /** Closes the connections of timed-out transactions, so that the databases roll them back. */
+  /**
+   * Closes the connections of timed-out and stranded transactions, so that the databases roll them
+   * back.
+   */
   void expire() {
+    branches.handOverStranded();
     long now = ticker.nanos();
     for (TwoPhaseTransaction tx : branches.live().values()) {
       if ((tx.deadlineNanos() - now < 0 && tx.compareAndSetStage(Stage.ACTIVE, Stage.EXPIRED))
           || (tx.hasCallerStoppedWaiting() && tx.endChecks())) {
         LOGGER.warn("transaction out of time tx={}", tx.id());
-        branches.live().remove(tx.id());
-        for (EnlistedBranch part : tx.parts()) {
-          // Use another thread, because a driver may block until the running statement returns.
-          Thread.startVirtualThread(part.branch()::abandon);
-        }
+        branches.abandon(tx);
       }
     }
   }
@@ -92,31 +94,46 @@ final class InDoubtRecovery {
     for (EnlistedBranch part : tx.parts()) {
       part.perform(Phase.CANCEL, 1);
     }
-    tx.releaseReaders(false);
-    branches.live().remove(tx.id());
+    branches.end(tx, false);
   }
 
   /** Runs the recovery scan, which ends prepared branches that no coordinator is working on. */
   void sweep() {
     if (!(runtime instanceof RuntimeHandle.Fixed)) {
+      // Lets go of an epoch that has ended, even if no transaction begins any more.
+      var unused = sessions.current();
       branches.live().values().forEach(this::dropIfEndedElsewhere);
     }
     for (Participant participant : branches.participants()) {
-      try {
-        for (ResourceManager.Prepared found : participant.store().prepared()) {
+      for (ResourceManager.Prepared found : prepared(participant)) {
+        try {
           resolve(participant, found);
-        }
-        if (unavailable.remove(participant.name())) {
-          LOGGER.info("participant available again participant={}", participant);
-        }
-      } catch (Throwable unreachable) {
-        if (unavailable.add(participant.name()) && runtime.active().isPresent()) {
+        } catch (LogUnavailableException | CoordinatorStoppedException reportedByTheRuntime) {
+          return;
+        } catch (Throwable failed) {
           LOGGER.warn(
-              "participant unavailable participant={} cause={}",
+              "in-doubt branch not ended participant={} id={}",
               participant,
-              unreachable.toString());
+              found.globalId(),
+              failed);
         }
       }
+    }
+  }
+
+  private List<ResourceManager.Prepared> prepared(Participant participant) {
+    try {
+      List<ResourceManager.Prepared> found = participant.store().prepared();
+      if (unavailable.remove(participant.name())) {
+        LOGGER.info("participant available again participant={}", participant);
+      }
+      return found;
+    } catch (Throwable unreachable) {
+      if (unavailable.add(participant.name()) && runtime.active().isPresent()) {
+        LOGGER.warn(
+            "participant unavailable participant={} cause={}", participant, unreachable.toString());
+      }
+      return List.of();
     }
   }
 
@@ -128,11 +145,8 @@ final class InDoubtRecovery {
     }
     TransactionView ended =
         runtime.operator().show(tx.id()).filter(TransactionView::isEnded).orElse(null);
-    if (ended != null && branches.live().remove(tx.id(), tx)) {
-      tx.releaseReaders(ended.standing().outcome() instanceof Outcome.Done);
-      for (EnlistedBranch part : tx.all()) {
-        part.branch().leave();
-      }
+    if (ended != null) {
+      branches.end(tx, ended.standing().outcome() instanceof Outcome.Done);
     }
   }
 
@@ -148,7 +162,10 @@ final class InDoubtRecovery {
     boolean commit = fate == InDoubt.Fate.COMMITS;
     Verdict verdict = participant.store().finish(id, commit, Branch.NOTHING.result(), 1);
     LOGGER.warn(
-        "in-doubt branch ended participant={} id={} commit={} answer={}",
+        "in-doubt branch {} participant={} id={} commit={} answer={}",
+        verdict instanceof Verdict.Ok || verdict instanceof Verdict.Conflict
+            ? "ended"
+            : "not ended",
         participant,
         found.globalId(),
         commit,

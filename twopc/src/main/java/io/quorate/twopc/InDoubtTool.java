@@ -218,7 +218,7 @@ public final class InDoubtTool {
   }
 
   private String fate(List<LogRecord> history) throws UnreadableHistoryException {
-    Branches any = new Branches(List.of(participants), Duration.ofSeconds(1));
+    Branches any = new Branches(List.of(participants), TwoPhaseConfig.named("tool"));
     Outcome.Direction direction =
         Commitment.protocol(TransactionCompletion.PROTOCOL, Registration.LAZY, any)
             .standing(new Recovery(history, Epoch.NONE, Instant.EPOCH, true))

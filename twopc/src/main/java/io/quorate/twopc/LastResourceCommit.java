@@ -2,6 +2,7 @@ package io.quorate.twopc;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.Epoch;
@@ -18,7 +19,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +40,6 @@ final class LastResourceCommit {
   private final TransactionProtocol<?> protocol;
   private final JoinableLog log;
   private final Epoch epoch;
-  private final Ticker ticker = Ticker.system();
 
   /** The participants that take their connections from the same pool as the log. */
   private final Set<String> inSamePool = new HashSet<>();
@@ -122,7 +121,7 @@ final class LastResourceCommit {
     Verdict verdict = lastResource.commitOnePhase();
     if (verdict instanceof Verdict.Unknown) {
       lastResource.markInDoubt();
-      verdict = pollCommitResult(tx.id(), branch, timeout);
+      verdict = pollCommitResult(tx.id(), branch, timeout, tx.completion().scheduler());
     }
     CompletableFuture<Outcome<TxId>> outcome =
         finishPrepared(strategies, tx, prepared, at, verdict);
@@ -138,11 +137,12 @@ final class LastResourceCommit {
   }
 
   /** Polls for the outcome of the COMMIT, which may still be unknown after {@code timeout}. */
-  private Verdict pollCommitResult(TxId tx, Branch branch, Duration timeout) {
+  private Verdict pollCommitResult(TxId tx, Branch branch, Duration timeout, Scheduler scheduler) {
+    Ticker ticker = scheduler.ticker();
     long deadline = ticker.nanos() + timeout.toNanos();
     Verdict commitResult = commitResult(tx, branch);
     for (int attempt = 1; isUnresolved(commitResult) && ticker.nanos() - deadline < 0; attempt++) {
-      LockSupport.parkNanos(POLL_BACKOFF.pauseAfter(attempt, attempt).toNanos());
+      scheduler.await(new CompletableFuture<>(), POLL_BACKOFF.pauseAfter(attempt, attempt));
       commitResult = commitResult(tx, branch);
     }
     return commitResult;

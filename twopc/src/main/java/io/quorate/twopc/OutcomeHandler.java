@@ -8,7 +8,6 @@ import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.runtime.OutcomeFutures;
 import io.quorate.core.tx.runtime.TransactionRuntime;
-import io.quorate.twopc.TwoPhaseTransaction.Stage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -89,8 +88,7 @@ final class OutcomeHandler {
     // (a staged commit), the writers have yet to commit, so the coordinator's listener for
     // TxEvent.Ended does this later.
     if (!tx.isAnsweredEarly() || !isDone) {
-      tx.releaseReaders(isDone);
-      branches.live().remove(tx.id());
+      branches.end(tx, isDone);
     }
     return outcome;
   }
@@ -124,9 +122,6 @@ final class OutcomeHandler {
         && open.direction() != Outcome.Direction.UNDECIDED) {
       tx.decided(open.direction() == Outcome.Direction.FORWARD);
     }
-    if (!runtime.isRunning()) {
-      leave(tx);
-    }
     return tx.stopWaiting();
   }
 
@@ -146,9 +141,6 @@ final class OutcomeHandler {
       Verdict verdict = part.perform(Phase.CANCEL, 1);
       if (verdict instanceof Verdict.Conflict(String fact)) {
         facts.add(part.name() + ": " + fact);
-      } else if (verdict instanceof Verdict.Unknown) {
-        // Leave the branch to recovery and give up its connection, which would otherwise leak.
-        part.branch().leave();
       }
     }
     return facts.isEmpty() ? ended(tx, new Outcome.Undone<>(tx.id(), why)) : hazard(tx, facts);
@@ -160,26 +152,6 @@ final class OutcomeHandler {
       return enlisted != null && branch.isActive() && enlisted.guard().wasEndedByApplication(true);
     } catch (Throwable connectionLost) {
       return false;
-    }
-  }
-
-  /**
-   * Hands transactions over to the next coordinator if their callers received an early {@code Done}
-   * and some branches have not committed yet.
-   */
-  void handOverEarlyCommits() {
-    for (TwoPhaseTransaction tx : branches.live().values()) {
-      if (tx.isAnsweredEarly() && tx.stage() == Stage.ENDED) {
-        leave(tx);
-      }
-    }
-  }
-
-  /** Gives up the transaction's connections, so that another coordinator can end its branches. */
-  private void leave(TwoPhaseTransaction tx) {
-    branches.live().remove(tx.id());
-    for (EnlistedBranch part : tx.all()) {
-      part.branch().leave();
     }
   }
 }

@@ -51,7 +51,6 @@ final class Sessions {
       TransactionRuntime runtime = handle.get();
       Session session = latest;
       if (session == null || !session.runtime().equals(runtime)) {
-        handOverEarlyCommits();
         session = open(runtime);
         latest = session;
       }
@@ -76,16 +75,5 @@ final class Sessions {
         runtime,
         new TxNames(config.name(), runtime.epoch(), log.unwrapped().identity(), branches.hasXa()),
         new TransactionCompletion(runtime, log, branches, config, last));
-  }
-
-  /**
-   * Closes the connections of transactions that were reported as committed before their second
-   * phase finished, so that the next coordinator can finish them.
-   */
-  void handOverEarlyCommits() {
-    Session session = latest;
-    if (session != null) {
-      session.completion().handOverEarlyCommits();
-    }
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.twopc;
 
+import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.TransactionLog;
@@ -38,12 +39,16 @@ final class TransactionCompletion {
     this.outcomes = new OutcomeHandler(runtime, branches);
     this.strategies =
         new CommitStrategies(runtime, log, branches, config, lastResource, checks, outcomes);
-    this.executor = new CommitExecutor(runtime, config, strategies);
+    this.executor = new CommitExecutor(runtime, branches.scheduler(), config, strategies);
   }
 
   /** Returns whether another coordinator may have worked on the transactions that began here. */
   boolean wasReplaced() {
     return !runtime.isRunning();
+  }
+
+  Scheduler scheduler() {
+    return branches.scheduler();
   }
 
   void requireKnown(Participant participant) {
@@ -64,8 +69,14 @@ final class TransactionCompletion {
         }
         throw new IllegalStateException("transaction %s has ended".formatted(tx.id()));
       }
+      var commit = checks.mayBlock(tx) ? executor.commitAsync(tx) : strategies.commitActive(tx);
       return executor.await(
-          tx, checks.mayBlock(tx) ? executor.commitAsync(tx) : strategies.commitActive(tx));
+          tx,
+          commit.whenComplete(
+              (outcome, failure) -> {
+                tx.markCommitReturned();
+                branches.handOverIfStranded(tx);
+              }));
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();
@@ -96,9 +107,5 @@ final class TransactionCompletion {
   /** Returns the connection owner for a resource that the application enlisted itself. */
   XaBranch.ConnectionOwner ownerOf(XAResource resource) {
     return new ApplicationResource(resource, branches);
-  }
-
-  void handOverEarlyCommits() {
-    outcomes.handOverEarlyCommits();
   }
 }

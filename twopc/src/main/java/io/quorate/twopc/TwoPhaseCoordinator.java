@@ -3,8 +3,7 @@ package io.quorate.twopc;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.concurrent.BackgroundLoop;
-import io.quorate.core.internal.concurrent.Scheduler;
-import io.quorate.core.time.BoundedWait;
+import io.quorate.core.internal.tx.host.Platform;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Refusal;
@@ -111,7 +110,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
   public static TwoPhaseCoordinator open(
       TransactionLog log, TwoPhaseConfig config, Participant... participants)
       throws EpochHeldException {
-    TwoPhaseCoordinator coordinator = open(log, config, Ticker.system(), participants);
+    TwoPhaseCoordinator coordinator = open(log, config, ticker(config), participants);
     coordinator.startLoops();
     return coordinator;
   }
@@ -122,7 +121,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
   static TwoPhaseCoordinator open(
       TransactionLog log, TwoPhaseConfig config, Ticker ticker, Participant... participants)
       throws EpochHeldException {
-    Branches branches = new Branches(List.of(participants), config.callTimeout());
+    Branches branches = new Branches(List.of(participants), config);
     for (Participant participant : participants) {
       if (participant.isLastResource() && !(log instanceof JoinableLog)) {
         throw new IllegalArgumentException(
@@ -159,14 +158,14 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
    */
   public static TwoPhaseCoordinator share(
       JoinableLog log, TwoPhaseConfig config, Participant... participants) {
-    TwoPhaseCoordinator coordinator = share(log, config, Ticker.system(), participants);
+    TwoPhaseCoordinator coordinator = share(log, config, ticker(config), participants);
     coordinator.startLoops();
     return coordinator;
   }
 
   static TwoPhaseCoordinator share(
       JoinableLog log, TwoPhaseConfig config, Ticker ticker, Participant... participants) {
-    Branches branches = new Branches(List.of(participants), config.callTimeout());
+    Branches branches = new Branches(List.of(participants), config);
     // Disable eviction from memory. Another replica could resume an evicted transaction, but only
     // this one has its connections.
     RuntimeConfig withoutEviction =
@@ -183,6 +182,10 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
     return new TwoPhaseCoordinator(log, runtime, config, branches, ticker);
   }
 
+  private static Ticker ticker(TwoPhaseConfig config) {
+    return Platform.of(config.runtime()).scheduler().ticker();
+  }
+
   /**
    * Applies a protocol event to the in-flight transaction, whose caller may no longer be waiting.
    */
@@ -193,9 +196,9 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
         tx.decided(decided.forward());
       }
     } else if (event instanceof TxEvent.Ended ended) {
-      TwoPhaseTransaction tx = branches.live().remove(event.tx());
+      TwoPhaseTransaction tx = branches.live().get(event.tx());
       if (tx != null) {
-        tx.releaseReaders(ended.done());
+        branches.end(tx, ended.done());
       }
     }
   }
@@ -272,7 +275,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
     Sessions.Session session = sessions.current();
     TwoPhaseTransaction tx =
         new TwoPhaseTransaction(session.completion(), session.names().next(), deadline);
-    branches.live().put(tx.id(), tx);
+    branches.add(tx);
     return tx;
   }
 
@@ -330,7 +333,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
 
   /** Starts expiry and recovery in the background. */
   void startLoops() {
-    loops.forEach(loop -> Scheduler.system().start(loop, TICK));
+    loops.forEach(loop -> branches.scheduler().start(loop, TICK));
   }
 
   /** Runs one iteration of both loops on the calling thread. */
@@ -387,12 +390,14 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
             + Math.min(config.callTimeout().toNanos(), SWEEP_WAIT_MAX.toNanos());
     runtime.close();
     awaitRecovery(deadline);
-    BoundedWait.run(
-        "quorate-twopc-close",
-        DISCONNECT_MAX,
-        () -> {
-          sessions.handOverEarlyCommits();
-          branches.participants().forEach(participant -> participant.store().close());
-        });
+    branches
+        .scheduler()
+        .runBounded(
+            "quorate-twopc-close",
+            DISCONNECT_MAX,
+            () -> {
+              branches.handOverStranded();
+              branches.participants().forEach(participant -> participant.store().close());
+            });
   }
 }

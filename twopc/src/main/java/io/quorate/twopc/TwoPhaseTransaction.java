@@ -67,6 +67,9 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   /** Whether the caller has stopped waiting and received {@code Pending}. */
   private volatile boolean callerStoppedWaiting;
 
+  /** Whether no thread works on the commit any more, other than the runtime's and recovery's. */
+  private volatile boolean commitReturned;
+
   private @Nullable String rollbackReason;
 
   /** The outcome of the application's call to {@link #commit}, or of a failed {@link #rollback}. */
@@ -354,6 +357,14 @@ public final class TwoPhaseTransaction implements AutoCloseable {
     return checking.getAndSet(false);
   }
 
+  void markCommitReturned() {
+    commitReturned = true;
+  }
+
+  boolean hasCommitReturned() {
+    return commitReturned;
+  }
+
   void markCancellable() {
     cancellable = true;
   }
@@ -419,7 +430,8 @@ public final class TwoPhaseTransaction implements AutoCloseable {
         branch.assumeCommitSent();
       }
       for (EnlistedBranch other : parts) {
-        if (other.commitOrder() < part.commitOrder() && !other.awaitFinished()) {
+        if (other.commitOrder() < part.commitOrder()
+            && !other.awaitFinished(completion.scheduler())) {
           return new Verdict.Unknown("keeps its locks until " + other.name() + " has committed");
         }
       }

@@ -80,7 +80,7 @@ final class Banks implements AutoCloseable {
 
   /** Returns the coordinator's protocol, for tests that write log records directly. */
   TransactionProtocol<?> protocol() {
-    Branches branches = new Branches(List.of(participants), config.callTimeout());
+    Branches branches = new Branches(List.of(participants), config);
     return Commitment.protocol(TransactionCompletion.PROTOCOL, Registration.LAZY, branches);
   }
 

@@ -313,7 +313,7 @@ class LastResourceCommitTest {
   private LogRecord decision(TxId tx) {
     var plan = new BranchPlan("other", "other", new byte[0]);
     var opening = Opening.held(List.of(plan), List.of(new byte[0]));
-    var branches = new Branches(List.of(atLedger, atOther), Duration.ofSeconds(1));
+    var branches = new Branches(List.of(atLedger, atOther), TwoPhaseConfig.named("test"));
     return Commitment.protocol(TransactionCompletion.PROTOCOL, Registration.LAZY, branches)
         .enlist(tx, opening.encode(), log.now());
   }

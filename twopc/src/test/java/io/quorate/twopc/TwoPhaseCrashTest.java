@@ -36,7 +36,9 @@ class TwoPhaseCrashTest {
         List.of(
             Participant.postgres("a", new PGSimpleDataSource()),
             Participant.postgres("b", new PGSimpleDataSource()));
-    Branches branches = new Branches(participants, Duration.ofSeconds(1));
+    Branches branches =
+        new Branches(
+            participants, TwoPhaseConfig.named("test").withCallTimeout(Duration.ofSeconds(1)));
     List<BranchPlan> plans =
         List.of(new BranchPlan("a", "a", new byte[0]), new BranchPlan("b", "b", new byte[0]));
     // An Opening is the transaction's input. With a staged (parallel) commit, the caller gets its

@@ -6,6 +6,7 @@ import io.opentelemetry.api.metrics.DoubleHistogram;
 import io.opentelemetry.api.metrics.LongCounter;
 import io.opentelemetry.api.metrics.Meter;
 import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.machine.ProtocolId;
 import java.util.List;
 import java.util.Locale;
@@ -28,12 +29,19 @@ final class TxMetrics {
   private static final List<Double> APPEND_SECONDS =
       List.of(0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.1, 0.5, 2.5);
 
+  /**
+   * From this attempt on, a confirm or cancel counts as stuck; by default, after about half a
+   * minute.
+   */
+  private static final int STUCK_ATTEMPTS = 10;
+
   private final LongCounter started;
   private final LongCounter recovered;
   private final LongCounter ended;
   private final DoubleHistogram duration;
   private final DoubleHistogram callDuration;
   private final LongCounter retries;
+  private final LongCounter stuckRetries;
   private final LongCounter lockWaits;
   private final LongCounter parks;
   private final LongCounter receiptMismatches;
@@ -44,6 +52,9 @@ final class TxMetrics {
     recovered = counter(meter, "recovered", "{transaction}", "Transactions recovered from the log");
     ended = counter(meter, "ended", "{transaction}", "Transactions ended, by outcome");
     retries = counter(meter, "retries", "{retry}", "Calls that failed and will be made again");
+    stuckRetries =
+        counter(
+            meter, "stuck.retries", "{retry}", "Retries of a confirm or cancel that keeps failing");
     lockWaits = counter(meter, "lock.waits", "{wait}", "Waits for another transaction's lock");
     parks =
         counter(meter, "parks", "{transaction}", "Transactions that began to wait for an operator");
@@ -113,7 +124,11 @@ final class TxMetrics {
   }
 
   void retried(@Nullable ProtocolId protocol, BranchRef ref) {
-    retries.add(1, of(protocol, ref).build());
+    Attributes attributes = of(protocol, ref).build();
+    retries.add(1, attributes);
+    if (ref.phase() != Phase.TRY && ref.attempt() >= STUCK_ATTEMPTS) {
+      stuckRetries.add(1, attributes);
+    }
   }
 
   void receiptMismatched(ProtocolId protocol, BranchRef ref) {

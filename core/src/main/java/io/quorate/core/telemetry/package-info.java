@@ -52,6 +52,7 @@
  *     verdict</td></tr>
  * <tr><td>{@code quorate.tx.retries}</td><td>counter</td><td>{retry}</td><td>branch,
  *     phase</td></tr>
+ * <tr><td>{@code quorate.tx.stuck.retries}</td><td>counter</td><td>{retry}</td><td>branch, phase</td></tr>
  * <tr><td>{@code quorate.tx.lock.waits}</td><td>counter</td><td>{wait}</td><td></td></tr>
  * <tr><td>{@code quorate.tx.receipt.mismatches}</td><td>counter</td><td>{call}</td><td>branch, phase</td></tr>
  * <tr><td>{@code quorate.tx.parks}</td><td>counter</td><td>{transaction}</td><td>branch</td></tr>

@@ -307,6 +307,17 @@ class TxTelemetryTest {
   }
 
   @Test
+  void only_a_confirm_or_cancel_that_has_failed_ten_times_counts_as_stuck() {
+    on(began());
+    for (Phase phase : List.of(Phase.TRY, Phase.CONFIRM)) {
+      for (int attempt = 1; attempt <= 12; attempt++) {
+        on(new TxEvent.RetryScheduled(TX, ref("stock", phase, attempt), Duration.ZERO, "broken"));
+      }
+    }
+    assertThat(point("quorate.tx.stuck.retries").longValue()).isEqualTo(3);
+  }
+
+  @Test
   void gauges_are_reported_until_the_watch_is_closed() {
     try (TxTelemetry.Watch watch = telemetry.watch(() -> 3, () -> Duration.ofMillis(1500))) {
       assertThat(point("quorate.tx.parked").longValue()).isEqualTo(3);

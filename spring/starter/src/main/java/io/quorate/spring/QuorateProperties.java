@@ -109,7 +109,7 @@ record QuorateProperties(
    *
    * @param initializeSchema When to create missing tables, by default as for the log.
    * @param table Name of the barrier's table.
-   * @param retention How long rows are kept after the start of their transaction, at least 1h.
+   * @param retention How long rows are kept after their call became due, at least 1h.
    */
   record Participants(
       @Nullable Initialization initializeSchema,

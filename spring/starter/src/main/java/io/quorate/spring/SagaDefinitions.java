@@ -6,19 +6,22 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The context's saga definitions, with the options of {@code quorate.sagas} applied. */
 record SagaDefinitions(List<SagaDefinition<?>> all, QuorateProperties properties) {
 
+  private static final Logger LOG = LoggerFactory.getLogger(Sagas.class);
+
   /**
-   * Returns the definitions to register, after checking that none can exceed the barrier's
-   * retention.
+   * Returns the definitions to register, and warns of those that outlast the barrier's retention.
    */
   SagaDefinition<?>[] configured() {
     List<SagaDefinition<?>> configured = new ArrayList<>();
     for (SagaDefinition<?> saga : all) {
       configured.add(configure(saga));
-      requireRetained(configured.getLast());
+      warnIfNotRetained(configured.getLast());
     }
     return configured.toArray(SagaDefinition<?>[]::new);
   }
@@ -73,15 +76,16 @@ record SagaDefinitions(List<SagaDefinition<?>> all, QuorateProperties properties
     }
   }
 
-  private void requireRetained(SagaDefinition<?> saga) {
+  private void warnIfNotRetained(SagaDefinition<?> saga) {
     Duration retention = properties.barrier().retention();
     if (saga.longestDuration().compareTo(retention) > 0) {
-      throw new SetupException(
-          "quorate.barrier.retention: %s (expected: at least %s, for which %s can stay open). A participant that has deleted its barrier rows can no longer compensate."
-              .formatted(retention, saga.longestDuration(), saga.id()),
-          "Set quorate.barrier.retention to at least %dd, here and in every participant, or shorten the saga's waits."
-              .formatted(saga.longestDuration().toDays() + 1),
-          null);
+      LOG.warn(
+          "saga can outlast the barrier's rows definition={} duration={}"
+              + " quorate.barrier.retention={}; upgrade all replicas of its participants first, and"
+              + " pass the header Tx-Due on to them",
+          saga.id(),
+          saga.longestDuration(),
+          retention);
     }
   }
 }

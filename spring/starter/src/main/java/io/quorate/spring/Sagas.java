@@ -43,8 +43,10 @@ public interface Sagas {
 
   /**
    * Starts a saga and waits for its outcome, which is {@code Pending} if it has none after {@code
-   * wait}. The saga continues in that case.
+   * wait}. Its start is then durable, and the saga continues.
    *
+   * @throws io.quorate.core.tx.log.IndeterminateException if the log has not confirmed the start
+   *     after {@code wait}, or 5 s if that is longer; run the saga again with the same id
    * @throws IllegalStateException in a transaction, whose changes the saga could not see and whose
    *     locks it would wait for
    */

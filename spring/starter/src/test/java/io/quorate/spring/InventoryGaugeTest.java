@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The refresh rate of the gauge of unfinished sagas, and its alert rule. */
+/** The refresh rate of the gauge of unfinished sagas, and the alert rules for transactions. */
 final class InventoryGaugeTest {
   @ParameterizedTest
   @CsvSource({"PT0.01S, PT30S", "PT10S, PT490S"})
@@ -56,6 +56,31 @@ final class InventoryGaugeTest {
                 series("a", 2, false),
                 series("b", 2, true));
 
+    check(directory, test);
+  }
+
+  @Test
+  @Tag("integration")
+  void the_alert_for_a_stuck_branch_fires_only_while_it_keeps_failing(@TempDir Path directory)
+      throws Exception {
+    check(
+        directory,
+        """
+        rule_files: ['%s/docs/operations/services-alerts.yaml']
+        tests:
+          - interval: 1m
+            input_series:
+              - {values: 1+2x30, series: 'quorate_tx_stuck_retries_total{quorate_tx_branch="stock"}'}
+              - {values: 1 3 3+0x30, series: 'quorate_tx_stuck_retries_total{quorate_tx_branch="card"}'}
+            promql_expr_test:
+              - expr: count by (quorate_tx_branch) (ALERTS{alertstate="firing"})
+                eval_time: 15m
+                exp_samples: [{labels: '{quorate_tx_branch="stock"}', value: 1}]
+        """
+            .formatted(System.getProperty("quorate.root")));
+  }
+
+  private static void check(Path directory, String test) throws Exception {
     var result =
         Installed.command(
                 "promtool",

@@ -60,6 +60,13 @@ class SetupTest {
         : found.getDescription() + " => " + found.getAction();
   }
 
+  @Test
+  void a_saga_may_outlast_the_retention_of_the_barrier() {
+    var application = applications.start(SagasTest.Shop.class, "quorate.barrier.retention=12h");
+
+    assertThat(application.getBean(Sagas.class).outcome("unknown")).isEmpty();
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -67,7 +74,6 @@ class SetupTest {
           """
           log.initialize-schema=never                | => Set quorate.log.initialize-schema to always
           barrier.initialize-schema=never            | => Set quorate.barrier.initialize-schema to always
-          barrier.retention=12h                      | => Set quorate.barrier.retention to at least 2d
           barrier.retention=1m                       | retention: PT1M (expected: 1h to 36500d)
           saga-namespace=a:b                         | quorate.saga-namespace: namespace: "a:b"
           log.retension=1d                           | [quorate.log.retension] were left unbound

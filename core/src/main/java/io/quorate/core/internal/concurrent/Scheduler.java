@@ -2,8 +2,14 @@ package io.quorate.core.internal.concurrent;
 
 import io.quorate.core.time.Ticker;
 import java.time.Duration;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /** The threads and the clock of background work, which a simulator can replace. */
 public interface Scheduler {
@@ -26,6 +32,28 @@ public interface Scheduler {
 
   /** Waits until a future is complete, or for the timeout. Preserves the interrupt status. */
   void await(CompletableFuture<?> future, Duration timeout);
+
+  /** Returns the executor for work that needs these threads in production. */
+  default Executor executor(Executor threads) {
+    return threads;
+  }
+
+  /**
+   * Waits until a future is complete, for the timeout, or until this thread is interrupted. Does
+   * not throw the future's failure, and preserves the interrupt status.
+   *
+   * @param timeout {@code null} for none
+   */
+  default void awaitInterruptibly(CompletableFuture<?> future, @Nullable Duration timeout) {
+    try {
+      var unused =
+          timeout == null ? future.get() : future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | CancellationException | TimeoutException shownByTheFuture) {
+      // The caller inspects the future.
+    }
+  }
 
   /** Waits for a future, and throws its unchecked exception without a wrapper. */
   default <T> T join(CompletableFuture<T> future) {

@@ -3,6 +3,7 @@ package io.quorate.core.tx.barrier;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.DataSources;
+import io.quorate.core.internal.tx.call.DueTimes;
 import io.quorate.core.tx.sql.SqlFailures;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -39,7 +40,7 @@ public final class BarrierGc {
    * The minimum age of a transaction whose rows may be deleted. It exceeds the clock skew between a
    * database and coordinators whose clocks are synchronized.
    */
-  public static final Duration RETENTION_LEAST = Duration.ofHours(1);
+  public static final Duration RETENTION_LEAST = DueTimes.RETENTION_LEAST;
 
   private static final Duration RETENTION_MAX = Duration.ofDays(36_500);
 
@@ -62,8 +63,9 @@ public final class BarrierGc {
    * runs two database transactions of its own.
    *
    * @param retention from {@link #RETENTION_LEAST} to 100 years. It must exceed the longest time
-   *     for which a transaction can stay open or a call can be delayed, because a reservation whose
-   *     row is deleted can no longer be confirmed or cancelled
+   *     for which a call can be retried, parked or delayed, and for which a TCC transaction can
+   *     stay open. It need not cover a saga's waits, because in a saga older than an hour the age
+   *     of a row counts from when its call became due
    * @param limit the maximum number of rows to delete; at least 1
    * @return the number of rows deleted
    * @throws IllegalArgumentException if an argument is out of range; nothing was changed

@@ -20,7 +20,7 @@ import java.util.function.Function;
  * <tr><td>cancelled before</td><td>Hanging</td><td>Conflict</td><td>Duplicate</td></tr>
  * <tr><td>refused</td><td>Refused</td><td>Conflict</td><td>EmptyCancel</td></tr>
  * <tr><td>has a newer epoch</td><td colspan="3">StaleEpoch</td></tr>
- * <tr><td>none, and below the watermark</td><td colspan="3">TooOld</td></tr>
+ * <tr><td>none, and below the watermark</td><td colspan="3">TooOld; but Ran for a recent compensation of a step that is done</td></tr>
  * </table>
  *
  * @param <T> the type of the work's result
@@ -78,8 +78,8 @@ public sealed interface BarrierResult<T> {
   record StaleEpoch<T>(long newest) implements BarrierResult<T> {}
 
   /**
-   * The transaction began before the watermark of {@link BarrierGc}, so its row may have been
-   * deleted and it is unknown whether the work ran.
+   * The call, or the try that it cancels, is older than the watermark of {@link BarrierGc}, so its
+   * row may have been deleted and it is unknown whether the work ran.
    */
   record TooOld<T>() implements BarrierResult<T> {}
 

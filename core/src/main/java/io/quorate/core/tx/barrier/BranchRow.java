@@ -5,7 +5,8 @@ package io.quorate.core.tx.barrier;
  *
  * @param state one of the constants of this class, which are stored in the database
  * @param epoch the newest coordinator epoch that has called for the branch
- * @param startedMicros when the transaction began, in microseconds since 1970
+ * @param startedMicros when the transaction began or, in an older saga, when the call became due,
+ *     in microseconds since 1970
  * @param tryResult the result of the try, or the reason if it was refused
  * @param endResult the result of the confirm or cancel
  */

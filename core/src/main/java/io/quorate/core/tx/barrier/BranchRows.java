@@ -1,5 +1,6 @@
 package io.quorate.core.tx.barrier;
 
+import io.quorate.core.internal.tx.call.DueTimes;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.sql.SqlFailures;
@@ -10,14 +11,16 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the SQL statements on the barrier's tables.
  *
  * <p>The barrier makes calls idempotent by keeping one row per transaction branch. Its
- * <em>watermark</em> (the column {@code mark}) is the transaction start time below which rows may
- * have been garbage-collected.
+ * <em>watermark</em> (the column {@code mark}) is the time below which rows may have been
+ * garbage-collected. The time of a row (the column {@code started}) is when its latest call became
+ * due; see {@link DueTimes}.
  */
 final class BranchRows {
   private static final long MICROS = 1_000_000;
@@ -63,7 +66,11 @@ final class BranchRows {
             + branch
             + " for update";
     move =
-        "update " + table + " set state = ?, epoch = ?" + branch + " and state = 1 and epoch <= ?";
+        "update "
+            + table
+            + " set state = ?, epoch = ?, started = greatest(started, ?)"
+            + branch
+            + " and state = ? and epoch <= ?";
     raiseEpoch = "update " + table + " set epoch = ?" + branch;
     // Matches only the row that the current call has inserted; see store().
     String fresh = branch + " and state = " + BranchRow.TRIED + " and try_result is null";
@@ -90,55 +97,37 @@ final class BranchRows {
     return seconds * MICROS + time.getNano() / 1000;
   }
 
-  /** The result of an attempt to create a row. */
-  enum Created {
-    /** This call created the row. */
-    YES,
-    /** The row already existed. */
-    THERE_IS_ONE,
-    /**
-     * The transaction began before the garbage collection watermark, so the new row was deleted
-     * again.
-     */
-    FORGOTTEN
+  /** Returns the time that this call gives to its row. */
+  static long rowTime(BranchRef ref) {
+    return micros(DueTimes.of(ref).call());
   }
 
   /**
-   * Inserts the branch's row and checks the watermark. Blocks while another database transaction is
-   * inserting the same key.
+   * Inserts the branch's row, and then reads the watermark. Blocks while another database
+   * transaction is inserting the same key.
+   *
+   * @return the watermark, or empty if the row already exists
    */
-  Created create(Connection connection, BranchRef ref, int state) throws SQLException {
-    Boolean belowWatermark = null;
+  OptionalLong create(Connection connection, BranchRef ref, int state) throws SQLException {
     if (insertAndReadWatermark == null) {
-      if (!insert(connection, ref, state)) {
-        return Created.THERE_IS_ONE;
+      return insert(connection, ref, state)
+          ? OptionalLong.of(watermark(connection))
+          : OptionalLong.empty();
+    }
+    try (PreparedStatement statement = connection.prepareStatement(insertAndReadWatermark)) {
+      bind(statement, ref, state);
+      statement.execute();
+      if (statement.getUpdateCount() != 1) {
+        return OptionalLong.empty();
       }
-    } else {
-      try (PreparedStatement statement = connection.prepareStatement(insertAndReadWatermark)) {
-        bind(statement, ref, state);
-        statement.execute();
-        if (statement.getUpdateCount() != 1) {
-          return Created.THERE_IS_ONE;
-        }
-        belowWatermark =
-            statement.getMoreResults() ? isBefore(ref, statement.getResultSet()) : null;
-        mayReadStaleWatermark = belowWatermark == null;
+      ResultSet mark = statement.getMoreResults() ? statement.getResultSet() : null;
+      if (mark != null && mark.next() && mark.getBoolean(2)) {
+        mayReadStaleWatermark = false;
+        return OptionalLong.of(mark.getLong(1));
       }
     }
-    if (belowWatermark == null ? isBelowWatermark(connection, ref) : belowWatermark) {
-      delete(connection, ref);
-      return Created.FORGOTTEN;
-    }
-    return Created.YES;
-  }
-
-  /**
-   * Returns whether the transaction began before the watermark, or {@code null} if the watermark in
-   * the result set may be stale.
-   */
-  private static @Nullable Boolean isBefore(BranchRef ref, ResultSet mark) throws SQLException {
-    boolean isNewest = mark.next() && mark.getBoolean(2);
-    return isNewest ? micros(ref.startedAt()) < mark.getLong(1) : null;
+    mayReadStaleWatermark = true;
+    return OptionalLong.of(watermark(connection));
   }
 
   static void bind(PreparedStatement statement, BranchRef ref, int state) throws SQLException {
@@ -146,7 +135,7 @@ final class BranchRows {
     statement.setString(2, ref.branch());
     statement.setInt(3, state);
     statement.setLong(4, ref.epoch().number());
-    statement.setLong(5, micros(ref.startedAt()));
+    statement.setLong(5, rowTime(ref));
   }
 
   private boolean insert(Connection connection, BranchRef ref, int state) throws SQLException {
@@ -161,7 +150,7 @@ final class BranchRows {
     }
   }
 
-  private void delete(Connection connection, BranchRef ref) throws SQLException {
+  void delete(Connection connection, BranchRef ref) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(delete)) {
       statement.setString(1, ref.tx().value());
       statement.setString(2, ref.branch());
@@ -202,16 +191,19 @@ final class BranchRows {
   }
 
   /**
-   * Moves the row from "tried" to {@code state} by compare-and-set. Returns false if the row is
-   * missing, is in another state or has a newer epoch.
+   * Changes the row's state by compare-and-set, and raises its time to that of the call, so that
+   * the row outlives the call's retries. Returns false if the row is missing, is in another state
+   * or has a newer epoch.
    */
-  boolean moveFromTried(Connection connection, BranchRef ref, int state) throws SQLException {
+  boolean move(Connection connection, BranchRef ref, int from, int to) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(move)) {
-      statement.setInt(1, state);
+      statement.setInt(1, to);
       statement.setLong(2, ref.epoch().number());
-      statement.setString(3, ref.tx().value());
-      statement.setString(4, ref.branch());
-      statement.setLong(5, ref.epoch().number());
+      statement.setLong(3, rowTime(ref));
+      statement.setString(4, ref.tx().value());
+      statement.setString(5, ref.branch());
+      statement.setInt(6, from);
+      statement.setLong(7, ref.epoch().number());
       return statement.executeUpdate() == 1;
     }
   }
@@ -314,14 +306,14 @@ final class BranchRows {
   }
 
   /**
-   * Returns whether the transaction began before the garbage collection watermark.
+   * Returns the garbage collection watermark.
    *
    * <p>Call this only <em>after</em> finding the branch's row missing. {@link BarrierGc} commits
    * the watermark before it deletes rows, so a call that misses a deleted row is certain to see a
    * watermark that covers it. In the opposite order, a collection between the two reads would let a
    * duplicate run again.
    */
-  boolean isBelowWatermark(Connection connection, BranchRef ref) throws SQLException {
+  long watermark(Connection connection) throws SQLException {
     try (PreparedStatement statement =
             connection.prepareStatement(dialect.mark(table, connection));
         ResultSet row = statement.executeQuery()) {
@@ -329,7 +321,7 @@ final class BranchRows {
         throw new SQLException(
             "the row of " + table + "_mark is missing: run the schema script again");
       }
-      return micros(ref.startedAt()) < row.getLong(1);
+      return row.getLong(1);
     }
   }
 

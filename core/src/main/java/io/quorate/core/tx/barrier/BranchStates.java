@@ -1,5 +1,6 @@
 package io.quorate.core.tx.barrier;
 
+import io.quorate.core.internal.tx.call.DueTimes;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
 import java.nio.charset.StandardCharsets;
@@ -8,6 +9,7 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,18 +40,27 @@ record BranchStates(BranchRows rows, BarrierDialect dialect) {
   /** Creates the row for a try. Returns empty if this call created it and must run the work. */
   private Optional<BarrierResult<byte[]>> tryOnce(Connection connection, BranchRef ref)
       throws SQLException {
-    return switch (rows.create(connection, ref, BranchRow.TRIED)) {
-      case YES -> Optional.empty();
-      case FORGOTTEN -> Optional.of(new BarrierResult.TooOld<>());
-      case THERE_IS_ONE -> Optional.of(resultFromRow(connection, ref, lock(connection, ref)));
-    };
+    OptionalLong watermark = rows.create(connection, ref, BranchRow.TRIED);
+    if (watermark.isEmpty()) {
+      return Optional.of(resultFromRow(connection, ref, lock(connection, ref)));
+    }
+    return BranchRows.rowTime(ref) < watermark.getAsLong()
+        ? tooOld(connection, ref)
+        : Optional.empty();
+  }
+
+  /** Rejects a call that has just created its row, which may replace a deleted one. */
+  private Optional<BarrierResult<byte[]>> tooOld(Connection connection, BranchRef ref)
+      throws SQLException {
+    rows.delete(connection, ref);
+    return Optional.of(new BarrierResult.TooOld<>());
   }
 
   /** Marks a tried branch as confirmed. Returns empty if this call did so and must run the work. */
   private Optional<BarrierResult<byte[]>> confirm(Connection connection, BranchRef ref)
       throws SQLException {
     if (!dialect.locksGaps() || rows.lockKey(connection, ref)) {
-      if (rows.moveFromTried(connection, ref, BranchRow.CONFIRMED)) {
+      if (rows.move(connection, ref, BranchRow.TRIED, BranchRow.CONFIRMED)) {
         return Optional.empty();
       }
       Optional<BranchRow> row = rows.lock(connection, ref);
@@ -58,7 +69,7 @@ record BranchStates(BranchRows rows, BarrierDialect dialect) {
       }
     }
     return Optional.of(
-        rows.isBelowWatermark(connection, ref)
+        BranchRows.rowTime(ref) < rows.watermark(connection)
             ? new BarrierResult.TooOld<>()
             : new BarrierResult.Conflict<>("confirm of what was never tried here"));
   }
@@ -66,19 +77,41 @@ record BranchStates(BranchRows rows, BarrierDialect dialect) {
   /** Marks a branch as cancelled. Returns empty if this call must run the work to undo a try. */
   private Optional<BarrierResult<byte[]>> cancel(Connection connection, BranchRef ref)
       throws SQLException {
-    if (!dialect.locksGaps() && rows.moveFromTried(connection, ref, BranchRow.CANCELLED)) {
+    if (!dialect.locksGaps() && rows.move(connection, ref, BranchRow.TRIED, BranchRow.CANCELLED)) {
       return Optional.empty();
     }
     // The insert blocks on the key until a concurrent try commits or rolls back. Either this
     // cancel then sees the try and undoes it, or its row makes the barrier refuse a later try.
-    return switch (rows.create(connection, ref, BranchRow.CANCELLED_BEFORE)) {
-      case YES -> Optional.of(new BarrierResult.EmptyCancel<>());
-      case FORGOTTEN -> Optional.of(new BarrierResult.TooOld<>());
-      case THERE_IS_ONE ->
-          rows.moveFromTried(connection, ref, BranchRow.CANCELLED)
-              ? Optional.empty()
-              : Optional.of(resultFromRow(connection, ref, lock(connection, ref)));
-    };
+    OptionalLong watermark = rows.create(connection, ref, BranchRow.CANCELLED_BEFORE);
+    if (watermark.isPresent()) {
+      return cancelWithoutRow(connection, ref, watermark.getAsLong());
+    }
+    return rows.move(connection, ref, BranchRow.TRIED, BranchRow.CANCELLED)
+        ? Optional.empty()
+        : Optional.of(resultFromRow(connection, ref, lock(connection, ref)));
+  }
+
+  /**
+   * Decides a cancel that found no row. If the row of its try may have been deleted, the work runs
+   * only if the try is known to be done, and an earlier attempt of this cancel would still have its
+   * row.
+   */
+  private Optional<BarrierResult<byte[]>> cancelWithoutRow(
+      Connection connection, BranchRef ref, long watermark) throws SQLException {
+    DueTimes due = DueTimes.of(ref);
+    // A try that is done without a row may have reached a barrier without its due time, and then
+    // had a row with the transaction's start.
+    Instant earliestRow = due.isActionDone() ? ref.startedAt() : due.action();
+    if (BranchRows.micros(earliestRow) >= watermark) {
+      return Optional.of(new BarrierResult.EmptyCancel<>());
+    }
+    boolean mustRun =
+        due.isActionDone()
+            && BranchRows.micros(due.action()) < watermark
+            && BranchRows.micros(due.call()) >= watermark;
+    return mustRun && rows.move(connection, ref, BranchRow.CANCELLED_BEFORE, BranchRow.CANCELLED)
+        ? Optional.empty()
+        : tooOld(connection, ref);
   }
 
   /**
@@ -146,7 +179,14 @@ record BranchStates(BranchRows rows, BarrierDialect dialect) {
    * a caller that builds its own references may not preserve the start time.
    */
   private static void warnOfSharedId(BranchRef ref, BranchRow row) {
-    if (row.startedMicros() != BranchRows.micros(ref.startedAt())) {
+    DueTimes due = DueTimes.of(ref);
+    boolean isCancelled =
+        row.state() == BranchRow.CANCELLED || row.state() == BranchRow.CANCELLED_BEFORE;
+    // A cancel may have raised the row's time to a value that a late try does not carry.
+    boolean isOwn =
+        row.startedMicros() >= BranchRows.micros(ref.startedAt())
+            && (isCancelled || row.startedMicros() <= BranchRows.micros(due.call()));
+    if (!isOwn) {
       LOG.warn(
           "id used by two transactions key={} started={} first={}: this call gets the result of the"
               + " first; give each application its own id namespace",

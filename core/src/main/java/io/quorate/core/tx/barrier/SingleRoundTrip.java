@@ -21,7 +21,7 @@ import java.util.Locale;
  */
 final class SingleRoundTrip {
   private static final int ROW_VALUES = 6;
-  private static final int END_VALUES = 5;
+  private static final int END_VALUES = 6;
 
   private final String insert;
   private final String watermarkCheck;
@@ -42,8 +42,9 @@ final class SingleRoundTrip {
   private static String end(String table, int state) {
     return String.format(
         Locale.ROOT,
-        "with quorate_row as (update %s set state = %d, epoch = ?, end_result = ? where tx = ? and"
-            + " branch = ? and state = %d and epoch <= ? returning 1)",
+        "with quorate_row as (update %s set state = %d, epoch = ?, end_result = ?, started ="
+            + " greatest(started, ?) where tx = ? and branch = ? and state = %d and epoch <= ?"
+            + " returning 1)",
         table,
         state,
         BranchRow.TRIED);
@@ -65,8 +66,9 @@ final class SingleRoundTrip {
       } else {
         statement.setLong(1, ref.epoch().number());
         statement.setBytes(2, work.answer());
-        statement.setString(3, ref.tx().value());
-        statement.setString(4, ref.branch());
+        statement.setLong(3, BranchRows.rowTime(ref));
+        statement.setString(4, ref.tx().value());
+        statement.setString(5, ref.branch());
         statement.setLong(END_VALUES, ref.epoch().number());
         bind(statement, END_VALUES + 1, work.all());
       }
@@ -80,7 +82,7 @@ final class SingleRoundTrip {
       throws SQLException {
     int first = Math.min(1, changes.size());
     int next = bind(statement, ROW_VALUES + 1, changes.subList(0, first));
-    statement.setLong(next, BranchRows.micros(ref.startedAt()));
+    statement.setLong(next, BranchRows.rowTime(ref));
     bind(statement, next + 1, changes.subList(first, changes.size()));
   }
 

@@ -115,6 +115,12 @@ record BranchState(
     };
   }
 
+  /** Returns whether the confirm or cancel is being repeated after a call without a result. */
+  boolean isFailing() {
+    return (status == Status.CONFIRMING || status == Status.CANCELLING)
+        && !deferral.equals(Deferral.NONE);
+  }
+
   boolean isConflict() {
     return status == Status.CONFIRM_CONFLICT || status == Status.CANCEL_CONFLICT;
   }

@@ -1,5 +1,7 @@
 package io.quorate.core.tx.commitment;
 
+import io.quorate.core.internal.tx.CommitRules;
+import io.quorate.core.internal.tx.LazyStart;
 import io.quorate.core.internal.tx.PooledCalls;
 import io.quorate.core.internal.tx.call.CallRules;
 import io.quorate.core.internal.tx.call.Check;
@@ -14,7 +16,6 @@ import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.codec.PayloadException;
-import io.quorate.core.tx.commitment.BranchState.Status;
 import io.quorate.core.tx.commitment.CommitmentState.Course;
 import io.quorate.core.tx.commitment.CommitmentState.Staging;
 import io.quorate.core.tx.log.LogRecord;
@@ -54,15 +55,17 @@ import java.util.function.Consumer;
  * @hidden
  */
 public final class Commitment
-    implements TransactionProtocol<CommitmentState>, PooledCalls, DescribedChecks {
+    implements TransactionProtocol<CommitmentState>, PooledCalls, DescribedChecks, LazyStart {
   private final ProtocolId id;
   private final Registration registration;
   private final Participants participants;
+  private final CommitRules rules;
 
   private Commitment(ProtocolId id, Registration registration, Participants participants) {
     this.id = id;
     this.registration = registration;
     this.participants = participants;
+    this.rules = participants instanceof CommitRules own ? own : new CommitRules() {};
   }
 
   /**
@@ -202,7 +205,8 @@ public final class Commitment
    * decision is therefore delivered again. A transaction without one is cancelled (presumed abort),
    * which is safe because no confirm is sent before the commit decision is durable. The exception
    * is a staged transaction, whose caller may have seen a commit that has no decision record. Its
-   * tries are repeated to find out whether all branches are held.
+   * tries are repeated to find out whether all branches are held. The same holds if a participant
+   * has decided by itself.
    */
   @Override
   public Transition<CommitmentState> recover(Recovery recovery, Map<String, TxId> busyLocks)
@@ -233,7 +237,9 @@ public final class Commitment
     if (!transition.draft.isEnded()) {
       transition.emit(new TxEvent.Recovered(transition.tx, id, recovery.history().size()));
       if (transition.draft.course == Course.OPEN) {
-        if (transition.draft.staging == Staging.ON_RECORD) {
+        if (transition.draft.staging == Staging.ON_RECORD
+            || transition.draft.branches.stream()
+                .anyMatch(branch -> rules.hasDecided(branch.plan().participant()))) {
           transition.draft.markInDoubt();
         } else {
           transition.cancel("its coordinator stopped before it was decided");
@@ -267,10 +273,18 @@ public final class Commitment
         }
         transition.cancel("cancelled: " + reason);
       }
+      case Input.Request(byte[] body, Instant now) when body.length == 0 ->
+          transition.isForced = true;
       case Input.Request(byte[] body, Instant now) -> handleRequest(transition, Ask.decode(body));
       case Input.Resolve(Resolution resolution, Instant now) -> resolve(transition, resolution);
     }
     return transition.advance();
+  }
+
+  /** Returns an empty request, which is no valid {@link Ask}. */
+  @Override
+  public Input force(Instant now) {
+    return new Input.Request(new byte[0], now);
   }
 
   private static Transition<CommitmentState> afterEnd(CommitmentState state, Input input) {
@@ -318,16 +332,20 @@ public final class Commitment
     }
   }
 
-  private static void resolve(TransitionBuilder transition, Resolution resolution) {
+  private void resolve(TransitionBuilder transition, Resolution resolution) {
     int at = transition.draft.indexOf(resolution.branch());
     BranchState branch = at < 0 ? null : transition.draft.branches.get(at);
     String refusal = null;
     if (branch == null) {
       refusal = "there is no such branch";
-    } else if (!branch.needsOperator()) {
+    } else if (!branch.needsOperator() && !branch.isFailing()) {
       refusal = "it is %s and needs no decision".formatted(branch.status());
+    } else if (branch.isFailing() && !rules.allowsManualCompletion()) {
+      refusal =
+          "it is %s and may still be prepared (expected: its database back, which ends it)"
+              .formatted(branch.status());
     } else {
-      boolean confirming = branch.is(Status.CONFIRM_PARKED) || branch.is(Status.CONFIRM_CONFLICT);
+      boolean confirming = branch.phase() == Phase.CONFIRM;
       refusal =
           switch (resolution.action()) {
             case RETRY -> null;
@@ -387,7 +405,7 @@ public final class Commitment
     }
     return Arrays.equals(
         first,
-        new Opening(other.timeout(), one.branches(), other.closed(), other.held(), other.staged())
+        new Opening(one.timeout(), one.branches(), other.closed(), other.held(), other.staged())
             .encode());
   }
 

@@ -57,12 +57,13 @@ public final class CommitmentTimeline implements TimelineReader {
           case DONE -> State.DONE;
           case UNDONE -> State.UNDONE;
         };
+    boolean isTcc = ProtocolId.of(records.getFirst()).family().equals("tcc");
     return new Timeline(
         ProtocolId.of(records.getFirst()).version(),
         course,
         draft.why,
         draft.course == CommitmentState.Course.OPEN,
-        draft.branches.stream().map(CommitmentTimeline::node).toList(),
+        draft.branches.stream().map(branch -> node(branch, isTcc)).toList(),
         events);
   }
 
@@ -118,7 +119,7 @@ public final class CommitmentTimeline implements TimelineReader {
         branch.plan().name());
   }
 
-  private static Timeline.Node node(BranchState branch) {
+  private static Timeline.Node node(BranchState branch, boolean isTcc) {
     State state =
         switch (branch.status()) {
           case ASKED, HELD -> State.RUNNING;
@@ -139,7 +140,9 @@ public final class CommitmentTimeline implements TimelineReader {
         branch.attempts(),
         branch.detail(),
         branch.notBefore(),
-        branch.needsOperator() ? List.of(Action.RETRY, manual) : List.of(),
+        branch.needsOperator() || (isTcc && branch.isFailing())
+            ? List.of(Action.RETRY, manual)
+            : List.of(),
         null);
   }
 }

@@ -50,7 +50,7 @@ sealed interface Fact {
   /** A participant reported an outcome that contradicts the decision (a heuristic outcome). */
   record Conflicted(String branch, Phase phase, String what) implements Fact {}
 
-  /** An operator has resolved a parked or conflicting branch. */
+  /** An operator has resolved a parked, conflicting or failing branch. */
   record Resolved(Resolution resolution, Instant at) implements Fact {}
 
   /** All branches are finished. This is always the last fact. */

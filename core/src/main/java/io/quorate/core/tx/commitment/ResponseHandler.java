@@ -54,6 +54,11 @@ final class ResponseHandler {
   void handle(int index, Call call, Verdict response) {
     set(index, transition.draft.branches.get(index).called(null));
     transition.resetCrashCount(transition.draft.branches.get(index));
+    if (branch(index).is(Status.CONFIRMED) || branch(index).is(Status.CANCELLED)) {
+      // An operator has ended the branch while this call was in flight.
+      transition.emit(new TxEvent.Answered(transition.tx, call.ref(), response));
+      return;
+    }
     boolean isLate = call.ref().phase() == Phase.TRY && !branch(index).is(Status.ASKED);
     Verdict verdict = call.ref().phase() == Phase.TRY ? ofTry(index, response) : response;
     if (!isLate && verdict instanceof Verdict.Unknown unknown && Deferral.appliesTo(unknown)) {

@@ -50,6 +50,9 @@ final class TransitionBuilder {
    */
   boolean isSuspect;
 
+  /** Whether the transition appends a {@code FORCED} record, even one without facts. */
+  boolean isForced;
+
   /** Starts a transition from the state of a running transaction. */
   TransitionBuilder(
       Participants participants, Registration registration, CommitmentState state, Instant now) {
@@ -325,7 +328,7 @@ final class TransitionBuilder {
     }
     int seq = lastSeq;
     List<LogRecord> records = List.of();
-    if (!facts.isEmpty()) {
+    if (!facts.isEmpty() || isForced) {
       seq++;
       if (!ended && draft.course != Course.OPEN) {
         logAcknowledgements();
@@ -413,7 +416,6 @@ final class TransitionBuilder {
     // Store a due time only if the transaction is decided and no call is in flight. An undecided
     // transaction gets none, so that recovery handles it without delay.
     boolean waits = draft.course != Course.OPEN && hasNoCallInFlight();
-    boolean isForced = false;
     for (Fact fact : facts) {
       isForced |= isForced(fact);
     }

@@ -1,5 +1,6 @@
 package io.quorate.core.tx.remote;
 
+import io.quorate.core.internal.tx.call.DueTimes;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Phase;
@@ -9,6 +10,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 
 /**
@@ -41,6 +43,14 @@ public final class TxHeaders {
   public static final String STARTED = "Tx-Started";
 
   /**
+   * The optional header from which a barrier counts the age of a call in a long-running saga:
+   * {@code CALL;ACTION} or {@code CALL;ACTION;done}, with two times like that of {@link #STARTED}.
+   * Only the reference that a step has received, or that {@link #parse} has returned, carries its
+   * value; a copy does not.
+   */
+  public static final String DUE = "Tx-Due";
+
+  /**
    * The header that carries {@link BranchRef#key()} as a quoted structured-field string (RFC 8941).
    * It is meant for participants and proxies that support only this standard header; {@link #parse}
    * ignores it.
@@ -62,7 +72,7 @@ public final class TxHeaders {
   /** The response header, or gRPC trailer, that carries a {@link io.quorate.core.tx.Receipt}. */
   public static final String RECEIPT = "Tx-Receipt";
 
-  /** The names of the request headers, in the order used by {@link #render}. */
+  /** The names of the headers that every request has, in the order used by {@link #render}. */
   public static final List<String> NAMES =
       List.of(ID, BRANCH, PHASE, ATTEMPT, EPOCH, EPOCH_OWNER, STARTED, IDEMPOTENCY_KEY);
 
@@ -72,8 +82,8 @@ public final class TxHeaders {
   private TxHeaders() {}
 
   /**
-   * Returns the headers that carry {@code ref}, with one value each, in the order of {@link
-   * #NAMES}.
+   * Returns the headers that carry {@code ref}, with one value each, in the order of {@link #NAMES}
+   * and then {@link #DUE} if the call has it.
    */
   public static Map<String, String> render(BranchRef ref) {
     Map<String, String> headers = new LinkedHashMap<>();
@@ -85,14 +95,18 @@ public final class TxHeaders {
     headers.put(EPOCH_OWNER, ref.epoch().owner());
     headers.put(STARTED, ref.startedAt().toString());
     headers.put(IDEMPOTENCY_KEY, '"' + ref.key().replace("\\", "\\\\").replace("\"", "\\\"") + '"');
+    DueTimes due = DueTimes.attachedTo(ref);
+    if (due != null) {
+      headers.put(DUE, due.call() + ";" + due.action() + (due.isActionDone() ? ";done" : ""));
+    }
     return headers;
   }
 
   /**
    * Parses a branch reference from request headers.
    *
-   * @param values returns all values of a header, given its name as spelled in {@link #NAMES}, or
-   *     an empty list if the header is absent
+   * @param values returns all values of a header, given its name as spelled in this class, or an
+   *     empty list if the header is absent
    * @throws MalformedHeaderException if a header is missing, repeated or invalid
    */
   public static BranchRef parse(Function<String, List<String>> values)
@@ -108,9 +122,35 @@ public final class TxHeaders {
     long number = parseDigits(EPOCH, singleValue(EPOCH, values));
     Epoch epoch =
         checked(EPOCH_OWNER, singleValue(EPOCH_OWNER, values), owner -> new Epoch(owner, number));
-    Instant startedAt = instant(singleValue(STARTED, values));
-    return checked(
-        BRANCH, branch, name -> new BranchRef(tx, name, phase, (int) attempt, epoch, startedAt));
+    Instant startedAt = instant(STARTED, singleValue(STARTED, values));
+    BranchRef ref =
+        checked(
+            BRANCH,
+            branch,
+            name -> new BranchRef(tx, name, phase, (int) attempt, epoch, startedAt));
+    if (hasDue(values)) {
+      dueTimes(singleValue(DUE, values)).attachTo(ref);
+    }
+    return ref;
+  }
+
+  private static boolean hasDue(Function<String, List<String>> values) {
+    try {
+      return values.apply(DUE).stream().anyMatch(Objects::nonNull);
+    } catch (RuntimeException absent) {
+      // A function that was written for NAMES may fail for a header that is missing.
+      return false;
+    }
+  }
+
+  private static DueTimes dueTimes(String value) throws MalformedHeaderException {
+    String[] parts = value.split(";", -1);
+    boolean isDone = parts.length == 3 && parts[2].equals("done");
+    if (parts.length != 2 && !isDone) {
+      throw new MalformedHeaderException(
+          DUE, quoted(value) + " (expected: TIME;TIME or TIME;TIME;done)");
+    }
+    return new DueTimes(instant(DUE, parts[0]), instant(DUE, parts[1]), isDone);
   }
 
   private static String singleValue(String name, Function<String, List<String>> values)
@@ -165,12 +205,12 @@ public final class TxHeaders {
         name, quoted(value) + " (expected: 0.." + Long.MAX_VALUE + " in decimal digits)");
   }
 
-  private static Instant instant(String value) throws MalformedHeaderException {
+  private static Instant instant(String name, String value) throws MalformedHeaderException {
     try {
       return Instant.parse(value);
     } catch (DateTimeException e) {
       throw new MalformedHeaderException(
-          STARTED, quoted(value) + " (expected: an ISO 8601 instant such as 2026-01-31T12:00:00Z)");
+          name, quoted(value) + " (expected: an ISO 8601 instant such as 2026-01-31T12:00:00Z)");
     }
   }
 

@@ -14,6 +14,7 @@
  * <tr><td>{@code Tx-Attempt}</td><td>1 for the first call of the phase</td></tr>
  * <tr><td>{@code Tx-Epoch}, {@code Tx-Epoch-Owner}</td><td>the coordinator's fencing token: a participant rejects a number that is smaller than one it has seen</td></tr>
  * <tr><td>{@code Tx-Started}</td><td>when the transaction began, ISO 8601, by the log's clock</td></tr>
+ * <tr><td>{@code Tx-Due}</td><td>only in sagas older than an hour: when this call and its step's action became due</td></tr>
  * <tr><td>{@code Idempotency-Key}</td><td>the same for every attempt of a phase of a branch</td></tr>
  * <tr><td>{@code traceparent}, {@code tracestate}</td><td>W3C Trace Context, if the call is traced</td></tr>
  * </table>

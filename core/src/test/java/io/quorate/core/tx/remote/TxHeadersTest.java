@@ -44,6 +44,44 @@ class TxHeadersTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "2027-02-01T00:00:00Z;2026-02-01T00:00:00Z",
+        "2027-02-01T00:00:00Z;2026-02-01T00:00:00Z;done"
+      })
+  void due_times_accompany_only_the_reference_that_was_parsed(String due) throws Exception {
+    BranchRef plain = Refs.ref(Phase.CANCEL);
+    Map<String, String> headers = TxHeaders.render(plain);
+    headers.put("Tx-Due", due);
+
+    BranchRef parsed = parsed(headers);
+
+    assertThat(parsed).isEqualTo(plain);
+    assertThat(TxHeaders.render(parsed)).isEqualTo(headers);
+    assertThat(TxHeaders.render(plain)).doesNotContainKey("Tx-Due");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "2027-02-01T00:00:00Z",
+        "now;then",
+        "2027-02-01T00:00:00Z;2026-02-01T00:00:00Z;no"
+      })
+  void malformed_due_times_are_refused(String due) {
+    Map<String, String> headers = TxHeaders.render(Refs.ref(Phase.CANCEL));
+    headers.put("Tx-Due", due);
+    refused(headers, "Tx-Due");
+  }
+
+  @Test
+  void a_lookup_that_fails_for_a_missing_header_still_works() throws Exception {
+    Map<String, String> headers = TxHeaders.render(Refs.ref(Phase.TRY));
+    assertThat(TxHeaders.parse(name -> List.of(headers.get(name)))).isEqualTo(Refs.ref(Phase.TRY));
+  }
+
   @Test
   void corrupted_headers_parse_or_throw_malformed_header_exception() {
     String[] values = {"", " ", "\u0000", "-1", "+1", "\u0661", "9".repeat(30), "try ", "é", "TRY"};

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The lower-case names of the participant protocol's headers, for routes that {@linkplain
@@ -14,7 +15,7 @@ import java.util.stream.Collectors;
 public final class TransactionHeaders {
   /** The request headers that identify a branch. */
   public static final Set<String> REQUEST =
-      TxHeaders.NAMES.stream()
+      Stream.concat(TxHeaders.NAMES.stream(), Stream.of(TxHeaders.DUE))
           .map(name -> name.toLowerCase(Locale.ROOT))
           .collect(Collectors.toUnmodifiableSet());
 

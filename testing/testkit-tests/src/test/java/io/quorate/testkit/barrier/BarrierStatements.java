@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import io.quorate.core.internal.tx.call.DueTimes;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Phase;
@@ -12,6 +13,7 @@ import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.barrier.BarrierGc;
 import io.quorate.core.tx.barrier.SqlChanges;
+import io.quorate.testkit.linearizability.History;
 import io.quorate.testkit.log.FaultyDataSource;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -20,6 +22,7 @@ import java.time.Instant;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
@@ -48,6 +51,53 @@ public abstract class BarrierStatements extends BarrierFailures {
     return verdict instanceof Verdict.Ok(byte[] answer)
         ? "Ok " + new String(answer, UTF_8)
         : verdict.toString();
+  }
+
+  /** Times are days after the start. The call is made twice, with a cleanup before each attempt. */
+  @ParameterizedTest
+  @CsvSource({
+    // phase, action due, was tried, is done, call due, two watermarks, effects, last verdict is Ok
+    "TRY,    45, false, false, 45, 15, 45, TRY,        true",
+    "TRY,    45, false, false, 45, 15, 46, TRY,        false",
+    "CANCEL, 0,  true,  true,  45, 0,  45, TRY CANCEL, true",
+    "CANCEL, 0,  true,  true,  45, 15, 45, TRY CANCEL, true",
+    "CANCEL, 0,  true,  true,  45, 15, 46, TRY CANCEL, false",
+    "CANCEL, 0,  true,  false, 45, 15, 15, TRY,        false",
+    "CANCEL, 44, false, false, 45, 15, 45, '',         true",
+    "CANCEL, 44, false, true,  45, 15, 15, '',         false"
+  })
+  void the_age_of_a_call_counts_from_when_it_became_due(
+      Phase phase,
+      int action,
+      boolean wasTried,
+      boolean isDone,
+      int call,
+      int firstWatermark,
+      int secondWatermark,
+      String effects,
+      boolean isOk)
+      throws SQLException {
+    perform(due(ref("newest", Phase.TRY, FIRST), 100, 100, false));
+    if (wasTried) {
+      perform(due(ref(Phase.TRY), action, action, false));
+    }
+    BranchRef ref = due(ref(phase), call, action, isDone);
+
+    BarrierGc.of(barrier).collect(shop.dataSource(), day(firstWatermark), 100);
+    perform(ref);
+    BarrierGc.of(barrier).collect(shop.dataSource(), day(secondWatermark), 100);
+
+    assertThat(perform(ref) instanceof Verdict.Ok).isEqualTo(isOk);
+    assertThat(shop.effects(ref)).isEqualTo(effects);
+  }
+
+  private static BranchRef due(BranchRef ref, int call, int action, boolean isDone) {
+    new DueTimes(day(call), day(action), isDone).attachTo(ref);
+    return ref;
+  }
+
+  private static Instant day(int number) {
+    return STARTED.plus(Duration.ofDays(number));
   }
 
   @ParameterizedTest

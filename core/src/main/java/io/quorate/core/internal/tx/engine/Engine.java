@@ -81,8 +81,8 @@ public final class Engine {
     collaborators =
         new LiveTransaction.Collaborators(
             port, writer, log::now, lifecycle, events, live, ownership);
-    starts = new StartHandler(log, epoch, views, waiters, collaborators);
     requests = new RequestDispatcher(live, views, ownership, lifecycle);
+    starts = new StartHandler(log, epoch, views, waiters, requests, collaborators);
   }
 
   /**

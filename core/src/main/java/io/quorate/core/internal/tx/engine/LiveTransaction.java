@@ -31,6 +31,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +85,9 @@ public final class LiveTransaction<S> {
    * LAZY} record is written asynchronously and may not be readable from the log yet.
    */
   private volatile @Nullable LogRecord firstRecord;
+
+  /** Completes when the first record is known to be durable. */
+  final CompletableFuture<Boolean> durableStart = new CompletableFuture<>();
 
   private volatile @Nullable S state;
 
@@ -331,6 +335,7 @@ public final class LiveTransaction<S> {
     starter = null;
     calls.detach();
     epoch = point.epoch();
+    durableStart.complete(true);
     firstRecord = point.history().getFirst();
     state = null;
     trackLastRecord(point.history().getLast(), !point.afterCrash());
@@ -392,6 +397,7 @@ public final class LiveTransaction<S> {
     state = transition.next();
     if (isDurable) {
       durableState = state;
+      durableStart.complete(true);
     }
     if (transition.records().isEmpty() && transition.effects().isEmpty()) {
       return;

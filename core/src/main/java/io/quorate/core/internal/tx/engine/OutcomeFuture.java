@@ -10,6 +10,20 @@ import java.util.function.Predicate;
 public final class OutcomeFuture extends CompletableFuture<Outcome<byte[]>> {
   private volatile Predicate<Outcome<byte[]>> isDirect = outcome -> false;
 
+  /** Completes once the log durably holds the transaction that this caller asked to start. */
+  final CompletableFuture<Boolean> started = new CompletableFuture<>();
+
+  /** Completes if the caller cannot wait until a {@code LAZY} start becomes durable by itself. */
+  final CompletableFuture<Boolean> startNeeded = new CompletableFuture<>();
+
+  /** Whether the log has accepted the start as a {@code LAZY} record. */
+  volatile boolean isStartLazy;
+
+  /** Reports that the log durably holds a transaction with this caller's definition and input. */
+  public void onStarted() {
+    started.complete(true);
+  }
+
   /** Allows the thread that drives the transaction to complete this future with these outcomes. */
   public void completeDirectlyIf(Predicate<Outcome<byte[]>> condition) {
     isDirect = condition;

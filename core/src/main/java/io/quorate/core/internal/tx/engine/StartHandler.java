@@ -1,5 +1,6 @@
 package io.quorate.core.internal.tx.engine;
 
+import io.quorate.core.internal.tx.LazyStart;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.log.FencedException;
@@ -28,6 +29,7 @@ final class StartHandler {
   private final Epoch epoch;
   private final Views views;
   private final OutcomeWaiters waiters;
+  private final RequestDispatcher requests;
   private final LiveTransaction.Collaborators collaborators;
 
   StartHandler(
@@ -35,11 +37,13 @@ final class StartHandler {
       Epoch epoch,
       Views views,
       OutcomeWaiters waiters,
+      RequestDispatcher requests,
       LiveTransaction.Collaborators collaborators) {
     this.log = log;
     this.epoch = epoch;
     this.views = views;
     this.waiters = waiters;
+    this.requests = requests;
     this.collaborators = collaborators;
     table = collaborators.table();
     lifecycle = collaborators.lifecycle();
@@ -96,6 +100,7 @@ final class StartHandler {
       throws FencedException, SequenceConflictException, LogFullException {
     try {
       live.begin(start);
+      confirm(start, live);
       start.begun().run();
     } catch (SequenceConflictException exists) {
       resumeExisting(start, live);
@@ -112,12 +117,34 @@ final class StartHandler {
     }
   }
 
+  /** Reports the start to its caller as soon as the transaction in memory has made it durable. */
+  private void confirm(Start start, LiveTransaction<?> live) {
+    OutcomeFuture caller = start.caller();
+    var unused = live.durableStart.thenRun(caller::onStarted);
+    if (!caller.started.isDone() && start.protocol() instanceof LazyStart protocol) {
+      caller.isStartLazy = true;
+      unused =
+          caller.startNeeded.thenRun(
+              () -> collaborators.port().execute(Context.DETACHED, () -> force(start, protocol)));
+    }
+  }
+
+  private void force(Start start, LazyStart protocol) {
+    try {
+      var unused =
+          requests.dispatch(start.tx(), protocol::force).thenRun(start.caller()::onStarted);
+    } catch (RuntimeException stoppedOrUnavailable) {
+      // The start stays unconfirmed, which the caller reports.
+    }
+  }
+
   private void resumeExisting(Start start, LiveTransaction<?> live)
       throws FencedException, SequenceConflictException, LogFullException {
     ResumePoint point = ownership.reload(start.tx()).orElse(null);
     if (point == null) {
       awaitOwner(start, live);
     } else if (acceptOrReject(start, point.history())) {
+      start.caller().onStarted();
       live.resume(point);
       live.reportOutcomeIfKnown();
     } else {
@@ -134,6 +161,7 @@ final class StartHandler {
       return;
     }
     if (acceptOrReject(start, history)) {
+      start.caller().onStarted();
       Outcome<byte[]> outcome = views.standing(start.tx(), history).outcome();
       if (outcome instanceof Outcome.Pending<byte[]> pending) {
         waiters.remember(pending);
@@ -146,6 +174,7 @@ final class StartHandler {
 
   private void attach(Start start, LiveTransaction<?> live) {
     if (matchesFirstRecord(start, live)) {
+      confirm(start, live);
       // Register the caller without queuing a job, so that repeated starts cannot fill the
       // mailbox. The caller cannot miss the outcome, because a state is published before its
       // outcome is reported.
@@ -178,6 +207,7 @@ final class StartHandler {
     if (history.isEmpty()) {
       retryAfterExpiry(start, live);
     } else if (acceptOrReject(start, history)) {
+      confirm(start, live);
       live.reportOutcomeIfKnown();
     }
   }

@@ -69,6 +69,7 @@ final class OutcomeWatcher {
   /** Returns a future for the outcome of a transaction that another process runs. */
   OutcomeFuture watch(Outcome.Pending<byte[]> known) {
     OutcomeFuture caller = new OutcomeFuture();
+    caller.onStarted();
     waiters.add(known.id(), caller);
     waiters.remember(known);
     if (loop.isClosed()) {

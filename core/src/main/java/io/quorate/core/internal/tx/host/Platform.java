@@ -1,6 +1,7 @@
 package io.quorate.core.internal.tx.host;
 
 import io.quorate.core.internal.concurrent.Scheduler;
+import io.quorate.core.internal.tx.call.DueTimes;
 import io.quorate.core.internal.tx.engine.ThreadedPort;
 import io.quorate.core.time.Timers;
 import io.quorate.core.tx.Epoch;
@@ -8,6 +9,7 @@ import io.quorate.core.tx.runtime.CoordinatorListener;
 import io.quorate.core.tx.runtime.CoordinatorState;
 import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.core.tx.runtime.RuntimePort;
+import java.time.Duration;
 
 /** The environment of a coordinator. The defaults are those of production. */
 public interface Platform {
@@ -31,6 +33,11 @@ public interface Platform {
    */
   default void whenReady(Runnable join) {
     join.run();
+  }
+
+  /** Returns the age below which no barrier has deleted the rows of a transaction. */
+  default Duration barrierRetentionLeast() {
+    return DueTimes.RETENTION_LEAST;
   }
 
   /** Returns a configuration whose coordinator runs on this platform. */

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The gRPC metadata keys for {@link TxHeaders} and for the trailers that carry verdicts. */
 final class TxMetadata {
@@ -29,7 +30,8 @@ final class TxMetadata {
   static final Metadata.Key<String> RECEIPT = key(TxHeaders.RECEIPT);
 
   private static final Map<String, Metadata.Key<String>> KEYS =
-      TxHeaders.NAMES.stream().collect(Collectors.toMap(Function.identity(), TxMetadata::key));
+      Stream.concat(TxHeaders.NAMES.stream(), Stream.of(TxHeaders.DUE))
+          .collect(Collectors.toMap(Function.identity(), TxMetadata::key));
 
   private TxMetadata() {}
 

@@ -1,0 +1,114 @@
+package io.quorate.saga;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.IndeterminateException;
+import io.quorate.core.tx.log.TransactionLog;
+import io.quorate.core.tx.runtime.ReusedIdException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code Pending} means that the start is durable. */
+@Timeout(120)
+final class DurableStartTest {
+  private static final TxId ID = new TxId("order/1");
+
+  private final CountDownLatch release = new CountDownLatch(1);
+  private final SagaDefinition<String> saga =
+      SagaDefinition.named("order", 1, String.class)
+          .then(Step.on(String.class).pivot("charge", (context, order) -> release.await()))
+          .build();
+  private final TransactionLog log = new MemoryLog(Instant::now);
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void without_any_wait_run_still_returns_only_after_the_start(boolean isInterrupted)
+      throws Exception {
+    try (var sagas = SagaCoordinator.open(log, saga)) {
+      if (isInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+      Outcome<?> outcome = sagas.run(saga, ID, "lamp", Duration.ofDays(isInterrupted ? 1 : 0));
+
+      assertThat(Thread.interrupted()).isEqualTo(isInterrupted);
+      assertThat(outcome).isInstanceOf(Outcome.Pending.class);
+      assertThat(log.read(ID)).isNotEmpty();
+      assertThatThrownBy(() -> sagas.run(saga, ID, "sofa", Duration.ZERO))
+          .isInstanceOf(ReusedIdException.class);
+      release.countDown();
+    }
+  }
+
+  @Test
+  @Tag("integration")
+  void a_start_that_the_log_does_not_confirm_is_indeterminate() throws Exception {
+    TransactionLog hanging =
+        observed(
+            log,
+            (method, arguments) -> {
+              if (method.equals("append")) {
+                release.await();
+              }
+            });
+    try (var sagas = SagaCoordinator.open(hanging, saga)) {
+      assertThatThrownBy(() -> sagas.run(saga, ID, "lamp", Duration.ZERO))
+          .isInstanceOf(IndeterminateException.class);
+      release.countDown();
+      assertThat(sagas.run(saga, ID, "lamp")).isInstanceOf(Outcome.Done.class);
+    }
+  }
+
+  @Test
+  void repeating_a_start_that_is_running_here_does_not_read_the_log() throws Exception {
+    List<String> calls = new CopyOnWriteArrayList<>();
+    TransactionLog counting =
+        observed(
+            log,
+            (method, arguments) -> {
+              if (arguments != null && ID.equals(arguments[0])) {
+                calls.add(method);
+              }
+            });
+    try (var sagas = SagaCoordinator.open(counting, saga)) {
+      sagas.start(saga, ID, "lamp");
+      sagas.start(saga, ID, "lamp");
+
+      assertThat(sagas.run(saga, ID, "lamp", Duration.ZERO)).isInstanceOf(Outcome.Pending.class);
+      assertThat(calls).isEmpty();
+      release.countDown();
+    }
+  }
+
+  /** Returns a log that calls {@code before} with the name and arguments of each method. */
+  private static TransactionLog observed(TransactionLog log, Observer before) {
+    return (TransactionLog)
+        Proxy.newProxyInstance(
+            TransactionLog.class.getClassLoader(),
+            new Class<?>[] {TransactionLog.class},
+            (self, method, arguments) -> {
+              before.accept(method.getName(), arguments);
+              try {
+                return method.invoke(log, arguments);
+              } catch (InvocationTargetException failed) {
+                throw failed.getCause();
+              }
+            });
+  }
+
+  private interface Observer {
+    void accept(String method, Object[] arguments) throws Exception;
+  }
+}
