@@ -8,8 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>quorate-saga-sim</artifactId>
-  <name>Quorate saga: simulation</name>
-  <description>Runs saga replicas in virtual time, through crashes, deployments and failovers, and checks their guarantees.</description>
+  <name>Quorate transactions: simulation</name>
+  <description>Runs saga, TCC and two-phase coordinators in virtual time, through crashes, deployments and failovers, and checks their guarantees.</description>
 
   <properties>
     <module.name>io.quorate.sagasim</module.name>
@@ -28,7 +28,21 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
+      <artifactId>quorate-tcc</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-twopc</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
       <artifactId>quorate-testkit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <scope>runtime</scope>
     </dependency>
   </dependencies>
 </project>

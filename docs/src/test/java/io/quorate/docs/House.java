@@ -42,7 +42,7 @@ final class House {
           Map.entry("registrysoak", Set.of("core", "etcd", "etcdsim", "registry", "harness")),
           Map.entry("resilience", Set.of("core")),
           Map.entry("saga", Set.of("core")),
-          Map.entry("sagasim", Set.of("core", "saga", "testkit")),
+          Map.entry("sagasim", Set.of("core", "saga", "tcc", "twopc", "testkit")),
           Map.entry("sagasoak", Set.of("core", "saga", "twopc", "raftsim", "harness")),
           Map.entry(
               "spring",

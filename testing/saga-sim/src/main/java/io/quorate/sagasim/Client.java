@@ -14,6 +14,7 @@ import io.quorate.saga.Step;
 import io.quorate.sagasim.log.SimDatabase;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.function.Consumer;
  * unknown results.
  */
 final class Client {
+  private final Simulation sim;
   private final EventLoop events;
   private final Cluster cluster;
   private final SimDatabase database;
@@ -32,30 +34,44 @@ final class Client {
   private final TxId tx;
   private final Map<String, Payload> values = new HashMap<>();
 
-  Client(EventLoop events, Cluster cluster, SimDatabase database, SagaChecker checker) {
-    this.events = events;
-    this.cluster = cluster;
-    this.database = database;
+  Client(Simulation sim, SagaChecker checker) {
+    this.sim = sim;
+    events = sim.events;
+    cluster = sim.cluster;
+    database = sim.database;
     this.checker = checker;
     tx = checker.tx;
   }
 
   void schedule() {
-    cluster.request(
-        events.millis(0, events.random.chance(0.4) ? 8_000 : Scenario.FAULTY_MILLIS), this::start);
+    cluster.request(sim.arrival(), this::start);
+  }
+
+  private static Release release(Replica replica) {
+    return (Release) replica.deployment;
   }
 
   private boolean start(Replica replica) {
-    SagaDefinition<Payload> saga = replica.release.definitions.getFirst();
-    Payload order = new Payload(replica.release.version, checker.items);
-    SagaCoordinator coordinator = replica.coordinator();
+    SagaDefinition<Payload> saga = release(replica).definitions.getFirst();
+    Payload order = new Payload(release(replica).version, checker.items);
+    SagaCoordinator coordinator = replica.coordinator(SagaCoordinator.class);
     events.note(replica.process.name, "order", tx + " " + order);
     try {
       if (events.random.chance(0.3)) {
         transact(replica, true, local -> coordinator.startWithin(saga, tx, order, local));
+      } else if (events.random.chance(0.4)) {
+        Duration wait = Duration.ofMillis(events.random.pick(List.of(0, 50, 2_000)));
+        report(coordinator.run(saga, tx, order, wait));
       } else {
         if (events.random.chance(0.4)) {
-          var unused = coordinator.runAsync(saga, tx, order).thenAccept(this::report);
+          var unused =
+              coordinator
+                  .runAsync(saga, tx, order)
+                  .thenAccept(
+                      outcome -> {
+                        report(outcome);
+                        checker.onStarted();
+                      });
         }
         coordinator.start(saga, tx, order);
       }
@@ -66,7 +82,8 @@ final class Client {
     }
     replica.process.requireAlive();
     checker.onStarted();
-    if (replica.release.scenario.hasWaits()) {
+    sim.purger.allow(tx, () -> true);
+    if (release(replica).scenario.hasWaits()) {
       scheduleSignals("approval", 12_000);
       scheduleSignals(Offer.STEP, 14_000);
       scheduleSignals("delivery", 22_000);
@@ -92,7 +109,7 @@ final class Client {
   }
 
   private boolean signal(Replica replica, String base, String id) {
-    int version = replica.release.version;
+    int version = release(replica).version;
     boolean isFirstAttempt = !values.containsKey(id);
     // Prefers the newest format, which an owner of an older release cannot decode.
     int format = events.random.chance(0.8) ? version : events.random.between(1, version);
@@ -100,7 +117,7 @@ final class Client {
     if (value.format() > version || (base.equals("feedback") && version == 1)) {
       return isFirstAttempt; // This release lacks the code that sends it.
     }
-    Release release = replica.release;
+    Release release = release(replica);
     SagaChecker.Signal signal = checker.newSignal(base, value);
     return base.equals(Offer.STEP)
         ? send(
@@ -127,14 +144,19 @@ final class Client {
     try {
       if (isLocal) {
         transact(
-            replica, commits, local -> replica.coordinator().signalWithin(tx, step, value, local));
+            replica,
+            commits,
+            local ->
+                replica.coordinator(SagaCoordinator.class).signalWithin(tx, step, value, local));
       } else {
-        replica.coordinator().signal(tx, step, value);
+        replica.coordinator(SagaCoordinator.class).signal(tx, step, value);
       }
     } catch (RequestRefusedException refused) {
       refusal = refused.getMessage();
     } catch (IllegalArgumentException unknownId) {
       return isLost(unknownId);
+    } catch (IllegalStateException failure) {
+      return failUnlessRewound(failure);
     }
     replica.process.requireAlive();
     boolean isAccepted = "".equals(refusal);
@@ -156,7 +178,10 @@ final class Client {
     Instant until = events.world.now().minusSeconds(1).plus(events.millis(0, 10_000));
     events.note(replica.process.name, "move-timer", tx + " " + step);
     try {
-      replica.coordinator().operator().moveTimer(tx, step, until, "operator", "rescheduled");
+      replica
+          .coordinator(SagaCoordinator.class)
+          .operator()
+          .moveTimer(tx, step, until, "operator", "rescheduled");
       checker.onTimerMoved(step, until);
     } catch (RequestRefusedException notWaiting) {
       events.note(replica.process.name, "not-moved", tx + " " + step);
@@ -174,18 +199,22 @@ final class Client {
   private boolean cancel(Replica replica) {
     events.note(replica.process.name, "cancel", tx.value());
     try {
-      Standing standing = replica.process.join(replica.coordinator().cancel(tx, "by the customer"));
+      Standing standing =
+          replica.process.join(
+              replica.coordinator(SagaCoordinator.class).cancel(tx, "by the customer"));
       if (standing.direction() == Outcome.Direction.BACKWARD) {
         checker.onReported(Timeline.State.UNDONE);
       }
       return true;
     } catch (IllegalArgumentException unknownId) {
       return isLost(unknownId);
+    } catch (IllegalStateException failure) {
+      return failUnlessRewound(failure);
     }
   }
 
   private boolean query(Replica replica) {
-    replica.coordinator().outcome(tx).ifPresent(this::report);
+    replica.coordinator(SagaCoordinator.class).outcome(tx).ifPresent(this::report);
     return true;
   }
 
@@ -197,9 +226,18 @@ final class Client {
     }
   }
 
-  /** Only a failover excuses a coordinator that does not find a saga. */
+  /** A saga that loses records while it is being loaded is set aside for a while. */
+  private boolean failUnlessRewound(IllegalStateException failure) {
+    if (!checker.hasLostRecords()
+        || !String.valueOf(failure.getMessage()).contains("cannot be loaded")) {
+      throw failure;
+    }
+    return false;
+  }
+
+  /** Only a failover or a purge excuses a coordinator that does not find a saga. */
   private boolean isLost(IllegalArgumentException unknownId) {
-    if (!checker.hasLostRecords()) {
+    if (!checker.hasLostRecords() && !sim.purger.isPurged(tx)) {
       throw unknownId;
     }
     return true;

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.core.tx.log.IndeterminateException;
 import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.runtime.CoordinatorStoppedException;
+import io.quorate.sagasim.Workload.Deployment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,21 +17,23 @@ import org.jspecify.annotations.Nullable;
 /** Keeps the replicas running on the deployed release, and routes requests to them. */
 final class Cluster {
   private final EventLoop events;
+  private final Scenario scenario;
+  private final List<Replica> launched = new ArrayList<>();
   private final List<Replica> replicas = new ArrayList<>();
-  private final BiFunction<String, Release, Replica> factory;
-  private int started;
+  private final BiFunction<String, Deployment, Replica> factory;
   private int newestVersion = 1;
   private int openRequests;
-  private @Nullable Release target;
+  private @Nullable Deployment target;
 
-  Cluster(EventLoop events, BiFunction<String, Release, Replica> factory) {
+  Cluster(EventLoop events, Scenario scenario, BiFunction<String, Deployment, Replica> factory) {
     this.events = events;
+    this.scenario = scenario;
     this.factory = factory;
   }
 
-  void start(int size, Release first) {
+  void start(Deployment first) {
     target = first;
-    for (int i = 0; i < size; i++) {
+    for (int i = 0; i < scenario.replicas(); i++) {
       replicas.add(launch(first));
       supervise(i);
     }
@@ -38,16 +41,17 @@ final class Cluster {
   }
 
   /** Begins a rolling deployment, which replaces one that is still in progress. */
-  void deploy(Release release) {
+  void deploy(Deployment deployment) {
+    int change = deployment.version() - target().version();
     events.note(
         "cluster",
-        release.version < target().version ? Occurrence.DOWNGRADE : Occurrence.UPGRADE,
-        release.toString());
-    target = release;
-    newestVersion = Math.max(newestVersion, release.version);
+        change == 0 ? Occurrence.RESTART : change < 0 ? Occurrence.DOWNGRADE : Occurrence.UPGRADE,
+        "version " + deployment.version());
+    target = deployment;
+    newestVersion = Math.max(newestVersion, deployment.version());
   }
 
-  Release target() {
+  Deployment target() {
     return requireNonNull(target);
   }
 
@@ -57,16 +61,35 @@ final class Cluster {
   }
 
   boolean isRolledOut() {
-    return replicas.stream().allMatch(each -> each.isResponsive() && each.release.equals(target));
+    long current =
+        replicas.stream().filter(each -> each.isResponsive() && !isOutdated(each)).count();
+    return current == (scenario.isExclusive() ? 1 : replicas.size());
+  }
+
+  private boolean isOutdated(Replica replica) {
+    return !replica.deployment.equals(target) || replica.isReplaced();
+  }
+
+  List<AutoCloseable> coordinators() {
+    return replicas.stream()
+        .filter(Replica::isResponsive)
+        .map(each -> each.coordinator(AutoCloseable.class))
+        .toList();
+  }
+
+  /** Frees what the run has left in the JVM. */
+  void discard() {
+    launched.forEach(Replica::discard);
   }
 
   boolean hasOpenRequests() {
     return openRequests > 0;
   }
 
-  private Replica launch(Release release) {
-    started++;
-    Replica replica = factory.apply("r" + started + "-v" + release.version, release);
+  private Replica launch(Deployment deployment) {
+    Replica replica =
+        factory.apply("r" + (launched.size() + 1) + "-v" + deployment.version(), deployment);
+    launched.add(replica);
     replica.process.execute(replica::start);
     return replica;
   }
@@ -79,7 +102,7 @@ final class Cluster {
   }
 
   private void replaceOutdated() {
-    pick(each -> !each.release.equals(target)).ifPresent(Replica::stop);
+    pick(this::isOutdated).ifPresent(Replica::stop);
     events.blockingAfter(events.millis(200, 5_000), this::replaceOutdated);
   }
 

@@ -1,19 +1,13 @@
 package io.quorate.sagasim;
 
 import io.quorate.sagasim.log.SimDatabase;
-import java.util.List;
 import java.util.function.Consumer;
 
 /** Injects the faults of processes, deployments and the database, until the faults stop. */
 record Nemesis(
-    EventLoop events,
-    Scenario scenario,
-    Cluster cluster,
-    SimDatabase database,
-    Participants participants,
-    Consumer<SimDatabase.Loss> onLoss) {
+    EventLoop events, Scenario scenario, Cluster cluster, SimDatabase database, Workload workload) {
   void start() {
-    repeat(2_000, 16_000, this::deploy);
+    repeat(2_000, 16_000, () -> workload.next().ifPresent(cluster::deploy));
     for (Occurrence fault : scenario.faults()) {
       switch (fault) {
         case CRASH -> repeatOnReplica(Replica::crash);
@@ -49,18 +43,6 @@ record Nemesis(
     }
   }
 
-  private void deploy() {
-    int version = cluster.target().version + (events.random.chance(0.7) ? 1 : -1);
-    if (version >= 1 && version <= Release.NEWEST) {
-      cluster.deploy(
-          new Release(
-              version,
-              events.random.pick(List.of(Release.Strategy.values())),
-              scenario,
-              participants));
-    }
-  }
-
   private void failOver() {
     events.note("database", "lag", "the standby stops replicating");
     database.stopReplication();
@@ -68,7 +50,7 @@ record Nemesis(
         events.millis(10, 3_000),
         () -> {
           events.note("database", Occurrence.FAILOVER, "");
-          onLoss.accept(database.failOver());
+          workload.onFailover(database.failOver());
         });
   }
 }

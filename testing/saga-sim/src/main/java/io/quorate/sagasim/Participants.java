@@ -2,14 +2,18 @@ package io.quorate.sagasim;
 
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.machine.RequestRefusedException;
+import io.quorate.core.tx.remote.BranchReply;
+import io.quorate.saga.SagaCoordinator;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The services that sagas call, directly or through a broker. Each has a barrier. */
+/** The services that sagas call, directly or through a broker. They share a barrier. */
 final class Participants {
   /** Starts the cause of an {@code Unknown} reply, which is different for each message. */
   static final String BUSY = "busy ";
@@ -19,23 +23,25 @@ final class Participants {
   private final Cluster cluster;
   private final Function<TxId, SagaChecker> checkers;
   private final Map<TxId, Long> tokens = new HashMap<>();
-
-  /** The response to any further try, by its idempotency key. */
-  private final Map<String, Verdict> barrier = new HashMap<>();
+  private final SimBarrier barrier;
 
   private int messages;
 
-  Participants(
-      EventLoop events, Scenario scenario, Cluster cluster, Function<TxId, SagaChecker> checkers) {
-    this.events = events;
-    this.scenario = scenario;
-    this.cluster = cluster;
+  Participants(Simulation sim, Function<TxId, SagaChecker> checkers) {
+    events = sim.events;
+    scenario = sim.scenario;
+    cluster = sim.cluster;
+    barrier = sim.barrier;
     this.checkers = checkers;
   }
 
   /** Makes a synchronous call, whose result has the caller's format. */
   Verdict call(BranchRef ref, int format) {
     checkers.apply(ref.tx()).onCall(ref);
+    if (scenario.isGuarded() && events.fails(0.005)) {
+      events.note("client", Occurrence.FALLBACK, describe(ref));
+      return new Verdict.Ok(new Payload(format, "fallback").encode());
+    }
     if (fails(Occurrence.LATE_CALL, ref)) {
       events.after(events.millis(100, 8_000), () -> execute(ref, format));
       return new Verdict.Unknown("timeout");
@@ -50,23 +56,27 @@ final class Participants {
         events.millis(1, fails(Occurrence.LATE_CALL, ref) ? 8_000 : 500),
         () -> {
           messages++;
-          Verdict verdict =
-              events.fails(0.15)
-                  ? new Verdict.Unknown(BUSY + messages)
-                  : execute(ref, events.random.between(1, cluster.newestVersion()));
+          int format = events.random.between(1, cluster.newestVersion());
+          BranchReply reply =
+              BranchReply.of(
+                  ref,
+                  () ->
+                      events.fails(0.15)
+                          ? new Verdict.Unknown(BUSY + messages)
+                          : execute(ref, format));
           if (!fails(Occurrence.RESPONSE_LOST, ref)) {
-            reply(ref, verdict);
+            reply(ref, reply);
           }
         });
   }
 
-  private void reply(BranchRef ref, Verdict verdict) {
+  private void reply(BranchRef ref, BranchReply reply) {
     cluster.request(
         events.millis(1, 1_500),
         replica -> {
-          events.note(replica.process.name, "reply", describe(ref) + ": " + verdict);
+          events.note(replica.process.name, "reply", describe(ref) + ": " + reply.verdict());
           try {
-            replica.coordinator().reply(ref.key(), ref.attempt(), verdict);
+            replica.coordinator(SagaCoordinator.class).reply(reply);
           } catch (RequestRefusedException noSuchStep) {
             if (!checkers.apply(ref.tx()).hasLostStep(ref.branch())) {
               throw noSuchStep;
@@ -76,7 +86,7 @@ final class Participants {
         });
     if (events.fails(0.25)) {
       events.count(Occurrence.DUPLICATE_REPLY);
-      reply(ref, verdict);
+      reply(ref, reply);
     }
   }
 
@@ -95,23 +105,28 @@ final class Participants {
     if (ref.epoch().number() < newest) {
       checker.onSuperseded(ref.epoch().number(), newest);
       verdict = new Verdict.Unknown("superseded by token " + newest);
-    } else if (ref.phase() == Phase.TRY) {
-      verdict = barrier.computeIfAbsent(ref.key(), key -> act(ref, format, checker));
     } else {
-      barrier.put(ref.key(Phase.TRY), new Verdict.Conflict("already compensated"));
-      checker.onCompensation(ref.branch());
-      verdict = new Verdict.Ok(new byte[0]);
+      barrier.perhapsCleanUp(() -> Instant.MAX);
+      verdict =
+          barrier
+              .barrier()
+              .execute(barrier.source(), ref, connection -> work(ref, format, checker));
     }
     events.note("service", "call", describe(ref) + ": " + verdict);
+    checker.onVerdict(ref, verdict);
     return verdict;
   }
 
-  private Verdict act(BranchRef ref, int format, SagaChecker checker) {
-    if (events.random.chance(0.02)) {
-      return new Verdict.No("declined");
+  private byte[] work(BranchRef ref, int format, SagaChecker checker) {
+    if (ref.phase() == Phase.CANCEL) {
+      checker.effects.undo(ref.branch());
+      return new byte[0];
     }
-    checker.onEffect(ref.branch());
-    return new Verdict.Ok(new Payload(format, ref.branch()).encode());
+    if (events.random.chance(0.02) && !ref.branch().equals("invoice")) {
+      throw new Refusal("declined");
+    }
+    checker.effects.perform(ref.branch());
+    return new Payload(format, ref.branch()).encode();
   }
 
   private static String describe(BranchRef ref) {

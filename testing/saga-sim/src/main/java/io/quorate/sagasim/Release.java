@@ -3,13 +3,16 @@ package io.quorate.sagasim;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.codec.Codec;
+import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.saga.Migration;
 import io.quorate.saga.SagaBuilder;
+import io.quorate.saga.SagaCoordinator;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.Step;
 import io.quorate.saga.StepContext;
 import io.quorate.saga.Steps;
 import io.quorate.saga.Winner;
+import io.quorate.sagasim.log.SimLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,7 +32,7 @@ import java.util.List;
  * convert the input, and rename items, charge, parcels, approval and offer, whose names end in the
  * version.
  */
-final class Release {
+final class Release implements Workload.Deployment {
   /** How a release continues the sagas of earlier versions. */
   enum Strategy {
     MIGRATE_ALL,
@@ -72,6 +75,16 @@ final class Release {
     if (strategy == Strategy.KEEP_PREVIOUS && version > 1) {
       definitions.add(define(version - 1));
     }
+  }
+
+  @Override
+  public int version() {
+    return version;
+  }
+
+  @Override
+  public AutoCloseable open(Replica replica, SimLog log, RuntimeConfig config) {
+    return SagaCoordinator.share(log, config, definitions.toArray(SagaDefinition<?>[]::new));
   }
 
   /** Returns the name of a step without its version. */
@@ -130,6 +143,7 @@ final class Release {
             (context, order) -> participants.send(context.branch()),
             (context, order, done) -> participants.send(context.branch()))
         .replyTimeout(REPLY_TIMEOUT)
+        .timeout(Scenario.CALL_TIMEOUT)
         .retry(RETRY)
         .undoRetry(RETRY);
   }
@@ -156,9 +170,14 @@ final class Release {
             compensatable(Step.on(String.class), "parcel").parallelism(parallelism(of)))
         .allOf(waitOrSkip(awaiting("approval", of)), waitOrSkip(offerStep(of)))
         .allOf(waitOrSkip(steps.sleep("cooling", COOLING)), waitOrSkip(pickup))
-        .then(steps.pivotCall("ship", codec, this::call).retry(RETRY))
+        .then(
+            steps.pivotCall("ship", codec, this::call).timeout(Scenario.CALL_TIMEOUT).retry(RETRY))
         .then(waitOrSkip(awaiting("delivery", of)))
-        .then(steps.retriableCall("invoice", codec, this::call).retry(RETRY));
+        .then(
+            steps
+                .retriableCall("invoice", codec, this::call)
+                .timeout(Scenario.CALL_TIMEOUT)
+                .retry(RETRY));
     if (of >= 2) {
       saga.then(waitOrSkip(awaiting("feedback", of).orElse(NO_FEEDBACK)));
     }
@@ -167,7 +186,7 @@ final class Release {
         saga.migrate(migration(from, of));
       }
     }
-    return saga.build();
+    return (scenario.isGuarded() ? saga.guarded() : saga).build();
   }
 
   /** Replaces a wait with a step that does nothing if the scenario allows no waits. */
@@ -177,8 +196,8 @@ final class Release {
     }
     Step.Work<Payload> nothing = (context, order) -> {};
     return List.of("delivery", "feedback").contains(wait.name())
-        ? steps.retriable(wait.name(), nothing)
-        : steps.compensatable(wait.name(), nothing, nothing);
+        ? steps.retriable(wait.name(), nothing).unchecked()
+        : steps.compensatable(wait.name(), nothing, nothing).unchecked();
   }
 
   private Migration<Payload> migration(int from, int to) {
@@ -196,6 +215,7 @@ final class Release {
   private <I> Step<I, Payload> compensatable(Steps<I> factory, String name) {
     return factory
         .compensatableCall(name, codec, this::call, (context, input, done) -> call(context, input))
+        .timeout(Scenario.CALL_TIMEOUT)
         .retry(RETRY)
         .undoRetry(RETRY);
   }

@@ -6,11 +6,12 @@ import io.quorate.core.internal.concurrent.BackgroundLoop;
 import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.internal.tx.host.Platform;
 import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.log.EpochHeldException;
 import io.quorate.core.tx.log.LogUnavailableException;
+import io.quorate.core.tx.runtime.CoordinatorState;
 import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.core.tx.runtime.RuntimePort;
-import io.quorate.saga.SagaCoordinator;
-import io.quorate.saga.SagaDefinition;
+import io.quorate.sagasim.Workload.Deployment;
 import io.quorate.sagasim.log.DatabaseLink;
 import io.quorate.sagasim.log.SimDatabase;
 import io.quorate.sagasim.log.SimLog;
@@ -26,13 +27,14 @@ final class Replica implements Platform, DatabaseLink {
   private static final Set<String> WRITES = Set.of("append", "flush", "claim", "signal", "commit");
 
   final SimProcess process;
-  final Release release;
+  final Deployment deployment;
 
   private final EventLoop events;
   private final Scenario scenario;
   private final SimLog log;
   private final Consumer<Replica> onStatement;
-  private @Nullable SagaCoordinator coordinator;
+  private @Nullable AutoCloseable coordinator;
+  private boolean isStopped;
   private @Nullable Runnable armedFault;
 
   /** When the clock was first checked after its last fault; {@code Instant.MAX} until then. */
@@ -40,12 +42,12 @@ final class Replica implements Platform, DatabaseLink {
 
   Replica(
       String name,
-      Release release,
+      Deployment deployment,
       EventLoop events,
       Scenario scenario,
       SimDatabase database,
       Consumer<Replica> onStatement) {
-    this.release = release;
+    this.deployment = deployment;
     this.events = events;
     this.scenario = scenario;
     this.onStatement = onStatement;
@@ -54,13 +56,15 @@ final class Replica implements Platform, DatabaseLink {
   }
 
   void start() {
-    events.note(process.name, "start", release.toString());
+    events.note(process.name, "start", "");
     RuntimeConfig config =
         RuntimeConfig.defaults()
             .withOwner(process.name)
             .withLease(Duration.ofSeconds(2))
             .withPollInterval(Duration.ofMillis(400))
             .withCloseWait(Duration.ofSeconds(1))
+            .withAcquireWait(Duration.ZERO)
+            .withListener(state -> isStopped = state.status() == CoordinatorState.Status.STOPPED)
             .withEvictAfter(scenario.evictAfter());
     BackgroundLoop.Task flush =
         () -> {
@@ -70,10 +74,8 @@ final class Replica implements Platform, DatabaseLink {
     process.start(
         new BackgroundLoop("writer", LAZY_FLUSH, flush, (failure, isFirst) -> {}), LAZY_FLUSH);
     try {
-      coordinator =
-          SagaCoordinator.share(
-              log, configure(config), release.definitions.toArray(SagaDefinition<?>[]::new));
-    } catch (LogUnavailableException notJoined) {
+      coordinator = deployment.open(this, log, configure(config));
+    } catch (LogUnavailableException | EpochHeldException notJoined) {
       exit();
     }
   }
@@ -83,15 +85,38 @@ final class Replica implements Platform, DatabaseLink {
     return coordinator != null && !process.isDead() && !process.isPaused();
   }
 
-  SagaCoordinator coordinator() {
-    return requireNonNull(coordinator);
+  /** Returns whether another process has taken the log from this one for good. */
+  boolean isReplaced() {
+    return isStopped && scenario.isExclusive();
+  }
+
+  <C> C coordinator(Class<C> type) {
+    return type.cast(requireNonNull(coordinator));
   }
 
   /** Shuts down gracefully, which blocks. */
   void stop() {
     events.note(process.name, "stop", "");
-    coordinator().close();
+    close();
     exit();
+  }
+
+  private void close() {
+    try {
+      requireNonNull(coordinator).close();
+    } catch (Exception unexpected) {
+      if (!process.isDead()) {
+        throw new IllegalStateException(unexpected);
+      }
+    }
+  }
+
+  /** Closes a crashed coordinator, because the JVM keeps a list of those that hold a log alone. */
+  void discard() {
+    if (coordinator != null && scenario.isExclusive()) {
+      process.kill();
+      close();
+    }
   }
 
   void crash() {
@@ -138,7 +163,12 @@ final class Replica implements Platform, DatabaseLink {
 
   @Override
   public RuntimePort newPort(Epoch epoch, RuntimeConfig config) {
-    return new SimPort(events, process, config.evictAfter());
+    return new SimPort(events, scenario, process, config.evictAfter());
+  }
+
+  @Override
+  public Duration barrierRetentionLeast() {
+    return Scenario.RETENTION_LEAST;
   }
 
   @Override
@@ -165,29 +195,32 @@ final class Replica implements Platform, DatabaseLink {
     }
   }
 
+  /** Injects an armed fault or a delay before or after a statement. */
+  void perhapsDelay(String statement, boolean isWrite) {
+    if (events.isStalled()) {
+      return;
+    }
+    // Most statements are polls, but a fault does more harm next to a write.
+    double weight = isWrite ? 1 : 0.03;
+    Runnable fault = armedFault;
+    if (fault != null && events.fails(0.25 * weight)) {
+      armedFault = null;
+      fault.run();
+      process.stall(Duration.ZERO);
+    } else if (events.fails(0.03 * weight)) {
+      events.note(process.name, Occurrence.SLOW_STATEMENT, statement);
+      process.stall(events.millis(5, 600));
+    }
+    onStatement.accept(this);
+  }
+
   private void transmit(String statement, Occurrence loss) {
     process.requireAlive();
-    if (!events.isStalled()) {
-      // Most statements are polls, but a fault does more harm next to a write.
-      double weight = WRITES.contains(statement) ? 1 : 0.03;
-      Runnable fault = armedFault;
-      if (fault != null && events.fails(0.25 * weight)) {
-        armedFault = null;
-        fault.run();
-        stall(Duration.ZERO);
-      } else if (events.fails(0.03 * weight)) {
-        events.note(process.name, Occurrence.SLOW_STATEMENT, statement);
-        stall(events.millis(5, 600));
-      }
-    }
+    perhapsDelay(statement, WRITES.contains(statement));
+    process.requireAlive();
     if (events.fails(scenario.lossRate())) {
       events.note(process.name, loss, statement);
       throw new LogUnavailableException("connection lost");
     }
-  }
-
-  private void stall(Duration length) {
-    events.stall(() -> process.waitUntil(() -> false, length));
-    process.requireAlive();
   }
 }

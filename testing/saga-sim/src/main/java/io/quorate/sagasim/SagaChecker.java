@@ -3,6 +3,7 @@ package io.quorate.sagasim;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.tx.call.Failure;
 import io.quorate.core.internal.tx.console.Timeline;
 import io.quorate.core.internal.tx.console.Timeline.State;
 import io.quorate.core.internal.tx.console.TimelineEvent;
@@ -10,6 +11,7 @@ import io.quorate.core.internal.tx.console.TimelineEvent.EventType;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
 import io.quorate.saga.Durability;
@@ -44,20 +46,19 @@ final class SagaChecker {
 
   final TxId tx;
   final String items;
+  final SagaEffects effects;
+
+  /** Whether an operator repairs this saga, so that it cannot stay parked. */
+  final boolean hasOperator;
 
   private final EventLoop events;
   private final Scenario scenario;
   private final SimDatabase database;
+  private final SimBarrier barrier;
   private final Map<Signal, Instant> accepted = new LinkedHashMap<>();
   private final List<Signal> sent = new ArrayList<>();
   private final List<Signal> refused = new ArrayList<>();
   private final Set<State> reported = EnumSet.noneOf(State.class);
-
-  /** The branches whose action has taken effect, and those of them that are not compensated. */
-  private final Set<String> performed = new TreeSet<>();
-
-  private final Set<String> effects = new TreeSet<>();
-  private final Set<String> compensatedSteps = new TreeSet<>();
 
   /** The items whose action or compensation was sent, whether or not it arrived. */
   private final Set<String> begunItems = new TreeSet<>();
@@ -68,12 +69,33 @@ final class SagaChecker {
   private int losses;
   private boolean hasLostToken;
 
-  SagaChecker(TxId tx, String items, EventLoop events, Scenario scenario, SimDatabase database) {
+  SagaChecker(TxId tx, String items, Simulation sim) {
     this.tx = tx;
     this.items = items;
-    this.events = events;
-    this.scenario = scenario;
-    this.database = database;
+    events = sim.events;
+    scenario = sim.scenario;
+    database = sim.database;
+    barrier = sim.barrier;
+    effects = new SagaEffects(detail -> require(hasLostRecords(), Invariant.AT_MOST_ONCE, detail));
+    hasOperator = events.random.chance(0.7);
+  }
+
+  Phase phase() {
+    return timeline.course() == State.UNDOING ? Phase.CANCEL : Phase.TRY;
+  }
+
+  List<Timeline.Node> parkedSteps() {
+    return timeline.nodes().stream()
+        .filter(node -> node.actions().contains(Timeline.Action.RETRY))
+        .toList();
+  }
+
+  /** Returns whether the last event of a step, before it was parked, is the end of its wait. */
+  boolean hasTimedOut(String step) {
+    return timeline.events().reversed().stream()
+        .filter(event -> event.step().equals(step) && event.type() != EventType.PARKED)
+        .limit(1)
+        .anyMatch(event -> event.type() == EventType.TIMED_OUT);
   }
 
   boolean hasLostRecords() {
@@ -96,7 +118,7 @@ final class SagaChecker {
   void onStarted() {
     require(
         hasLostRecords() || !timeline.events().isEmpty(),
-        Invariant.STABLE_OUTCOME,
+        Invariant.DURABLE_START,
         "its start was acknowledged, but is not in the log");
   }
 
@@ -184,26 +206,28 @@ final class SagaChecker {
     if (timeline.course() == State.UNDONE && !hasLostRecords()) {
       for (String item : begunItems) {
         require(
-            compensatedSteps.contains(item) || find(EventType.REFUSED, item).findAny().isPresent(),
+            effects.compensatedSteps.contains(item)
+                || find(EventType.REFUSED, item).findAny().isPresent(),
             Invariant.ITEMS_COMPENSATED,
             item + " has begun, but was not compensated");
       }
     }
   }
 
-  void onEffect(String branch) {
-    require(
-        hasLostRecords() || !baseNames(performed).contains(Release.baseName(branch)),
-        Invariant.AT_MOST_ONCE,
-        branch + " took effect after " + performed);
-    performed.add(branch);
-    effects.add(branch);
-    checkAtomicity();
-  }
-
-  void onCompensation(String branch) {
-    effects.remove(branch);
-    compensatedSteps.add(Release.baseName(branch));
+  void onVerdict(BranchRef ref, Verdict verdict) {
+    if (verdict instanceof Verdict.Ok && ref.phase() == Phase.CANCEL) {
+      effects.compensatedSteps.add(Release.baseName(ref.branch()));
+    } else if (verdict instanceof Verdict.Unknown unknown
+        && Failure.of(unknown) instanceof Failure.TooOld) {
+      effects.onTooOld(ref);
+      Instant due = Retention.dueSince(timeline, ref);
+      require(
+          hasLostRecords()
+              || !scenario.hasWaits()
+              || due.isBefore(barrier.cutoff().plus(Scenario.RETENTION_LEAST)),
+          Invariant.RETENTION,
+          ref.key() + " is too old, but became due only at " + due);
+    }
     checkAtomicity();
   }
 
@@ -340,17 +364,18 @@ final class SagaChecker {
 
   private void checkAtomicity() {
     if (timeline.course() == State.UNDONE) {
-      Set<String> left = new TreeSet<>(effects);
+      Set<String> left = new TreeSet<>(effects.present);
       if (hasLostRecords()) {
         // Only recorded steps can be compensated, and a renamed one only under its present key.
         left.removeIf(
             branch ->
                 find(EventType.DONE, Release.baseName(branch)).findAny().isEmpty()
-                    || compensatedSteps.contains(Release.baseName(branch)));
+                    || effects.compensatedSteps.contains(Release.baseName(branch)));
       }
       require(left.isEmpty(), Invariant.ATOMICITY, "it is undone, but " + left + " remain");
     } else if (timeline.course() == State.DONE) {
-      Set<String> present = baseNames(hasLostRecords() ? performed : effects);
+      Set<String> present =
+          SagaEffects.baseNames(hasLostRecords() ? effects.performed : effects.present);
       require(
           present.containsAll(List.of("charge", "ship", "invoice"))
               && (timeline.version() == Release.NEWEST || present.contains("coupon"))
@@ -365,7 +390,8 @@ final class SagaChecker {
   /** Returns whether the saga has ended or parked, and no accepted signal is still on its way. */
   boolean isSettled() {
     return neededVersion().isEmpty()
-        || (database.read(tx).getLast().kind() == LogRecord.Kind.PARK
+        || (!hasOperator
+            && database.read(tx).getLast().kind() == LogRecord.Kind.PARK
             && accepted.keySet().stream().noneMatch(this::isOutstanding));
   }
 
@@ -404,13 +430,14 @@ final class SagaChecker {
                 timeline.current().map(Timeline.Node::name).orElse("no step"),
                 timeline.version()));
     State outcome = timeline.course() == State.UNDOING ? State.UNDONE : timeline.course();
-    if (!hasLostRecords()) {
+    if (!hasLostRecords() && outcome != State.ABANDONED) {
       require(
           reported.stream().allMatch(outcome::equals),
           Invariant.STABLE_OUTCOME,
           "it is " + outcome + ", but was reported as " + reported);
       require(timeline.state() != State.CONFLICT, Invariant.ATOMICITY, "it is a hazard");
     }
+    countIf(outcome == State.ABANDONED, Occurrence.ABANDONED);
     countIf(timeline.course() == State.DONE, Occurrence.DONE);
     countIf(timeline.course() == State.UNDONE, Occurrence.UNDONE);
     countIf(timeline.state() == State.PARKED, Occurrence.PARKED);
@@ -442,10 +469,6 @@ final class SagaChecker {
 
   private Stream<TimelineEvent> find(EventType type, String step) {
     return find(type).filter(event -> Release.baseName(event.step()).equals(step));
-  }
-
-  private static Set<String> baseNames(Set<String> branches) {
-    return branches.stream().map(Release::baseName).collect(Collectors.toCollection(TreeSet::new));
   }
 
   private void require(boolean holds, Invariant invariant, String detail) {

@@ -10,12 +10,18 @@ import java.util.stream.Stream;
  * The parameters of one seed. Each seed enables only some of the faults, because one kind of fault
  * can mask the consequences of another.
  *
+ * @param isExclusive whether one coordinator at a time holds the log, instead of equal replicas
+ * @param isGuarded whether calls need receipts
+ * @param retention of the barrier's rows; shorter than many waits and outages
  * @param backlog the number of due sagas that no replica can run; 64 make the replicas read pages
  * @param lossRate the probability of each network fault, for each statement or message
  * @param signalTimeout may outlast all faults, so that a timeout cannot rescue a discarded signal
  */
 record Scenario(
     int replicas,
+    boolean isExclusive,
+    boolean isGuarded,
+    Duration retention,
     Durability durability,
     Duration signalTimeout,
     Duration deadline,
@@ -26,14 +32,23 @@ record Scenario(
   /** The virtual time during which sagas start and faults occur. */
   static final int FAULTY_MILLIS = 40_000;
 
+  static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
+
+  /** Stands for the hour below which a saga needs no due times. */
+  static final Duration RETENTION_LEAST = Duration.ofSeconds(2);
+
   /** Returns whether the saga has signals, timers and requests, which need {@code EVERY_STEP}. */
   boolean hasWaits() {
     return durability == Durability.EVERY_STEP;
   }
 
-  static Scenario draw(SeededRandom random) {
+  static Scenario draw(Workload.Kind kind, SeededRandom random) {
+    boolean isExclusive = kind != Workload.Kind.SAGA && random.chance(0.25);
     return new Scenario(
         random.between(2, 4),
+        isExclusive,
+        random.chance(0.5),
+        Duration.ofSeconds(random.pick(List.of(6, 12, 30))),
         random.chance(0.85) ? Durability.EVERY_STEP : Durability.START_DURABLE,
         Duration.ofSeconds(random.pick(List.of(3, 8, 8, 20, 150))),
         Duration.ofSeconds(random.pick(List.of(12, 600, 600))),
@@ -42,6 +57,8 @@ record Scenario(
         random.pick(List.of(0.0, 0.002, 0.01, 0.04)),
         Stream.of(Occurrence.CRASH, Occurrence.PAUSE, Occurrence.CLOCK_BEHIND, Occurrence.FAILOVER)
             .filter(fault -> random.chance(0.5))
+            // Only the log of equal replicas is simulated with its detection of failovers.
+            .filter(fault -> !isExclusive || fault != Occurrence.FAILOVER)
             .toList());
   }
 }

@@ -9,12 +9,14 @@ import io.quorate.core.tx.runtime.RuntimePort;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Runs the jobs, timers and calls of one engine as events of its process. */
 final class SimPort implements RuntimePort {
   private final EventLoop events;
   private final SimProcess process;
+  private final Scenario scenario;
   private final Duration evictAfter;
 
   /** The number of unfinished calls and jobs. */
@@ -23,9 +25,10 @@ final class SimPort implements RuntimePort {
   private boolean startsCalls = true;
   private boolean isClosed;
 
-  SimPort(EventLoop events, SimProcess process, Duration evictAfter) {
+  SimPort(EventLoop events, Scenario scenario, SimProcess process, Duration evictAfter) {
     this.events = events;
     this.process = process;
+    this.scenario = scenario;
     this.evictAfter = evictAfter;
   }
 
@@ -58,26 +61,43 @@ final class SimPort implements RuntimePort {
   @Override
   public <S> Runnable call(
       TransactionProtocol<S> protocol, S state, Call call, Context context, ReplyHandler handler) {
-    if (startsCalls) {
-      inFlight++;
+    if (!startsCalls) {
+      return () -> {};
+    }
+    inFlight++;
+    if (events.fails(2 * scenario.lossRate())) {
+      // The call runs before or after its timeout, and its verdict is discarded.
+      events.note(process.name, Occurrence.CALL_TIMEOUT, call.ref().key());
+      process.after(events.millis(0, 3_000), () -> protocol.perform(state, call));
+      reply(call.timeout(), () -> handler.accept(new Verdict.Unknown("timeout"), false));
+    } else {
       process.after(
           events.millis(0, 20),
           () -> {
             Verdict verdict = protocol.perform(state, call);
-            process.after(
+            reply(
                 events.millis(1, events.random.chance(0.2) ? 900 : 40),
-                () -> {
-                  handler.accept(verdict, true);
-                  inFlight--;
-                });
+                () -> handler.accept(verdict, true));
           });
     }
     return () -> {}; // An interrupt cannot recall a message.
   }
 
+  private void reply(Duration delay, Runnable handler) {
+    process.after(
+        delay,
+        () -> {
+          handler.run();
+          inFlight--;
+        });
+  }
+
   @Override
-  public <S> Verdict callInline(TransactionProtocol<S> protocol, S state, Call call) {
-    throw new UnsupportedOperationException("sagas make no inline calls");
+  public <S> @Nullable Verdict callInline(TransactionProtocol<S> protocol, S state, Call call) {
+    if (events.fails(0.1)) {
+      process.stall(events.millis(5, 3_000));
+    }
+    return startsCalls && !process.isDead() ? protocol.perform(state, call) : null;
   }
 
   @Override

@@ -1,20 +1,27 @@
 package io.quorate.sagasim;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.quorate.core.internal.concurrent.BackgroundLoop;
 import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.time.Timers;
 import io.quorate.core.tx.log.LogUnavailableException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The threads and the monotonic clock of a process that can be paused, suspended and killed. */
 final class SimProcess implements Scheduler {
   final String name;
 
   private final EventLoop events;
+  private final List<Runnable> onExit = new ArrayList<>();
   private long pausedUntilNanos;
   private long suspendedUntilNanos;
   private long suspendedNanos;
@@ -35,6 +42,19 @@ final class SimProcess implements Scheduler {
 
   void kill() {
     isKilled = true;
+    onExit.forEach(Runnable::run);
+  }
+
+  /** Registers what the operating system does when the process ends. */
+  void onExit(Runnable action) {
+    onExit.add(action);
+  }
+
+  /** Blocks the running job, unless another one is blocked already. */
+  void stall(Duration length) {
+    if (!events.isStalled()) {
+      events.stall(() -> waitUntil(() -> false, length));
+    }
   }
 
   /** Stops all threads, like a long garbage collection. */
@@ -98,6 +118,16 @@ final class SimProcess implements Scheduler {
   public void await(CompletableFuture<?> future, Duration timeout) {
     waitUntil(future::isDone, timeout);
     requireAlive();
+  }
+
+  @Override
+  public Executor executor(Executor threads) {
+    return this::execute;
+  }
+
+  @Override
+  public void awaitInterruptibly(CompletableFuture<?> future, @Nullable Duration timeout) {
+    await(future, requireNonNullElse(timeout, Duration.ofDays(1)));
   }
 
   @Override

@@ -1,8 +1,10 @@
 /**
- * A deterministic simulator for equal saga replicas. {@code SagaSimulation} runs one seed on an
+ * A deterministic simulator for the three coordinators. {@code Simulation} runs one seed on an
  * {@code EventLoop}: a {@code Cluster} of production coordinators, each in a {@code SimProcess},
- * serves {@code Clients} and calls {@code Participants}, while the {@code Nemesis} injects faults.
- * One {@code SagaChecker} for each saga compares the log with what clients and participants saw.
+ * serves the clients of a {@code Workload}, while the {@code Nemesis} injects faults. Sagas and TCC
+ * call participants behind the production barrier, and two-phase commit runs its SQL on a {@code
+ * SimPostgres}. The checks compare the log and every reported outcome with what the participants
+ * did.
  */
 @NullMarked
 package io.quorate.sagasim;

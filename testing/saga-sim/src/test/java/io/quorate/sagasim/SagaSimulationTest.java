@@ -3,6 +3,7 @@ package io.quorate.sagasim;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.sagasim.Workload.Kind;
 import io.quorate.testkit.sim.SimTrace;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -11,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A few dozen seeds; the long tier runs thousands. */
 final class SagaSimulationTest {
@@ -20,31 +23,35 @@ final class SagaSimulationTest {
   @Tag("integration")
   @Test
   void the_invariants_hold_while_every_fault_and_outcome_occurs() {
-    int exitCode = SimulateSaga.run(List.of("--seeds", "36"), out, out);
+    for (Kind kind : Kind.values()) {
+      int exitCode = SimulateTransactions.run(kind, List.of("--seeds", "36"), out, out);
 
-    assertThat(printed.toString(UTF_8)).contains("seeds: 36, violations: 0");
-    assertThat(exitCode).isZero();
+      assertThat(exitCode).as(() -> printed.toString(UTF_8)).isZero();
+    }
     for (Occurrence each : Occurrence.values()) {
       assertThat(printed.toString(UTF_8)).containsPattern("(?m)\\d " + EventLoop.label(each) + "$");
     }
   }
 
-  @Test
-  void a_seed_replays_identically_with_and_without_a_trace() {
-    SimTrace first = SagaSimulation.run(7, SimTrace.kept()).trace();
+  @ParameterizedTest
+  @EnumSource
+  void a_seed_replays_identically_with_and_without_a_trace(Kind kind) {
+    SimTrace first = Simulation.run(kind, 7, SimTrace.kept()).trace();
 
-    assertThat(SagaSimulation.run(7, SimTrace.kept()).trace().lines()).isEqualTo(first.lines());
-    assertThat(SagaSimulation.run(7, SimTrace.hashed()).trace().hash()).isEqualTo(first.hash());
-    assertThat(SagaSimulation.run(8, SimTrace.hashed()).trace().hash()).isNotEqualTo(first.hash());
+    assertThat(Simulation.run(kind, 7, SimTrace.kept()).trace().lines()).isEqualTo(first.lines());
+    assertThat(Simulation.run(kind, 7, SimTrace.hashed()).trace().hash()).isEqualTo(first.hash());
+    assertThat(Simulation.run(kind, 8, SimTrace.hashed()).trace().hash())
+        .isNotEqualTo(first.hash());
   }
 
   @Test
   void a_violation_is_printed_with_the_faults_and_the_events_of_its_saga() {
-    SimTrace trace = SagaSimulation.run(7, SimTrace.kept()).trace();
+    SimTrace trace = Simulation.run(Kind.SAGA, 7, SimTrace.kept()).trace();
     var violation =
         new EventLoop.Violation(Invariant.AT_MOST_ONCE, Duration.ofSeconds(2), "order-b", "twice");
 
-    SimulateSaga.print(new SagaSimulation.Result(7, violation, Map.of(), trace), false, out);
+    SimulateTransactions.print(
+        Kind.SAGA, new Simulation.Result(7, violation, Map.of(), trace), false, out);
 
     assertThat(printed.toString(UTF_8))
         .contains(
@@ -57,7 +64,7 @@ final class SagaSimulationTest {
 
   @Test
   void a_wrong_argument_is_rejected_with_its_rule() {
-    assertThat(SimulateSaga.run(List.of("--seeds", "0"), out, out)).isEqualTo(2);
+    assertThat(SimulateTransactions.run(Kind.SAGA, List.of("--seeds", "0"), out, out)).isEqualTo(2);
     assertThat(printed.toString(UTF_8)).startsWith("quorate sim saga: --seeds: 0 (expected:");
   }
 }

@@ -16,7 +16,7 @@ import io.quorate.raftsim.Simulate;
 import io.quorate.raftsim.soak.Soak;
 import io.quorate.registry.tool.RegistryTool;
 import io.quorate.registrysoak.SoakRegistry;
-import io.quorate.sagasim.SimulateSaga;
+import io.quorate.sagasim.SimulateTransactions;
 import io.quorate.testkit.linearizability.CheckHistory;
 import io.quorate.twopc.InDoubtTool;
 import java.util.Arrays;
@@ -57,10 +57,10 @@ public final class Quorate {
         CheckHistory.main(rest(rest));
       }
       case "sim" -> {
-        switch (subcommand(command, rest, "raft", "etcd", "saga")) {
+        switch (subcommand(command, rest, "raft", "etcd", "saga", "tcc", "twopc")) {
           case "raft" -> Simulate.main(rest(rest));
-          case "saga" -> SimulateSaga.main(rest(rest));
-          default -> SimulateEtcd.main(rest(rest));
+          case "etcd" -> SimulateEtcd.main(rest(rest));
+          default -> SimulateTransactions.main(rest);
         }
       }
       case "soak" -> {

@@ -53,6 +53,8 @@ final class QuorateTest {
         "sim raft",
         "sim etcd",
         "sim saga",
+        "sim tcc",
+        "sim twopc",
         "soak raft",
         "soak registry"
       })

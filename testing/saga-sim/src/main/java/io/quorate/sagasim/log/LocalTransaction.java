@@ -33,7 +33,13 @@ final class LocalTransaction implements InvocationHandler {
   }
 
   static LocalTransaction of(Connection connection) {
-    return (LocalTransaction) Proxy.getInvocationHandler(connection);
+    try {
+      return Proxy.getInvocationHandler(connection) instanceof LocalTransaction local
+          ? local
+          : of(connection.unwrap(Connection.class));
+    } catch (SQLException closed) {
+      throw new LogUnavailableException("connection lost", closed);
+    }
   }
 
   /** The key is a transaction ID, the key of a slot or a member number. */

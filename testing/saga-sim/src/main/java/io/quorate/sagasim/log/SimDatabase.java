@@ -3,6 +3,7 @@ package io.quorate.sagasim.log;
 import io.quorate.core.internal.tx.RewindDetector;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
+import io.quorate.core.tx.log.TxHead;
 import io.quorate.core.tx.machine.ProtocolId;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -73,6 +74,17 @@ public final class SimDatabase {
     }
   }
 
+  /** Deletes a transaction with its signals if it has ended, and returns whether it did. */
+  public boolean purge(TxId tx) {
+    TxRow row = tables.transactions.get(tx);
+    if (row == null || row.status() != TxHead.Status.ENDED) {
+      return false;
+    }
+    tables.transactions.remove(tx);
+    tables.slots.keySet().removeIf(key -> key.tx().equals(tx));
+    return true;
+  }
+
   /** Stops replication, so that the next {@link #failOver} loses all commits from now on. */
   public void stopReplication() {
     standby = tables.copy();
@@ -141,6 +153,7 @@ public final class SimDatabase {
     if (!RewindDetector.isRepaired(tables.counter, highest)) {
       tables.counter = Math.max(tables.counter, highest.counter()) + RewindDetector.TOKEN_GAP;
       tables.removeAllMembers();
+      uncommitted.clear();
       isRewound = false;
     }
   }

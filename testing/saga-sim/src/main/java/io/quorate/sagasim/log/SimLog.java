@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,8 +51,12 @@ public final class SimLog implements JoinableLog, SharedLog {
           && previous.epoch.equals(epoch)
           && previous.records.getLast().kind() != LogRecord.Kind.END
           && previous.records.getLast().seq() + 1 == records.getFirst().seq()
-          && records.stream()
-              .allMatch(each -> each.force() == LogRecord.Force.LAZY && each.locks().isEmpty());
+          && isLazy();
+    }
+
+    boolean isLazy() {
+      return records.stream()
+          .allMatch(each -> each.force() == LogRecord.Force.LAZY && each.locks().isEmpty());
     }
   }
 
@@ -62,6 +67,7 @@ public final class SimLog implements JoinableLog, SharedLog {
   private final Map<String, SimMembership> members = new HashMap<>();
   private final List<Epoch> issued = new ArrayList<>();
   private final Map<TxId, Append> lastAppends = new HashMap<>();
+  private final Set<TxId> unused = new HashSet<>();
   private final List<Append> queued = new ArrayList<>();
 
   /** Opens the log for a process whose clock advances with {@code ticker}. */
@@ -76,6 +82,7 @@ public final class SimLog implements JoinableLog, SharedLog {
     return session.query(
         "acquire",
         tables -> {
+          requireUnlocked(tables.counter);
           issued.add(tables.acquire(owner, lease, database.clock.instant()));
           lastAppends.clear();
           return issued.getLast();
@@ -92,6 +99,13 @@ public final class SimLog implements JoinableLog, SharedLog {
           issued.add(member.epoch());
           return Optional.of(member);
         });
+  }
+
+  /** An epoch cannot end while a local transaction has written under it. */
+  private void requireUnlocked(long epoch) {
+    if (epoch != 0 && database.isLocked(epoch)) {
+      throw new LogUnavailableException("locked by a local transaction: epoch " + epoch);
+    }
   }
 
   /** Returns the member number behind a current epoch, or 0 for a single coordinator's. */
@@ -128,6 +142,7 @@ public final class SimLog implements JoinableLog, SharedLog {
 
   private void release(Tables tables, Epoch epoch) {
     writeQueued(tables);
+    requireUnlocked(epoch.number());
     SimMembership member = members.get(epoch.owner());
     if (member != null) {
       member.leave(tables);
@@ -163,7 +178,8 @@ public final class SimLog implements JoinableLog, SharedLog {
   }
 
   private boolean tryQueue(Append append) {
-    if (!append.canBeQueuedAfter(lastAppends.get(append.tx()))) {
+    boolean isKnownNew = unused.remove(append.tx()) && append.isLazy();
+    if (!isKnownNew && !append.canBeQueuedAfter(lastAppends.get(append.tx()))) {
       return false;
     }
     lastAppends.put(append.tx(), append);
@@ -224,8 +240,16 @@ public final class SimLog implements JoinableLog, SharedLog {
   @Override
   public void append(Connection local, Epoch epoch, LogRecord begin)
       throws FencedException, SequenceConflictException {
-    long member = session.query("fence", tables -> fence(tables, epoch));
-    session.update("enlist", tables -> LocalTransaction.of(local).insert(begin, member));
+    session.requireOpen();
+    session.link.onRequest("append");
+    database.lock.lock();
+    try {
+      long unusedMember = fence(database.tables, epoch);
+      LocalTransaction.of(local).insert(begin, epoch.number());
+    } finally {
+      database.lock.unlock();
+    }
+    session.link.onResponse("append");
   }
 
   @Override
@@ -250,11 +274,22 @@ public final class SimLog implements JoinableLog, SharedLog {
 
   @Override
   public List<LogRecord> read(TxId tx) {
+    flushStart(tx);
     return session.query("read", tables -> tables.read(tx));
+  }
+
+  /** Writes a first record that is only queued, because this log's own reads must find it. */
+  private void flushStart(TxId tx) {
+    if (session.atomically(
+        tables ->
+            tables.read(tx).isEmpty() && queued.stream().anyMatch(each -> each.tx().equals(tx)))) {
+      flush();
+    }
   }
 
   @Override
   public Optional<TxHead> head(TxId tx) {
+    flushStart(tx);
     return session.query(
         "head", tables -> Optional.ofNullable(tables.transactions.get(tx)).map(TxRow::head));
   }
@@ -270,7 +305,7 @@ public final class SimLog implements JoinableLog, SharedLog {
     return session.query(
         "due",
         tables -> {
-          long unused = fence(tables, epoch);
+          long unusedMember = fence(tables, epoch);
           return tables
               .due(now())
               .filter(row -> row.holder() != epoch.number())
@@ -300,7 +335,9 @@ public final class SimLog implements JoinableLog, SharedLog {
   }
 
   @Override
-  public void assumeUnused(TxId tx) {}
+  public void assumeUnused(TxId tx) {
+    boolean unusedIsNew = session.atomically(tables -> unused.add(tx));
+  }
 
   @Override
   public SignalStore signals() {

@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.LongStream;
 
-/** The command {@code quorate sim saga}. */
-public final class SimulateSaga {
+/** The commands {@code quorate sim saga}, {@code tcc} and {@code twopc}. */
+public final class SimulateTransactions {
   private static final int BATCH = 64;
 
   private record Options(
@@ -32,34 +32,38 @@ public final class SimulateSaga {
           arguments.isOn("--trace"));
     }
 
-    SagaSimulation.Result run(long index) {
-      return SagaSimulation.run(
-          from + index, isReplay || printsTrace ? SimTrace.kept() : SimTrace.hashed());
+    Simulation.Result run(Workload.Kind kind, long index) {
+      return Simulation.run(
+          kind, from + index, isReplay || printsTrace ? SimTrace.kept() : SimTrace.hashed());
     }
   }
 
-  private SimulateSaga() {}
+  private SimulateTransactions() {}
 
-  /** See {@code quorate sim --help}. */
+  /** Takes the name of the workload, and then the options of {@code quorate sim --help}. */
   public static void main(String[] arguments) {
-    System.exit(run(List.of(arguments), System.out, System.err));
+    // The libraries would log every injected fault.
+    System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "off");
+    Workload.Kind kind = Workload.Kind.valueOf(arguments[0].toUpperCase(Locale.ROOT));
+    System.exit(run(kind, List.of(arguments).subList(1, arguments.length), System.out, System.err));
   }
 
-  static int run(List<String> words, PrintStream out, PrintStream err) {
+  static int run(Workload.Kind kind, List<String> words, PrintStream out, PrintStream err) {
     Options options;
     try {
       options = Options.parse(words);
     } catch (IllegalArgumentException mistake) {
-      return new Usage("sim saga").reject(mistake, err);
+      return new Usage("sim " + EventLoop.label(kind)).reject(mistake, err);
     }
     Map<Occurrence, Long> counts = new EnumMap<>(Occurrence.class);
     int violations = 0;
     long hash = 0;
     for (long first = 0; first < options.seeds(); first += BATCH) {
       LongStream batch = LongStream.range(first, Math.min(first + BATCH, options.seeds()));
-      for (SagaSimulation.Result result : batch.parallel().mapToObj(options::run).toList()) {
-        print(result, options.printsTrace(), out);
-        result.counts().forEach((kind, count) -> counts.merge(kind, (long) count, Long::sum));
+      for (Simulation.Result result :
+          batch.parallel().mapToObj(index -> options.run(kind, index)).toList()) {
+        print(kind, result, options.printsTrace(), out);
+        result.counts().forEach((what, count) -> counts.merge(what, (long) count, Long::sum));
         hash = SeededRandom.mix(hash) + result.trace().hash();
         violations += result.violation() == null ? 0 : 1;
         if (violations > 0 && options.stopsAtFirst()) {
@@ -67,32 +71,34 @@ public final class SimulateSaga {
         }
       }
     }
-    counts.forEach((kind, count) -> out.printf("%10d %s%n", count, EventLoop.label(kind)));
+    counts.forEach((what, count) -> out.printf("%10d %s%n", count, EventLoop.label(what)));
     out.printf("seeds: %d, violations: %d, trace hash: %016x%n", options.seeds(), violations, hash);
     return violations == 0 ? 0 : 1;
   }
 
   /**
-   * Prints a violation after the events that were kept, by default without those of other sagas.
+   * Prints a violation after the events that were kept, by default without those of other
+   * transactions.
    */
-  static void print(SagaSimulation.Result result, boolean printsAll, PrintStream out) {
+  static void print(
+      Workload.Kind kind, Simulation.Result result, boolean printsAll, PrintStream out) {
     EventLoop.Violation violation = result.violation();
     for (String line : result.trace().lines()) {
       if (printsAll
           || (violation != null
-              && (line.contains(violation.subject())
-                  || !line.contains(SagaSimulation.ID_PREFIX)))) {
+              && (line.contains(violation.subject()) || !line.contains(Simulation.ID_PREFIX)))) {
         out.println(line);
       }
     }
     if (violation != null) {
       out.printf(
           Locale.ROOT,
-          "seed %d: %s is violated after %.3f s: %s%n  replay: ./quorate sim saga --seed %1$d%n",
+          "seed %d: %s is violated after %.3f s: %s%n  replay: ./quorate sim %s --seed %1$d%n",
           result.seed(),
           EventLoop.label(violation.invariant()),
           violation.after().toMillis() / 1e3,
-          (violation.subject().isEmpty() ? "" : violation.subject() + ": ") + violation.detail());
+          (violation.subject().isEmpty() ? "" : violation.subject() + ": ") + violation.detail(),
+          EventLoop.label(kind));
     }
   }
 }

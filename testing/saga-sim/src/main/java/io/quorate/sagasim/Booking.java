@@ -1,0 +1,132 @@
+package io.quorate.sagasim;
+
+import io.quorate.core.internal.tx.call.Causes;
+import io.quorate.core.internal.tx.call.Failure;
+import io.quorate.core.internal.tx.console.Timeline;
+import io.quorate.core.internal.tx.console.Timeline.State;
+import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.machine.Resolution.Action;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The reservations of one TCC transaction at its participants, and the checks on them. */
+final class Booking {
+  /** The branch that an interactive transaction can do without. */
+  static final String OPTIONAL = "extra/seat";
+
+  final CommitHistory history;
+
+  private final Simulation sim;
+
+  /** The last phase that has taken effect for each branch. */
+  private final Map<String, Phase> branches = new TreeMap<>();
+
+  /** Whether the stock's confirm always throws, so that only an operator can end it. */
+  private final boolean isBroken;
+
+  private Instant startedAt = Instant.MAX;
+  private boolean isConfirmedByHand;
+
+  Booking(TxId tx, Simulation sim) {
+    this.sim = sim;
+    history = new CommitHistory(tx, sim);
+    isBroken = sim.events.random.chance(0.1);
+  }
+
+  void apply(BranchRef ref) {
+    if (isBroken && ref.phase() == Phase.CONFIRM && ref.branch().equals("stock")) {
+      throw new IllegalStateException("no such article");
+    }
+    sim.events.note("service", "apply", ref.key());
+    startedAt = Collections.min(List.of(startedAt, ref.startedAt()));
+    Phase before = branches.put(ref.branch(), ref.phase());
+    history.requireUnlessLost(
+        before == (ref.phase() == Phase.TRY ? null : Phase.TRY),
+        Invariant.AT_MOST_ONCE,
+        ref.key() + " took effect after " + before);
+  }
+
+  /** Returns the start of the transaction if it holds a reservation. */
+  Optional<Instant> heldSince() {
+    return branches.containsValue(Phase.TRY) ? Optional.of(startedAt) : Optional.empty();
+  }
+
+  /** A sweeper must find such a transaction in the log, or it would cancel the branch's row. */
+  boolean isConfirmedByHand() {
+    return isConfirmedByHand;
+  }
+
+  /** Acts as the operator, who does the work by hand where no retry can. */
+  Optional<Action> decide(Timeline.Node node) {
+    boolean isStuck =
+        isBroken
+            && node.state() == State.CONFIRMING
+            && node.name().equals("stock")
+            && node.attempts() >= 3;
+    if (!isStuck && node.state() != State.PARKED && node.state() != State.CONFLICT) {
+      return Optional.empty();
+    }
+    history.requireUnlessLost(
+        node.state() != State.CONFLICT, Invariant.ATOMICITY, node.name() + " is in conflict");
+    if (node.state() == State.PARKED && !isBeyondRetry(node)) {
+      return Optional.of(Action.RETRY);
+    }
+    boolean confirms = node.actions().contains(Timeline.Action.TAKE_AS_DONE);
+    sim.events.note("operator", Occurrence.REPAIRED_BY_HAND, history.tx + " " + node.name());
+    isConfirmedByHand |= confirms;
+    branches.computeIfPresent(
+        node.name(),
+        (name, last) -> last != Phase.TRY ? last : confirms ? Phase.CONFIRM : Phase.CANCEL);
+    return Optional.of(confirms ? Action.TAKE_AS_DONE : Action.TAKE_AS_UNDONE);
+  }
+
+  /**
+   * The barrier has deleted the row, or has had nothing to cancel for a try that reported success.
+   */
+  private boolean isBeyondRetry(Timeline.Node node) {
+    return Causes.decode(node.detail()) instanceof Failure.TooOld
+        || (history.hasLostRecords() && sim.events.random.chance(0.3));
+  }
+
+  void onReported(Outcome<?> outcome) {
+    history.onReported(outcome);
+    history.requireUnlessLost(
+        history.timeline().course() != State.IDLE,
+        Invariant.DURABLE_START,
+        "it was reported as " + outcome + ", but is not in the log");
+    if (outcome instanceof Outcome.Done<?> done) {
+      boolean hasSeat = branches.get(OPTIONAL) == Phase.CONFIRM;
+      history.requireUnlessLost(
+          isCommitted() && (!(done.value() instanceof Boolean promised) || promised == hasSeat),
+          Invariant.ATOMICITY,
+          "it was reported as " + outcome + ", but its branches are " + branches);
+    }
+  }
+
+  private boolean isCommitted() {
+    return branches.get("stock") == Phase.CONFIRM
+        && branches.get("wallet") == Phase.CONFIRM
+        && branches.getOrDefault("seat", Phase.CONFIRM) == Phase.CONFIRM;
+  }
+
+  boolean isSettled() {
+    return !history.isOpen() && (heldSince().isEmpty() || history.hasLostRecords());
+  }
+
+  void finish() {
+    history.checkReports(isCommitted());
+    history.requireUnlessLost(
+        isCommitted() || !branches.containsValue(Phase.CONFIRM),
+        Invariant.ATOMICITY,
+        "its branches are " + branches);
+    history.requireUnlessLost(
+        heldSince().isEmpty(), Invariant.NOTHING_HELD, "its branches are " + branches);
+  }
+}

@@ -1,0 +1,62 @@
+package io.quorate.sagasim;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.core.tx.TxId;
+import io.quorate.sagasim.log.SimDatabase;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/** Deletes ended transactions from the log, as the log's retention does. */
+final class Purger {
+  /** Exceeds every delay of a process, as a real retention does. */
+  private static final Duration RETENTION = Duration.ofSeconds(15);
+
+  private final EventLoop events;
+  private final SimDatabase database;
+  private final Map<TxId, Instant> lastUse = new HashMap<>();
+  private final Set<TxId> purged = new HashSet<>();
+
+  Purger(EventLoop events, SimDatabase database) {
+    this.events = events;
+    this.database = database;
+  }
+
+  /**
+   * Purges a transaction once it has ended. Call it after the last start, which would otherwise run
+   * the ID again.
+   */
+  void allow(TxId tx, BooleanSupplier isAllowed) {
+    lastUse.put(tx, events.world.now());
+    if (events.random.chance(0.5)) {
+      poll(tx, isAllowed);
+    }
+  }
+
+  void onCommit(TxId tx) {
+    lastUse.put(tx, events.world.now());
+    if (purged.contains(tx)) {
+      events.violate(Invariant.STABLE_OUTCOME, tx.value(), "it has a record after it was purged");
+    }
+  }
+
+  boolean isPurged(TxId tx) {
+    return purged.contains(tx);
+  }
+
+  private void poll(TxId tx, BooleanSupplier isAllowed) {
+    if (requireNonNull(lastUse.get(tx)).plus(RETENTION).isBefore(events.world.now())
+        && isAllowed.getAsBoolean()
+        && database.purge(tx)) {
+      events.note("database", Occurrence.PURGED, tx.value());
+      purged.add(tx);
+    } else {
+      events.after(events.millis(500, 4_000), () -> poll(tx, isAllowed));
+    }
+  }
+}

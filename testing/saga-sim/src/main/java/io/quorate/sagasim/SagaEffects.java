@@ -1,0 +1,69 @@
+package io.quorate.sagasim;
+
+import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.Phase;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** What the participants have done for one saga, by the names under which they know its steps. */
+final class SagaEffects {
+  /** The branches whose action has taken effect, and those of them that are not compensated. */
+  final Set<String> performed = new TreeSet<>();
+
+  final Set<String> present = new TreeSet<>();
+
+  /** The base names of the steps whose compensation has succeeded, even with nothing to undo. */
+  final Set<String> compensatedSteps = new TreeSet<>();
+
+  /** The calls that a barrier has rejected as too old, by base name and phase. */
+  private final Map<String, String> tooOld = new HashMap<>();
+
+  private final Consumer<String> onRepeated;
+
+  SagaEffects(Consumer<String> onRepeated) {
+    this.onRepeated = onRepeated;
+  }
+
+  static Set<String> baseNames(Set<String> branches) {
+    return branches.stream().map(Release::baseName).collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  void perform(String branch) {
+    if (baseNames(performed).contains(Release.baseName(branch))) {
+      onRepeated.accept(branch + " took effect after " + performed);
+    }
+    performed.add(branch);
+    present.add(branch);
+  }
+
+  void undo(String branch) {
+    if (!present.remove(branch)) {
+      onRepeated.accept(branch + " was undone, but had no effect left");
+    }
+  }
+
+  void onTooOld(BranchRef ref) {
+    tooOld.put(Release.baseName(ref.branch()) + ref.phase(), ref.branch());
+  }
+
+  /**
+   * Completes a call that no retry can, unless it has taken effect. Returns whether it is complete.
+   */
+  boolean repairByHand(String step, Phase phase) {
+    String base = Release.baseName(step);
+    String branch = tooOld.get(base + phase);
+    if (phase == Phase.CANCEL && (branch != null || compensatedSteps.contains(base))) {
+      present.removeIf(each -> each.equals(branch));
+      compensatedSteps.add(base);
+      return true;
+    }
+    if (branch != null && !baseNames(performed).contains(base)) {
+      perform(branch);
+    }
+    return branch != null;
+  }
+}

@@ -1,0 +1,95 @@
+package io.quorate.sagasim;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.core.tx.TxId;
+import io.quorate.sagasim.log.SimDatabase;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Orders that run through the releases of one saga. */
+final class SagaWorkload implements Workload {
+  private final Simulation sim;
+  private final Participants participants;
+  private final Map<TxId, SagaChecker> checkers = new TreeMap<>();
+
+  SagaWorkload(Simulation sim) {
+    this.sim = sim;
+    participants = new Participants(sim, this::checker);
+  }
+
+  @Override
+  public Deployment start() {
+    sim.database.insertBacklog(sim.scenario.backlog());
+    for (int i = 0; i < Simulation.TRANSACTIONS; i++) {
+      TxId tx = new TxId(Simulation.ID_PREFIX + (char) ('a' + i));
+      checkers.put(tx, new SagaChecker(tx, "xyz".substring(sim.events.random.between(0, 3)), sim));
+      new Client(sim, checker(tx)).schedule();
+      new SagaOperator(sim, checker(tx)).schedule();
+    }
+    return release(1, Release.Strategy.MIGRATE_ALL);
+  }
+
+  private SagaChecker checker(TxId tx) {
+    return requireNonNull(checkers.get(tx));
+  }
+
+  private Release release(int version, Release.Strategy strategy) {
+    return new Release(version, strategy, sim.scenario, participants);
+  }
+
+  @Override
+  public Optional<Deployment> next() {
+    int version = sim.cluster.target().version() + (sim.events.random.chance(0.7) ? 1 : -1);
+    return version < 1 || version > Release.NEWEST
+        ? Optional.empty()
+        : Optional.of(release(version, sim.events.random.pick(List.of(Release.Strategy.values()))));
+  }
+
+  @Override
+  public void onCommit(TxId tx, Replica writer) {
+    checker(tx).onCommit(writer);
+  }
+
+  @Override
+  public void onFailover(SimDatabase.Loss loss) {
+    checkers.values().forEach(checker -> checker.onFailover(loss));
+  }
+
+  @Override
+  public boolean settle(Instant healthySince) {
+    deployIfNeeded();
+    if (sim.cluster.isRolledOut()) {
+      checkers.values().forEach(checker -> checker.checkDeliveries(healthySince));
+    }
+    return checkers.values().stream().allMatch(SagaChecker::isSettled);
+  }
+
+  /** Deploys only if the release cannot read everything, since a restart can hide a stuck saga. */
+  private void deployIfNeeded() {
+    Release target = (Release) sim.cluster.target();
+    if (target.version < sim.cluster.newestVersion()
+        || !checkers.values().stream()
+            .flatMap(checker -> checker.neededVersion().stream())
+            .allMatch(target::runs)) {
+      sim.cluster.deploy(release(sim.cluster.newestVersion(), Release.Strategy.MIGRATE_ALL));
+    }
+  }
+
+  @Override
+  public void finish() {
+    checkers.values().forEach(SagaChecker::finish);
+  }
+
+  @Override
+  public Set<TxId> ended() {
+    Set<TxId> ended = new HashSet<>(checkers.keySet());
+    ended.removeIf(tx -> checker(tx).neededVersion().isPresent());
+    return ended;
+  }
+}

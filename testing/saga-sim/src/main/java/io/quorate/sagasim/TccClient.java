@@ -1,0 +1,121 @@
+package io.quorate.sagasim;
+
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.Refusal;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.codec.Codec;
+import io.quorate.core.tx.log.LogFullException;
+import io.quorate.core.tx.log.LogUnavailableException;
+import io.quorate.tcc.Participant;
+import io.quorate.tcc.Reservation;
+import io.quorate.tcc.TccCoordinator;
+import io.quorate.tcc.TccScope;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Runs one TCC transaction in one of the coordinator's ways, repeats it, and perhaps cancels it.
+ */
+final class TccClient {
+  private final Simulation sim;
+  private final EventLoop events;
+  private final Booking booking;
+  private final TxId tx;
+  private final List<Participant<String, String>> participants;
+  private final boolean isInteractive;
+
+  TccClient(Simulation sim, Booking booking, List<Participant<String, String>> participants) {
+    this.sim = sim;
+    this.booking = booking;
+    this.participants = participants;
+    events = sim.events;
+    tx = booking.history.tx;
+    isInteractive = events.random.chance(0.4);
+  }
+
+  void schedule() {
+    Duration arrival = sim.arrival();
+    sim.cluster.request(arrival, this::run);
+    if (events.random.chance(0.2)) {
+      sim.cluster.request(arrival.plus(events.millis(0, 500)), this::cancel);
+    }
+    sim.cluster.request(arrival.plus(events.millis(0, 20_000)), this::query);
+    booking.history.supervise(
+        replica -> replica.coordinator(TccCoordinator.class).operator(), booking::decide);
+  }
+
+  private boolean run(Replica replica) {
+    TccCoordinator tcc = replica.coordinator(TccCoordinator.class);
+    Duration timeout = events.millis(100, 3_900);
+    Reservation<?>[] all =
+        participants.stream().map(each -> each.with("item")).toArray(Reservation<?>[]::new);
+    events.note(replica.process.name, "run", tx + " " + timeout);
+    Outcome<?> outcome;
+    try {
+      outcome =
+          switch (isInteractive ? 0 : events.random.between(1, 3)) {
+            case 0 -> tcc.run(tx, timeout, Codec.json(Boolean.class), this::book);
+            case 1 -> tcc.run(tx, timeout, all);
+            case 2 -> tcc.runHere(tx, timeout, all);
+            default -> await(replica, tcc.runAsync(tx, timeout, all), timeout);
+          };
+    } catch (LogFullException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+    replica.process.requireAlive();
+    booking.onReported(outcome);
+    if (events.random.chance(0.3)) {
+      sim.cluster.request(events.millis(0, 3_000), this::run);
+    } else {
+      sim.purger.allow(tx, () -> !booking.isConfirmedByHand());
+    }
+    return true;
+  }
+
+  /**
+   * Gives up like a caller with a timeout of its own, which knows nothing and so repeats the
+   * request.
+   */
+  private static Outcome<?> await(
+      Replica replica, CompletableFuture<? extends Outcome<?>> future, Duration timeout) {
+    replica.process.await(future, timeout.plusSeconds(1));
+    if (future.cancel(false)) {
+      throw new LogUnavailableException("the client has timed out");
+    }
+    return replica.process.join(future);
+  }
+
+  /** Returns whether the optional seat is reserved. */
+  private Boolean book(TccScope scope) throws Exception {
+    scope.reserveAll(participants.get(0).with("item"), participants.get(1).with("item"));
+    try {
+      scope.scope("extra", extra -> extra.reserve(participants.get(2), "item"));
+      return true;
+    } catch (Refusal noSeat) {
+      return false;
+    }
+  }
+
+  private boolean cancel(Replica replica) {
+    events.note(replica.process.name, "cancel", tx.value());
+    try {
+      var unused =
+          replica.process.join(
+              replica.coordinator(TccCoordinator.class).cancel(tx, "by the customer"));
+    } catch (IllegalArgumentException notStarted) {
+      events.note(replica.process.name, "not-cancelled", tx.value());
+    }
+    return true;
+  }
+
+  /** A transaction whose start is still being written is pending, so only other outcomes count. */
+  private boolean query(Replica replica) {
+    replica
+        .coordinator(TccCoordinator.class)
+        .outcome(tx)
+        .filter(outcome -> !(outcome instanceof Outcome.Pending))
+        .ifPresent(booking::onReported);
+    return true;
+  }
+}

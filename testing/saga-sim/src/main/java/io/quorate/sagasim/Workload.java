@@ -1,0 +1,54 @@
+package io.quorate.sagasim;
+
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.EpochHeldException;
+import io.quorate.core.tx.runtime.RuntimeConfig;
+import io.quorate.sagasim.log.SimDatabase;
+import io.quorate.sagasim.log.SimLog;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+
+/** The clients, participants and checks of one kind of coordinator. */
+interface Workload {
+  /** The kinds, as named on the command line. */
+  enum Kind {
+    SAGA,
+    TCC,
+    TWOPC
+  }
+
+  /** One build of the application. The cluster replaces the replicas of any other instance. */
+  interface Deployment {
+    /** Opens the coordinator of a replica. */
+    AutoCloseable open(Replica replica, SimLog log, RuntimeConfig config) throws EpochHeldException;
+
+    default int version() {
+      return 1;
+    }
+  }
+
+  /** Schedules the clients, and returns the first deployment. */
+  Deployment start();
+
+  /** Returns the next deployment while faults occur, or empty to keep the present one. */
+  Optional<Deployment> next();
+
+  /** Reports that the history of a transaction has grown. */
+  void onCommit(TxId tx, Replica writer);
+
+  void onFailover(SimDatabase.Loss loss);
+
+  /**
+   * Runs every second once the faults have stopped, and returns whether all work is finished.
+   *
+   * @param healthySince since when all replicas have run the same deployment
+   */
+  boolean settle(Instant healthySince);
+
+  /** Makes the final checks, and counts the outcomes. */
+  void finish();
+
+  /** Returns the transactions that no coordinator has a reason to keep in memory. */
+  Set<TxId> ended();
+}
