@@ -83,18 +83,22 @@ final class InDoubtRecovery {
               .whenComplete(
                   (standing, refused) -> {
                     if (refused instanceof IllegalArgumentException) {
-                      rollBackUnlogged(tx);
+                      endUnlogged(tx);
                     }
                   });
     }
   }
 
-  /** Rolls back a transaction whose first record never reached the log, and so has no decision. */
-  private void rollBackUnlogged(TwoPhaseTransaction tx) {
+  /**
+   * Ends a transaction that the log does not have. It is rolled back if its first record never
+   * arrived, and committed if a failover has lost its commit decision.
+   */
+  private void endUnlogged(TwoPhaseTransaction tx) {
+    boolean commits = tx.direction() == Outcome.Direction.FORWARD;
     for (EnlistedBranch part : tx.parts()) {
-      part.perform(Phase.CANCEL, 1);
+      part.perform(commits ? Phase.CONFIRM : Phase.CANCEL, 1);
     }
-    branches.end(tx, false);
+    branches.end(tx, commits);
   }
 
   /** Runs the recovery scan, which ends prepared branches that no coordinator is working on. */
@@ -137,16 +141,18 @@ final class InDoubtRecovery {
     }
   }
 
-  /** Frees the connections of a transaction that another replica has taken over and ended. */
+  /** Frees the connections of a transaction that another replica has ended, or the log has lost. */
   private void dropIfEndedElsewhere(TwoPhaseTransaction tx) {
     if (tx.stage() == Stage.ACTIVE
         || !(tx.hasCallerStoppedWaiting() || tx.deadlineNanos() - ticker.nanos() < 0)) {
       return;
     }
-    TransactionView ended =
-        runtime.operator().show(tx.id()).filter(TransactionView::isEnded).orElse(null);
-    if (ended != null) {
-      branches.end(tx, ended.standing().outcome() instanceof Outcome.Done);
+    boolean hasDecision = tx.hasCommitReturned() && tx.direction() != Outcome.Direction.UNDECIDED;
+    TransactionView stored = runtime.operator().show(tx.id()).orElse(null);
+    if (stored != null && stored.isEnded()) {
+      branches.end(tx, stored.standing().outcome() instanceof Outcome.Done);
+    } else if (stored == null && hasDecision) {
+      endUnlogged(tx);
     }
   }
 

@@ -344,6 +344,10 @@ public final class TwoPhaseTransaction implements AutoCloseable {
     direction = forward ? Outcome.Direction.FORWARD : Outcome.Direction.BACKWARD;
   }
 
+  Outcome.Direction direction() {
+    return direction;
+  }
+
   void beginChecks() {
     checking.set(true);
   }
