@@ -7,7 +7,9 @@ import java.util.function.Consumer;
 record Nemesis(
     EventLoop events, Scenario scenario, Cluster cluster, SimDatabase database, Workload workload) {
   void start() {
-    repeat(2_000, 16_000, () -> workload.next().ifPresent(cluster::deploy));
+    if (scenario.hasDeployments()) {
+      repeat(2_000, 16_000, () -> workload.next().ifPresent(cluster::deploy));
+    }
     for (Occurrence fault : scenario.faults()) {
       switch (fault) {
         case CRASH -> repeatOnReplica(Replica::crash);

@@ -163,7 +163,7 @@ final class Replica implements Platform, DatabaseLink {
 
   @Override
   public RuntimePort newPort(Epoch epoch, RuntimeConfig config) {
-    return new SimPort(events, scenario, process, config.evictAfter());
+    return new SimPort(events, scenario, process, config.evictAfter(), this::beforeCall);
   }
 
   @Override
@@ -192,6 +192,19 @@ final class Replica implements Platform, DatabaseLink {
   public void onClockChecked() {
     if (clockCorrectedAt.equals(Instant.MAX)) {
       clockCorrectedAt = events.world.now();
+    }
+  }
+
+  /** Injects an armed fault between a record and its call, perhaps after the record was flushed. */
+  private void beforeCall() {
+    Runnable fault = armedFault;
+    if (fault != null && events.fails(0.2)) {
+      armedFault = null;
+      if (events.random.chance(0.7)) {
+        onStatement.accept(this);
+        log.writeQueued();
+      }
+      fault.run();
     }
   }
 

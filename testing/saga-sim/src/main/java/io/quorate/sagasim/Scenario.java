@@ -11,6 +11,7 @@ import java.util.stream.Stream;
  * can mask the consequences of another.
  *
  * @param isExclusive whether one coordinator at a time holds the log, instead of equal replicas
+ * @param hasDeployments whether replicas are replaced, which also ends their leaks
  * @param isGuarded whether calls need receipts
  * @param retention of the barrier's rows; shorter than many waits and outages
  * @param backlog the number of due sagas that no replica can run; 64 make the replicas read pages
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
 record Scenario(
     int replicas,
     boolean isExclusive,
+    boolean hasDeployments,
     boolean isGuarded,
     Duration retention,
     Durability durability,
@@ -47,6 +49,7 @@ record Scenario(
     return new Scenario(
         random.between(2, 4),
         isExclusive,
+        kind == Workload.Kind.SAGA || random.chance(0.3),
         random.chance(0.5),
         Duration.ofSeconds(random.pick(List.of(6, 12, 30))),
         random.chance(0.85) ? Durability.EVERY_STEP : Durability.START_DURABLE,

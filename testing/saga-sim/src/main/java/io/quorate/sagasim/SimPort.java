@@ -18,6 +18,7 @@ final class SimPort implements RuntimePort {
   private final SimProcess process;
   private final Scenario scenario;
   private final Duration evictAfter;
+  private final Runnable beforeCall;
 
   /** The number of unfinished calls and jobs. */
   private int inFlight;
@@ -25,7 +26,13 @@ final class SimPort implements RuntimePort {
   private boolean startsCalls = true;
   private boolean isClosed;
 
-  SimPort(EventLoop events, Scenario scenario, SimProcess process, Duration evictAfter) {
+  SimPort(
+      EventLoop events,
+      Scenario scenario,
+      SimProcess process,
+      Duration evictAfter,
+      Runnable beforeCall) {
+    this.beforeCall = beforeCall;
     this.events = events;
     this.process = process;
     this.scenario = scenario;
@@ -65,22 +72,30 @@ final class SimPort implements RuntimePort {
       return () -> {};
     }
     inFlight++;
+    beforeCall.run();
     if (events.fails(2 * scenario.lossRate())) {
       // The call runs before or after its timeout, and its verdict is discarded.
       events.note(process.name, Occurrence.CALL_TIMEOUT, call.ref().key());
       process.after(events.millis(0, 3_000), () -> protocol.perform(state, call));
       reply(call.timeout(), () -> handler.accept(new Verdict.Unknown("timeout"), false));
     } else {
-      process.after(
-          events.millis(0, 20),
-          () -> {
-            Verdict verdict = protocol.perform(state, call);
-            reply(
-                events.millis(1, events.random.chance(0.2) ? 900 : 40),
-                () -> handler.accept(verdict, true));
-          });
+      // In two steps, so that after a pause the other threads can wake up first.
+      process.execute(
+          () -> process.after(events.millis(0, 20), () -> perform(protocol, state, call, handler)));
     }
     return () -> {}; // An interrupt cannot recall a message.
+  }
+
+  private <S> void perform(
+      TransactionProtocol<S> protocol, S state, Call call, ReplyHandler handler) {
+    if (!startsCalls) {
+      inFlight--; // The engine has stopped while the call waited for its thread.
+      return;
+    }
+    Verdict verdict = protocol.perform(state, call);
+    reply(
+        events.millis(1, events.random.chance(0.2) ? 900 : 40),
+        () -> handler.accept(verdict, true));
   }
 
   private void reply(Duration delay, Runnable handler) {

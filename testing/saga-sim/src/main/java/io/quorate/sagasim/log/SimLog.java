@@ -223,6 +223,13 @@ public final class SimLog implements JoinableLog, SharedLog {
     }
   }
 
+  /** Writes the queued appends like {@link #flush}, but without the faults of the link. */
+  public void writeQueued() {
+    if (!session.isClosed) {
+      writeQueued(database.tables);
+    }
+  }
+
   /** Closes the log without releasing anything, and returns the number of appends that are lost. */
   public int crash() {
     return session.atomically(
