@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,7 @@ final class BarrierRetentionTest {
   private final Barrier barrier = Barrier.h2();
   private final JdbcDataSource database = new JdbcDataSource();
   private final List<String> effects = new ArrayList<>();
-  private TestSagas sagas;
+  private InstantSource clock = InstantSource.system();
 
   @BeforeEach
   void createTables(@TempDir Path directory) throws SQLException {
@@ -51,9 +52,9 @@ final class BarrierRetentionTest {
   private Verdict call(StepContext context) throws Exception {
     BranchRef recent =
         new BranchRef(
-            new TxId("other/" + sagas.now()), "any", Phase.TRY, 1, Epoch.NONE, sagas.now());
+            new TxId("other/" + clock.instant()), "any", Phase.TRY, 1, Epoch.NONE, clock.instant());
     barrier.execute(database, recent, connection -> new byte[0]);
-    BarrierGc.of(barrier).collect(database, sagas.now().minus(RETENTION), 100);
+    BarrierGc.of(barrier).collect(database, clock.instant().minus(RETENTION), 100);
     Map<String, String> headers = TxHeaders.render(context.branch());
     Verdict verdict =
         barrier.execute(
@@ -83,8 +84,8 @@ final class BarrierRetentionTest {
             .then(booking("hotel"))
             .then(steps.await("confirmation", String.class, WAIT))
             .build();
-    try (TestSagas opened = TestSagas.open(saga)) {
-      sagas = opened;
+    try (TestSagas sagas = TestSagas.open(saga)) {
+      clock = sagas::now;
       sagas.run(saga, ID, "Lisbon");
       sagas.advance(WAIT.multipliedBy(2).plusHours(1));
 
@@ -104,8 +105,8 @@ final class BarrierRetentionTest {
                     .pivotCall("charge", Codec.nothing(), (context, trip) -> call(context))
                     .retry(Retry.never()))
             .build();
-    try (TestSagas opened = TestSagas.open(saga)) {
-      sagas = opened;
+    try (TestSagas sagas = TestSagas.open(saga)) {
+      clock = sagas::now;
       sagas.run(saga, ID, "Lisbon");
       sagas.advance(WAIT.multipliedBy(2));
       sagas

@@ -39,11 +39,14 @@ final class ErasureTest extends Running {
   private final Barrier barrier = Barrier.postgres();
   private final List<BranchRef> holds = new CopyOnWriteArrayList<>();
   private final List<String> released = new CopyOnWriteArrayList<>();
-  private DataSource postgres;
+  private final DataSource postgres;
+
+  ErasureTest() throws SQLException {
+    postgres = Postgres.shared().newDatabase();
+  }
 
   @Test
   void the_procedure_removes_every_copy_and_keeps_other_sagas_and_idempotency() throws Exception {
-    postgres = Postgres.shared().newDatabase();
     try (Connection connection = postgres.getConnection()) {
       barrier.createTable(connection);
     }
