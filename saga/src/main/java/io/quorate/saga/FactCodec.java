@@ -72,6 +72,9 @@ final class FactCodec {
    */
   private static final String DUE = "#due-";
 
+  /** Marks a {@link SagaFact.Applied} in the same way. */
+  private static final String APPLIED = "#applied";
+
   private FactCodec() {}
 
   /** Writes without the lock that would otherwise be taken for every field. */
@@ -163,12 +166,11 @@ final class FactCodec {
   private static void write(DataOutputStream out, SagaFact fact) throws IOException {
     switch (fact) {
       case SagaFact.Began began -> writeBegan(out, began);
-      case SagaFact.Traced(String trace) -> write(out, asResolution(trace));
+      case SagaFact.Traced(String trace) ->
+          write(out, ignorable(TRACE_BRANCH, trace, Instant.EPOCH));
       case SagaFact.Due(String step, Phase phase, Instant at) ->
-          write(
-              out,
-              new SagaFact.Resolved(
-                  new Resolution(TRACE_BRANCH, Resolution.Action.UNDO, step, DUE + phase), at));
+          write(out, ignorable(step, DUE + phase, at));
+      case SagaFact.Applied(String step) -> write(out, ignorable(step, APPLIED, Instant.EPOCH));
       case SagaFact.Locked(String step) -> named(out, 2, step);
       case SagaFact.Tried(String step, Phase phase, int attempt, Instant at, String cause) -> {
         out.writeByte(3);
@@ -228,21 +230,22 @@ final class FactCodec {
     instant(out, abandoned.at());
   }
 
-  private static SagaFact asResolution(String trace) {
-    return new SagaFact.Resolved(
-        new Resolution(TRACE_BRANCH, Resolution.Action.UNDO, TRACE_BRANCH, trace), Instant.EPOCH);
+  /** Returns a resolution that earlier releases ignore. */
+  private static SagaFact ignorable(String by, String why, Instant at) {
+    return new SagaFact.Resolved(new Resolution(TRACE_BRANCH, Resolution.Action.UNDO, by, why), at);
   }
 
   private static SagaFact readResolved(DataInputStream in) throws IOException {
     Resolution resolution = resolution(in);
     Instant at = instant(in);
-    if (resolution.branch().equals(TRACE_BRANCH) && resolution.why().startsWith(DUE)) {
-      return new SagaFact.Due(
-          resolution.by(), Phase.valueOf(resolution.why().substring(DUE.length())), at);
+    String why = resolution.why();
+    if (!resolution.branch().equals(TRACE_BRANCH) || why.equals(TIME.why())) {
+      return new SagaFact.Resolved(resolution, at);
     }
-    return resolution.branch().equals(TRACE_BRANCH) && !resolution.why().equals(TIME.why())
-        ? new SagaFact.Traced(resolution.why())
-        : new SagaFact.Resolved(resolution, at);
+    if (why.startsWith(DUE)) {
+      return new SagaFact.Due(resolution.by(), Phase.valueOf(why.substring(DUE.length())), at);
+    }
+    return why.equals(APPLIED) ? new SagaFact.Applied(resolution.by()) : new SagaFact.Traced(why);
   }
 
   private static void named(DataOutputStream out, int tag, String step) throws IOException {

@@ -88,6 +88,7 @@ final class LedgerBuilder {
           throw new IllegalStateException("duplicate Began fact at " + again.startedAt());
       case SagaFact.Due(String step, Phase phase, Instant at) ->
           put(step, flow(step).with(flow(step).evidence().withDue(phase, at)));
+      case SagaFact.Applied(String step) -> note(step, StepEvidence.Action.APPLIED);
       case SagaFact.Locked(String step) -> put(step, step(step).withLock());
       case SagaFact.Tried t ->
           settle(t.step(), step(t.step()).tried(t.attempt(), t.retryAt(), t.cause()));

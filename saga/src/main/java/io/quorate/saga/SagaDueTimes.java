@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.quorate.core.internal.tx.Deferral;
 import io.quorate.core.internal.tx.call.DueTimes;
+import io.quorate.core.internal.tx.call.RefTable;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
 import java.time.Duration;
@@ -17,6 +18,9 @@ import java.time.Instant;
  * the transition that first makes the call possible.
  */
 final class SagaDueTimes<I> {
+  /** The calls that have taken effect at a barrier, which their verdict has no room to report. */
+  static final RefTable<Boolean> APPLIED = new RefTable<>();
+
   private final SagaTransitionBuilder<I> builder;
   private final SagaState<I> before;
   private final boolean isNeeded;
@@ -78,8 +82,7 @@ final class SagaDueTimes<I> {
     // A step with several names ran under only one of them.
     boolean isDone =
         isUndo
-            && state.step(step).result() != null
-            && evidence.action() == StepEvidence.Action.NOTHING_UNUSUAL
+            && evidence.action() == StepEvidence.Action.APPLIED
             && flow.names().perhapsCalledAs().isEmpty();
     new DueTimes(isUndo ? requireNonNullElse(evidence.undoDue(), action) : action, action, isDone)
         .attachTo(ref);

@@ -77,6 +77,12 @@ sealed interface SagaFact {
   /** A call of an old saga has become due, and has never been sent; see {@link SagaDueTimes}. */
   record Due(String step, Phase phase, Instant at) implements SagaFact {}
 
+  /**
+   * The action of a step has taken effect at a barrier, whose row may be deleted before it is
+   * undone.
+   */
+  record Applied(String step) implements SagaFact {}
+
   /** A step is done. */
   record Done(String step, byte[] result) implements SagaFact {}
 

@@ -7,6 +7,7 @@ import io.quorate.core.internal.tx.MigratingProtocol;
 import io.quorate.core.internal.tx.SignalTarget;
 import io.quorate.core.internal.tx.StoredInputs;
 import io.quorate.core.internal.tx.UnstorableResultException;
+import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.internal.tx.call.CallRules;
 import io.quorate.core.internal.tx.call.Check;
 import io.quorate.core.internal.tx.call.DescribedChecks;
@@ -470,18 +471,18 @@ final class SagaProtocol<I>
     BranchRef ref = state.forParticipant(call.ref());
     if (ref.phase() == Phase.CANCEL) {
       for (String name : state.ledger().flow(step.name()).names().perhapsCalledAs()) {
-        Verdict verdict = attempt(state, SagaState.renamed(ref, name), step, failed);
+        Verdict verdict = attempt(state, call, SagaState.renamed(ref, name), step, failed);
         boolean isSent = step.role() == StepRole.REQUEST && verdict instanceof Verdict.Ongoing;
         if (!(verdict instanceof Verdict.Ok) && !isSent) {
           return verdict;
         }
       }
     }
-    return attempt(state, ref, step, failed);
+    return attempt(state, call, ref, step, failed);
   }
 
   private Verdict attempt(
-      SagaState<I> state, BranchRef ref, Step<I, ?> step, Consumer<Throwable> failed) {
+      SagaState<I> state, Call call, BranchRef ref, Step<I, ?> step, Consumer<Throwable> failed) {
     SagaDueTimes.attach(state, step.name(), ref);
     // A request step's call only publishes a message. Its receipt comes with the reply.
     Check check = step.role() == StepRole.CALL ? state.check(step) : new Check.Unchecked();
@@ -491,8 +492,18 @@ final class SagaProtocol<I>
         state.situation(step, check, ref.phase()),
         thrown -> thrown instanceof Refusal || step.refuses(thrown),
         failed,
-        () ->
-            isRepeat ? RepeatedCalls.run(ref, () -> run(state, ref, step)) : run(state, ref, step));
+        () -> {
+          Verdict verdict =
+              isRepeat
+                  ? RepeatedCalls.run(ref, () -> run(state, ref, step))
+                  : run(state, ref, step);
+          if (ref.phase() == Phase.TRY
+              && step.kind() == StepKind.COMPENSATABLE
+              && requireNonNull(Attempt.current()).isApplied()) {
+            SagaDueTimes.APPLIED.put(call.ref(), true);
+          }
+          return verdict;
+        });
   }
 
   private <R> Verdict run(SagaState<I> state, BranchRef ref, Step<I, R> step) throws Exception {

@@ -114,13 +114,13 @@ final class SagaReply<I> {
     } else if (builder.state().ledger().forward(step.name())) {
       applyToAction(call, step, verdict);
     } else {
-      applyDuringRollback(step, verdict);
+      applyDuringRollback(call, step, verdict);
     }
   }
 
   private void applyToAction(Call call, Step<I, ?> step, Verdict verdict) {
     switch (verdict) {
-      case Verdict.Ok(byte[] result) -> recordSuccess(step, result);
+      case Verdict.Ok(byte[] result) -> recordSuccess(call, step, result);
       case Verdict.No(String reason) -> {
         if (step.kind() == StepKind.RETRIABLE) {
           retryOrGiveUp(call, step, step.retry(), new Verdict.Unknown("refused: " + reason));
@@ -153,18 +153,26 @@ final class SagaReply<I> {
     return step.kind() == StepKind.COMPENSATABLE && known.mayHaveRun();
   }
 
-  private void recordSuccess(Step<I, ?> step, byte[] result) {
+  private void recordSuccess(Call call, Step<I, ?> step, byte[] result) {
     boolean decides = !builder.state().pastNoReturn() || step.kind() == StepKind.PIVOT;
-    builder.note(new SagaFact.Done(step.name(), result));
+    noteDone(call, step, result);
     if (decides && step.kind() == StepKind.PIVOT) {
       builder.emit(new TxEvent.Decided(builder.tx(), true, step.name() + " is done"));
     }
   }
 
+  private void noteDone(Call call, Step<I, ?> step, byte[] result) {
+    builder.note(new SagaFact.Done(step.name(), result));
+    if (step.kind() == StepKind.COMPENSATABLE
+        && (isReplyMessage || SagaDueTimes.APPLIED.get(call.ref()) != null)) {
+      builder.note(new SagaFact.Applied(step.name()));
+    }
+  }
+
   /** Applies the verdict of an action that returns after the rollback has begun. */
-  private void applyDuringRollback(Step<I, ?> step, Verdict verdict) {
+  private void applyDuringRollback(Call call, Step<I, ?> step, Verdict verdict) {
     switch (verdict) {
-      case Verdict.Ok(byte[] result) -> builder.note(new SagaFact.Done(step.name(), result));
+      case Verdict.Ok(byte[] result) -> noteDone(call, step, result);
       case Verdict.No(String reason) -> {
         if (!hasEarlierAttemptInDoubt(step)) {
           builder.note(new SagaFact.Refused(step.name(), reason));

@@ -129,6 +129,7 @@ public final class SagaTimeline implements TimelineReader {
           TimelineEvent.of(EventType.ABANDON, "", why).by(by).at(at);
       case SagaFact.Expanded shownAsItems -> null;
       case SagaFact.Choosing shownAsWaiting -> null;
+      case SagaFact.Applied partOfDone -> null;
       case SagaFact.Due partOfTheCall -> null;
       case SagaFact.KeyUsed partOfTheCall -> null;
       case SagaFact.Replied neverStored -> null;

@@ -304,6 +304,7 @@ final class SagaTransitionBuilder<I> {
       case SagaFact.Locked l -> true;
       // If this were lost in a crash, a retry would carry another time than the first attempt.
       case SagaFact.Due d -> true;
+      case SagaFact.Applied a -> false;
       case SagaFact.Traced t -> false;
       case SagaFact.Tried t -> CrashCount.isForced(t.cause());
       // If it is lost, the next coordinator writes it again.

@@ -23,6 +23,8 @@ record StepEvidence(
 
   enum Action {
     NOTHING_UNUSUAL,
+    /** It has taken effect at a barrier. */
+    APPLIED,
     /** It seemed to succeed, but may have bypassed the barrier. */
     UNCONFIRMED,
     /** An operator has declared it done, so the participant may not know it. */

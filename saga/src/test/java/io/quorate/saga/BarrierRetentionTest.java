@@ -7,6 +7,7 @@ import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.barrier.Barrier;
@@ -27,6 +28,8 @@ import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sagas that wait far longer than their participant keeps its barrier's rows. */
 final class BarrierRetentionTest {
@@ -92,6 +95,38 @@ final class BarrierRetentionTest {
       assertThat(sagas.outcome(ID)).isInstanceOf(Outcome.Undone.class);
       assertThat(effects)
           .containsExactly("flight TRY", "hotel TRY", "hotel CANCEL", "flight CANCEL");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_step_that_succeeded_without_an_effect_at_its_barrier_is_not_refunded(boolean isRefused) {
+    Step.Call<String> charge =
+        (context, trip) -> {
+          if (isRefused) {
+            barrier.execute(
+                database,
+                context.branch(),
+                connection -> {
+                  throw new Refusal("declined");
+                });
+          }
+          return new Verdict.Ok(new byte[0]);
+        };
+    var saga =
+        SagaDefinition.named("trip", 1, String.class)
+            .then(
+                steps.compensatableCall(
+                    "fee", Codec.nothing(), charge, (context, trip, done) -> call(context)))
+            .then(steps.await("confirmation", String.class, WAIT))
+            .build();
+    try (TestSagas sagas = TestSagas.open(saga)) {
+      clock = sagas::now;
+      sagas.run(saga, ID, "Lisbon");
+      sagas.advance(WAIT.plusHours(1));
+
+      assertThat(sagas.outcome(ID)).isInstanceOf(Outcome.Parked.class);
+      assertThat(effects).isEmpty();
     }
   }
 

@@ -3,11 +3,14 @@ package io.quorate.compatibility;
 import static io.quorate.compatibility.Fixture.bytes;
 import static io.quorate.compatibility.WaitingSagaStore.awaitIdle;
 import static io.quorate.testsupport.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.core.internal.tx.host.Platform;
 import io.quorate.core.tx.ExternalApi;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.log.TransactionLog;
+import io.quorate.core.tx.remote.TxHeaders;
 import io.quorate.core.tx.runtime.TransactionView;
 import io.quorate.saga.Migration;
 import io.quorate.saga.SagaBuilder;
@@ -35,6 +38,7 @@ final class RolledBackSagas {
   /** A feature, and the words with which the rollback table names it. */
   enum Feature {
     NONE("none of"),
+    DUE_TIMES("none of"),
     SLEEP("waits"),
     SIGNAL("signals"),
     REQUEST("requests"),
@@ -109,6 +113,12 @@ final class RolledBackSagas {
               "pay",
               switch (feature) {
                 case NONE, NAMESPACE, ABANDONMENT -> saga.then(hold);
+                case DUE_TIMES ->
+                    saga.then(
+                        steps.compensatable(
+                            "hold",
+                            (call, input) -> TxHeaders.render(call.branch()),
+                            (call, input) -> {}));
                 case SLEEP -> saga.then(steps.sleep("wait", Duration.ofMillis(1)));
                 case SIGNAL -> saga.then(approval());
                 case REQUEST ->
@@ -148,6 +158,7 @@ final class RolledBackSagas {
   private void write() throws Exception {
     Map<Feature, SagaDefinition<String>> first = new EnumMap<>(Feature.class);
     Stream.of(Feature.values()).forEach(feature -> first.put(feature, definition(feature)));
+    first.remove(Feature.DUE_TIMES);
     first.put(Feature.RENAME, endWith("charge", named(Feature.RENAME, 1)));
     try (var sagas = open(first.values())) {
       for (var saga : first.entrySet()) {
@@ -164,6 +175,25 @@ final class RolledBackSagas {
     try (var sagas = open(List.of(definition(Feature.RENAME)))) {
       fixture.awaitStalled(1);
       sagas.operator().abandon(Feature.ABANDONMENT.id(), "ann", "ticket 2");
+    }
+    var old = definition(Feature.DUE_TIMES);
+    var config =
+        new AgingAtOnce().configure(Backend.runtime().withCloseWait(Duration.ofSeconds(1)));
+    try (var sagas = SagaCoordinator.open(log, config, old)) {
+      sagas.start(old, Feature.DUE_TIMES.id(), "lamp");
+      fixture.awaitStalled(1);
+      if (!new String(log.read(Feature.DUE_TIMES.id()).getLast().body(), UTF_8)
+          .matches("(?s).*#applied.*#due-.*")) {
+        throw new AssertionError("no due time was recorded");
+      }
+    }
+  }
+
+  /** Makes every saga old enough to record the due times of its later calls. */
+  private static final class AgingAtOnce implements Platform {
+    @Override
+    public Duration barrierRetentionLeast() {
+      return Duration.ofNanos(1);
     }
   }
 

@@ -198,7 +198,12 @@ public final class Barrier {
     }
     Savepoint before = connection.setSavepoint();
     try {
-      return apply(connection, ref, encode, decode, work, /* ownsTransaction= */ false);
+      BarrierDecision<T> decision =
+          apply(connection, ref, encode, decode, work, /* ownsTransaction= */ false);
+      if (decision.receipt() == Receipt.APPLIED) {
+        Attempt.onHandled(ref);
+      }
+      return decision;
     } catch (Throwable e) {
       try {
         connection.rollback(before);

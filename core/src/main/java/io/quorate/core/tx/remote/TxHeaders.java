@@ -1,5 +1,6 @@
 package io.quorate.core.tx.remote;
 
+import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.internal.tx.call.DueTimes;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Epoch;
@@ -86,6 +87,7 @@ public final class TxHeaders {
    * and then {@link #DUE} if the call has it.
    */
   public static Map<String, String> render(BranchRef ref) {
+    Attempt.onHandled(ref);
     Map<String, String> headers = new LinkedHashMap<>();
     headers.put(ID, ref.tx().value());
     headers.put(BRANCH, ref.branch());

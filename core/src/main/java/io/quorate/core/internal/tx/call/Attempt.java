@@ -211,6 +211,31 @@ public final class Attempt implements AutoCloseable {
     return receipts.size() == 1 ? receipts.getFirst() : Optional.empty();
   }
 
+  /** Notes that code without one of our clients has sent this reference, or applied its work. */
+  public static void onHandled(BranchRef ref) {
+    Attempt attempt = find(ref);
+    if (attempt != null && attempt.ref.equals(ref)) {
+      attempt.log.wasHandled = true;
+    }
+  }
+
+  /**
+   * Returns whether a successful attempt has taken effect at a barrier, and none has refused it.
+   * Without recorded changes, it must at least have passed its reference on.
+   */
+  public boolean isApplied() {
+    boolean hasChanges = false;
+    boolean hasReceipt = false;
+    for (Exchange exchange : exchanges()) {
+      if (exchange.receipt() == Receipt.REFUSED) {
+        return false;
+      }
+      hasChanges |= exchange.isChange();
+      hasReceipt |= exchange.receipt() == Receipt.APPLIED;
+    }
+    return hasChanges ? hasReceipt : log.wasHandled;
+  }
+
   /** Returns the reference that the participant must receive. */
   public BranchRef ref() {
     return ref;

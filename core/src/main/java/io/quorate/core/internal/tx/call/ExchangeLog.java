@@ -22,6 +22,9 @@ public final class ExchangeLog {
   private final AtomicReference<@Nullable Node> latest = new AtomicReference<>();
   private volatile Runnable onEnd = () -> {};
 
+  /** See {@link Attempt#onHandled}. */
+  volatile boolean wasHandled;
+
   ExchangeLog(Check check) {
     this.check = check;
   }
