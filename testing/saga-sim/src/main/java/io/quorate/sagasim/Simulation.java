@@ -116,7 +116,7 @@ final class Simulation {
       events.violate(Invariant.TERMINATION, "", "a request still hangs or fails");
     }
     if (now.isAfter(END)) {
-      retained().ifPresent(path -> events.violate(Invariant.NOTHING_IN_MEMORY, "", path));
+      retained().ifPresent(path -> events.violate(Invariant.NOTHING_RETAINED, "", path));
     }
   }
 
