@@ -10,6 +10,9 @@ import java.time.Duration;
 
 /** Repairs the parked steps of one saga, as the runbook describes, and perhaps abandons it. */
 record SagaOperator(Simulation sim, SagaChecker checker) {
+  /** Until this time into a run, a wait that has timed out may be restarted. */
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
+
   void schedule() {
     if (checker.hasOperator) {
       visit();
@@ -55,7 +58,8 @@ record SagaOperator(Simulation sim, SagaChecker checker) {
       return phase == Phase.TRY ? Action.TAKE_AS_DONE : Action.TAKE_AS_UNDONE;
     }
     // A signal that was never sent does not arrive after another wait either.
-    return checker.hasTimedOut(step) && sim.events.random.chance(0.6)
+    return checker.hasTimedOut(step)
+            && (sim.events.random.chance(0.6) || sim.events.world.nanos() > PATIENCE.toNanos())
         ? Action.TAKE_AS_DONE
         : Action.RETRY;
   }

@@ -99,8 +99,10 @@ final class StartHandler {
   private void begin(Start start, LiveTransaction<?> live)
       throws FencedException, SequenceConflictException, LogFullException {
     try {
+      // Registered first, so that the caller knows of the start before its first call is made.
+      var unused = live.durableStart.thenRun(start.caller()::onStarted);
       live.begin(start);
-      confirm(start, live);
+      forceOnDemand(start);
       start.begun().run();
     } catch (SequenceConflictException exists) {
       resumeExisting(start, live);
@@ -119,11 +121,15 @@ final class StartHandler {
 
   /** Reports the start to its caller as soon as the transaction in memory has made it durable. */
   private void confirm(Start start, LiveTransaction<?> live) {
+    var unused = live.durableStart.thenRun(start.caller()::onStarted);
+    forceOnDemand(start);
+  }
+
+  private void forceOnDemand(Start start) {
     OutcomeFuture caller = start.caller();
-    var unused = live.durableStart.thenRun(caller::onStarted);
     if (!caller.started.isDone() && start.protocol() instanceof LazyStart protocol) {
       caller.isStartLazy = true;
-      unused =
+      var unused =
           caller.startNeeded.thenRun(
               () -> collaborators.port().execute(Context.DETACHED, () -> force(start, protocol)));
     }
