@@ -11,14 +11,17 @@ import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
 import io.opentelemetry.sdk.trace.SpanProcessor;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
+import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.Refusal;
 import io.quorate.etcd.EtcdNode;
 import io.quorate.gateway.Gateway;
 import io.quorate.harness.Ports;
 import io.quorate.harness.Prometheus;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.Step;
+import io.quorate.saga.Steps;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,6 +64,29 @@ class SystemTest {
           (call, item) -> payments.post().uri("/pay/" + item).retrieve().toBodilessEntity();
       return SagaDefinition.named("order", 1, String.class)
           .then(Step.on(String.class).pivot("pay", pay))
+          .build();
+    }
+
+    /** Is refused, and then retries its compensation forever. */
+    @Bean
+    SagaDefinition<String> exchange() {
+      Steps<String> steps = Step.on(String.class);
+      return SagaDefinition.named("exchange", 1, String.class)
+          .then(
+              steps
+                  .compensatable(
+                      "hold",
+                      (call, item) -> {},
+                      (call, item) -> {
+                        throw new IOException("no such article");
+                      })
+                  .undoRetry(Retry.exponential(Duration.ofMillis(1), Duration.ofMillis(200))))
+          .then(
+              steps.pivot(
+                  "swap",
+                  (call, item) -> {
+                    throw new Refusal("sold out");
+                  }))
           .build();
     }
   }
@@ -237,6 +263,7 @@ class SystemTest {
       prometheus.dashboardQueries().forEach(prometheus::await);
       prometheus.await("absent(ALERTS)");
 
+      sagas().start(sagas().definition("exchange", String.class), "stuck", "lamp");
       for (int i = 0; i < 20; i++) {
         assertThat(place("broken-" + i, "broken")).isEqualTo(200);
         assertThat(Applications.send(gateway, "/nowhere", null, Map.of()).statusCode())
@@ -247,6 +274,7 @@ class SystemTest {
       for (String alert :
           List.of(
               "TransactionsParked",
+              "TransactionBranchStuck",
               "CircuitBreakerOpen",
               "CallsRejected",
               "GatewayErrors",
