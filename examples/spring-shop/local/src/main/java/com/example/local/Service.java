@@ -55,11 +55,16 @@ final class Service {
     return readLog().contains(text);
   }
 
-  /** On a busy machine, the first request to etcd can time out and be repeated. */
+  /**
+   * On a busy machine, the first request to etcd can time out and be repeated. The Flyway of Spring
+   * Boot 3.5 also warns that it is older than the database.
+   */
   boolean hasWarned() {
     return readLog()
         .lines()
-        .anyMatch(line -> line.contains(" WARN ") && !line.contains("no response within"));
+        .filter(line -> !line.contains("no response within"))
+        .filter(line -> !line.contains("Flyway upgrade recommended"))
+        .anyMatch(line -> line.contains(" WARN "));
   }
 
   private String readLog() {
