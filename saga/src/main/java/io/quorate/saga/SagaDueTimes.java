@@ -18,7 +18,7 @@ import java.time.Instant;
  * the transition that first makes the call possible.
  */
 final class SagaDueTimes<I> {
-  /** The calls that have taken effect at a barrier, which their verdict has no room to report. */
+  /** The calls that a barrier has applied. The released {@code Verdict} cannot carry this. */
   static final RefTable<Boolean> APPLIED = new RefTable<>();
 
   private final SagaTransitionBuilder<I> builder;

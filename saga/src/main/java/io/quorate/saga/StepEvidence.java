@@ -5,7 +5,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a step's participant has reported, and since when it may know the step's keys.
+ * The reported result of a step's action, and the times from which the age of its calls counts.
  *
  * @param action what the participant has reported for the action
  * @param keyPhase the phase whose idempotency key was last used, or allowed by an operator

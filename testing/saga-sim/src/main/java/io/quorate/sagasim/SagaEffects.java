@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** What the participants have done for one saga, by the names under which they know its steps. */
+/** The effects of one saga at its participants, by the branch names in its idempotency keys. */
 final class SagaEffects {
   /** The branches whose action has taken effect, and those of them that are not compensated. */
   final Set<String> performed = new TreeSet<>();
