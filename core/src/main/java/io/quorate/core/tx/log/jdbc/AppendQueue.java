@@ -65,7 +65,7 @@ final class AppendQueue {
     for (LogRecord record : records) {
       lazy &= record.force() == LogRecord.Force.LAZY;
     }
-    long size = JdbcLogConfig.bytesOf(records);
+    long size = bytesOf(records);
     lock.lock();
     try {
       // An append larger than the bound waits for an empty queue.
@@ -369,5 +369,16 @@ final class AppendQueue {
     } finally {
       lock.unlock();
     }
+  }
+
+  /**
+   * Estimates the size of an append for the byte limits: bodies, lock names and a fixed overhead.
+   */
+  private static long bytesOf(Iterable<LogRecord> records) {
+    long bytes = 0;
+    for (LogRecord record : records) {
+      bytes += 256 + record.body().length + 3L * LogRecord.LOCK_LENGTH_MAX * record.locks().size();
+    }
+    return bytes;
   }
 }

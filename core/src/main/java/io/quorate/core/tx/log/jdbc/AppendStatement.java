@@ -346,7 +346,7 @@ final class AppendStatement {
             + (isSingle(plan) ? oneHead : ANY_HEADS)
             + WRITE
             + (takesLocks ? TAKE_LOCKS : "")
-            + (hasTags ? ", tagged as (" + TagRows.after("verified", names) + ")\n" : "")
+            + (hasTags ? ", tagged as (" + insertTags("verified", names) + ")\n" : "")
             + (plan.releasing().isEmpty() ? "" : FREE_LOCKS)
             + (isSingle(plan) ? "select from verified" : RESULT);
     return sql.replace("{head rows}", rows(HEAD_TYPES, scalarRecords > 0 ? plan.heads().size() : 0))
@@ -375,5 +375,14 @@ final class AppendStatement {
     return scalarRows == 0
         ? "select * from unnest" + row
         : "values " + String.join(", ", Collections.nCopies(scalarRows, row.toString()));
+  }
+
+  /**
+   * Returns a PostgreSQL statement that inserts the tags. It takes the shard from the CTE named
+   * {@code source}, and so inserts nothing if that CTE returns no row.
+   */
+  static String insertTags(String source, TableNames names) {
+    return "insert into %s (shard, tx, tag_name, tag_value) select shard, t.* from %s, unnest(?::text[], ?::text[], ?::text[]) t"
+        .formatted(names.tag(), source);
   }
 }

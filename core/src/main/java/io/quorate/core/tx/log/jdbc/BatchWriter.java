@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Performs group commit: writes the appends that were queued during the previous COMMIT in one
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * appends durable.
  */
 final class BatchWriter implements Runnable {
-  private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
+  private static final Logger LOG = JdbcLoggers.named("BatchWriter");
 
   /** The number of retries without backoff after a conflict with another database transaction. */
   private static final int IMMEDIATE_RETRIES_MAX = 3;

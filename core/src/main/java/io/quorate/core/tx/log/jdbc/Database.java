@@ -19,7 +19,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs work on borrowed connections, and retries it while the database is unavailable. Thread-safe.
@@ -31,13 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Database implements AutoCloseable {
 
-  /** Work on a connection. May run more than once; each time in a new transaction. */
-  @FunctionalInterface
-  interface Work<T> {
-    T on(Connection connection) throws SQLException;
-  }
-
-  private static final Logger LOG = LoggerFactory.getLogger(JdbcTransactionLog.class);
+  private static final Logger LOG = JdbcLoggers.log();
 
   private static final Retry RETRY =
       Retry.exponential(Duration.ofMillis(10), Duration.ofSeconds(1));
@@ -66,7 +59,7 @@ final class Database implements AutoCloseable {
    * The work that settles an unanswered COMMIT; see {@link #commitUnanswered}. At most one is
    * pending, because the writer runs it before it commits again.
    */
-  private final AtomicReference<@Nullable Work<?>> settlement = new AtomicReference<>();
+  private final AtomicReference<@Nullable SqlWork<?>> settlement = new AtomicReference<>();
 
   /** The last connection failure that exhausted its retries, at {@link #failedNanos}. */
   private volatile @Nullable SQLException lastFailure;
@@ -86,8 +79,8 @@ final class Database implements AutoCloseable {
   }
 
   /** Runs statements in autocommit mode. The data that they have read is durable on return. */
-  <T> T query(String operation, Work<T> work) {
-    Work<T> durable =
+  <T> T query(String operation, SqlWork<T> work) {
+    SqlWork<T> durable =
         connection -> {
           if (requiresPrimary) {
             tables.requirePrimary(connection);
@@ -100,7 +93,7 @@ final class Database implements AutoCloseable {
   }
 
   /** Works like {@link #transact}, but is subject to the concurrency limit for callers. */
-  <T> T submit(String operation, Work<T> work) {
+  <T> T submit(String operation, SqlWork<T> work) {
     return forCaller(operation, () -> once(BorrowedConnection.Use.TRANSACTIONS, committed(work)));
   }
 
@@ -120,7 +113,7 @@ final class Database implements AutoCloseable {
   }
 
   /** Runs statements that each commit by themselves, and repeats them after a failure. */
-  <T> T autocommit(String operation, Work<T> work) {
+  <T> T autocommit(String operation, SqlWork<T> work) {
     return onOwnThread(
         () -> withRetries(operation, () -> once(BorrowedConnection.Use.STATEMENTS, work)));
   }
@@ -129,7 +122,7 @@ final class Database implements AutoCloseable {
    * As {@link #autocommit}, on the calling platform thread, for a caller that must notice every
    * outage. Only serialization failures are retried, which occur above READ COMMITTED.
    */
-  <T> T attempt(String operation, Work<T> work) {
+  <T> T attempt(String operation, SqlWork<T> work) {
     long startNanos = nanos();
     while (true) {
       try {
@@ -143,7 +136,7 @@ final class Database implements AutoCloseable {
   }
 
   /** Runs one transaction; what it wrote is durable on return. */
-  <T> T transact(String operation, Work<T> work) {
+  <T> T transact(String operation, SqlWork<T> work) {
     return onOwnThread(
         () ->
             withRetries(
@@ -151,7 +144,7 @@ final class Database implements AutoCloseable {
   }
 
   /** Wraps work so that it is followed by a durable COMMIT. */
-  private <T> Work<T> committed(Work<T> work) {
+  private <T> SqlWork<T> committed(SqlWork<T> work) {
     return connection -> {
       tables.durably(connection);
       T result = work.on(connection);
@@ -162,12 +155,12 @@ final class Database implements AutoCloseable {
   }
 
   /** Runs a {@link LogTables#update} asynchronously and without retries. */
-  CompletableFuture<Void> update(Work<?> work) {
+  CompletableFuture<Void> update(SqlWork<?> work) {
     CompletableFuture<Void> result = new CompletableFuture<>();
     Runnable run =
         () -> {
           try {
-            once(tables.writerUse(), work);
+            once(writerUse(), work);
             result.complete(null);
           } catch (SQLException | RuntimeException | Error failure) {
             result.completeExceptionally(failure);
@@ -181,8 +174,15 @@ final class Database implements AutoCloseable {
     return result;
   }
 
+  /** Returns the kind of connection on which {@link LogTables} reads, commits and updates. */
+  BorrowedConnection.Use writerUse() {
+    return tables.isPipelined()
+        ? BorrowedConnection.Use.STATEMENTS
+        : BorrowedConnection.Use.TRANSACTIONS;
+  }
+
   /** Runs work on the calling thread, without retries. */
-  private <T> T once(BorrowedConnection.Use use, Work<T> work) throws SQLException {
+  private <T> T once(BorrowedConnection.Use use, SqlWork<T> work) throws SQLException {
     try (BorrowedConnection borrowed = borrow(use)) {
       try {
         return work.on(borrowed.connection());
@@ -214,7 +214,7 @@ final class Database implements AutoCloseable {
   /**
    * Works like {@link #transact}, but first terminates the sessions of unresponsive lock holders.
    */
-  <T> T takeOver(String operation, Work<T> work) {
+  <T> T takeOver(String operation, SqlWork<T> work) {
     return onOwnThread(
         () -> {
           terminateSilentSessions();
@@ -249,7 +249,7 @@ final class Database implements AutoCloseable {
   }
 
   private void settle(Connection connection) throws SQLException {
-    Work<?> pending = settlement.get();
+    SqlWork<?> pending = settlement.get();
     if (pending != null) {
       pending.on(connection);
       settlement.compareAndSet(pending, null);
@@ -333,8 +333,10 @@ final class Database implements AutoCloseable {
       throw switch (failed.getCause()) {
         case LogUnavailableException outage ->
             new LogUnavailableException(String.valueOf(outage.getMessage()), outage);
-        case LogDamagedException damaged -> damaged.withCallerStack();
-        case TableVersionException newer -> newer.withCallerStack();
+        case LogDamagedException damaged ->
+            new LogDamagedException(String.valueOf(damaged.getMessage()), damaged);
+        case TableVersionException newer ->
+            new TableVersionException(String.valueOf(newer.getMessage()), newer);
         case null, default -> failed;
       };
     }

@@ -11,20 +11,6 @@ import java.util.Optional;
 
 /** Everything in which the log's databases differ. The defaults are standard SQL. Immutable. */
 interface Dialect {
-  /** Returns the dialect of a connection, or throws {@link IllegalArgumentException}. */
-  static Dialect of(Connection connection) throws SQLException {
-    String product = connection.getMetaData().getDatabaseProductName();
-    return switch (product) {
-      case "PostgreSQL" -> new PostgresDialect();
-      case "H2" -> H2Dialect.of(connection);
-      case "MySQL", "MariaDB" -> MySqlDialect.of(connection);
-      default ->
-          throw new IllegalArgumentException(
-              "dataSource: a database named \""
-                  + product
-                  + "\" (expected: PostgreSQL, MySQL, MariaDB or H2)");
-    };
-  }
 
   /** Returns the resource with the required tables. */
   String schema();

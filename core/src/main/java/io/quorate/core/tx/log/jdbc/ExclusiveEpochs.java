@@ -8,11 +8,10 @@ import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The epochs that single coordinators have acquired through one log object. Thread-safe. */
 final class ExclusiveEpochs {
-  private static final Logger LOG = LoggerFactory.getLogger(JdbcTransactionLog.class);
+  private static final Logger LOG = JdbcLoggers.log();
 
   /** Longer leases are capped, so that their expiry time cannot overflow. */
   private static final Duration LEASE_MAX = Duration.ofDays(3650);
@@ -58,7 +57,7 @@ final class ExclusiveEpochs {
         database.transact(
             "acquire", versioned(connection -> leases.inspect(connection, requested.owner())));
     if (status instanceof Leases.Free free) {
-      Database.Work<Leases.Status> take =
+      SqlWork<Leases.Status> take =
           versioned(connection -> leases.acquire(connection, requested.owner(), length));
       status =
           free.wasReleased()
@@ -80,7 +79,7 @@ final class ExclusiveEpochs {
     return taken.epoch();
   }
 
-  private <T> Database.Work<T> versioned(Database.Work<T> work) {
+  private <T> SqlWork<T> versioned(SqlWork<T> work) {
     return connection -> {
       TableVersion.require(connection, names);
       return work.on(connection);

@@ -144,7 +144,7 @@ final class H2Tables implements LogTables {
    * that lock.
    */
   @Override
-  public Database.Work<?> settlement(BatchPlan unanswered) {
+  public SqlWork<?> settlement(BatchPlan unanswered) {
     return connection -> {
       Statements.forEach(connection, lockEpoch, row -> {}, shard);
       if (!connection.getAutoCommit()) {

@@ -117,7 +117,10 @@ final class HeadQueries {
   private void addRecord(List<LogRecord> history, TxId tx, ResultSet row) throws SQLException {
     int seq = row.getInt(1);
     if (seq != history.size()) {
-      throw LogDamagedException.missing(shard, tx, history.size(), seq);
+      throw RowLocation.transaction(shard, tx.value())
+          .damaged(
+              "column seq holds %d (expected: %d, records have no gap)"
+                  .formatted(seq, history.size()));
     }
     history.add(record(tx, seq, row));
   }
@@ -204,9 +207,12 @@ final class HeadQueries {
         row.next();
         long headSeq = orNone(row, 1);
         long last = orNone(row, 2);
+        String problem =
+            "the tables disagree: its head says seq %d, its last record has seq %d (expected: the same; -1 is none)"
+                .formatted(headSeq, last);
         return headSeq == last
             ? Optional.empty()
-            : Optional.of(LogDamagedException.disagree(shard, tx, headSeq, last));
+            : Optional.of(RowLocation.transaction(shard, tx.value()).damaged(problem));
       }
     }
   }

@@ -12,14 +12,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Maps rows to {@link TxHead}s. Listings skip corrupt rows and log each once, so that one corrupt
  * row does not hide all other transactions.
  */
 final class HeadRows {
-  private static final Logger LOG = LoggerFactory.getLogger(HeadRows.class);
+  private static final Logger LOG = JdbcLoggers.named("HeadRows");
 
   /** The columns that {@link #head} expects, in order. */
   static final String COLUMNS = "tx, seq, status, due, held, epoch, started, changed";

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.internal.SqlScript;
-import io.quorate.core.tx.log.LogRecord;
 import java.time.Duration;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
@@ -86,17 +85,6 @@ public record JdbcLogConfig(
   /** Returns a builder that is initialized with the defaults. */
   public static Builder builder(DataSource dataSource) {
     return new Builder(dataSource);
-  }
-
-  /**
-   * Estimates the size of an append for the byte limits: bodies, lock names and a fixed overhead.
-   */
-  static long bytesOf(Iterable<LogRecord> records) {
-    long bytes = 0;
-    for (LogRecord record : records) {
-      bytes += 256 + record.body().length + 3L * LogRecord.LOCK_LENGTH_MAX * record.locks().size();
-    }
-    return bytes;
   }
 
   private static void requireWithin(String field, long value, long min, long max) {

@@ -55,7 +55,7 @@ final class JdbcSearch implements LogSearch {
         explained(on -> Statements.exists(on, "select 1 from " + names.tag() + " where false")));
   }
 
-  private <T> Database.Work<T> explained(Database.Work<T> work) {
+  private <T> SqlWork<T> explained(SqlWork<T> work) {
     return connection -> {
       try {
         return work.on(connection);
@@ -73,7 +73,7 @@ final class JdbcSearch implements LogSearch {
 
   @Override
   public List<TxSummary> find(SearchCriteria criteria, int limit) {
-    Database.Work<List<TxSummary>> work = connection -> find(connection, criteria, limit);
+    SqlWork<List<TxSummary>> work = connection -> find(connection, criteria, limit);
     return criteria.statuses().isEmpty()
         ? List.of()
         : run(criteria.tags().isEmpty() ? work : explained(work));
@@ -191,7 +191,7 @@ final class JdbcSearch implements LogSearch {
         });
   }
 
-  private <T> T run(Database.Work<T> work) {
+  private <T> T run(SqlWork<T> work) {
     return database.submit(
         "search",
         connection -> {

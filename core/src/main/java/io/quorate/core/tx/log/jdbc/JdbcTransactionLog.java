@@ -35,7 +35,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A transaction log that is stored in PostgreSQL, MySQL, MariaDB or H2.
@@ -84,7 +83,7 @@ import org.slf4j.LoggerFactory;
  * breaks a connection.
  */
 public final class JdbcTransactionLog implements JoinableLog, SharedLog {
-  private static final Logger LOG = LoggerFactory.getLogger(JdbcTransactionLog.class);
+  private static final Logger LOG = JdbcLoggers.log();
 
   /**
    * How long {@link #close} waits for an unresponsive database. Closing then continues in the
@@ -189,7 +188,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
    */
   public static void createTables(DataSource dataSource, String tablePrefix) throws SQLException {
     try (Connection connection = DataSources.connect(dataSource)) {
-      Schema.create(connection, Dialect.of(connection), tablePrefix);
+      Schema.create(connection, Schema.dialectOf(connection), tablePrefix);
     }
   }
 
@@ -204,7 +203,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   public static void createSearchIndexes(DataSource dataSource, String tablePrefix)
       throws SQLException {
     try (Connection connection = DataSources.connect(dataSource)) {
-      Schema.createSearchIndexes(connection, Dialect.of(connection), tablePrefix);
+      Schema.createSearchIndexes(connection, Schema.dialectOf(connection), tablePrefix);
     }
   }
 
@@ -395,7 +394,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
     requireNonNull(epoch, "epoch");
     requireLimit(limit);
     Instant now = now();
-    Database.Work<RewindGuard.Observed<Optional<List<TxHead>>>> read =
+    SqlWork<RewindGuard.Observed<Optional<List<TxHead>>>> read =
         connection -> {
           RewindGuard.Row row = guard.read(connection);
           boolean holds =
@@ -491,7 +490,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
     }
   }
 
-  private <T> T query(String what, Database.Work<T> read) {
+  private <T> T query(String what, SqlWork<T> read) {
     ensureOpen();
     return database.query(what, read);
   }

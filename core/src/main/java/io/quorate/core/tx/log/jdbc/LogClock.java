@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The log's clock. It starts from the database's clock and advances with the monotonic ticker, so
@@ -35,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * or an exhausted pool does not block callers that only need the time.
  */
 final class LogClock {
-  private static final Logger LOG = LoggerFactory.getLogger(LogClock.class);
+  private static final Logger LOG = JdbcLoggers.named("LogClock");
   private static final Duration AHEAD = Duration.ofSeconds(2);
 
   /**
@@ -98,13 +97,13 @@ final class LogClock {
   /** Begins an update in a transaction of its own; the future ends when it is committed. */
   @FunctionalInterface
   interface Raise {
-    CompletableFuture<?> begin(Database.Work<?> update);
+    CompletableFuture<?> begin(SqlWork<?> update);
   }
 
   /** Runs an update in a transaction on the caller's connection. */
   @FunctionalInterface
   interface InlineRaise {
-    void run(Database.Work<?> update) throws SQLException;
+    void run(SqlWork<?> update) throws SQLException;
   }
 
   LogClock(JdbcLogConfig config, TableNames names, LogTables tables) {

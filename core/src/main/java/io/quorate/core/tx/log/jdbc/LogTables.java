@@ -19,11 +19,6 @@ interface LogTables {
    */
   boolean isPipelined();
 
-  /** Returns the kind of connection for {@link #read}, {@link #commit} and {@link #update}. */
-  default BorrowedConnection.Use writerUse() {
-    return isPipelined() ? BorrowedConnection.Use.STATEMENTS : BorrowedConnection.Use.TRANSACTIONS;
-  }
-
   /** Reads the rows that decide which appends of a batch are valid. */
   BatchPlan.Snapshot read(Connection connection, List<PendingAppend> batch) throws SQLException;
 
@@ -40,7 +35,7 @@ interface LogTables {
    * Returns idempotent work that settles a COMMIT whose response was lost. Once the work has run,
    * that commit has either happened or never will, so reading the tables gives a final result.
    */
-  Database.Work<?> settlement(BatchPlan unanswered);
+  SqlWork<?> settlement(BatchPlan unanswered);
 
   /** Sets up the session of a borrowed connection. */
   default void enter(Connection connection) throws SQLException {}

@@ -28,7 +28,7 @@ record MySqlReplicas(String shard, TableNames names) implements ReplicaTables {
    * Runs work in one transaction. After a failure, closing the {@link BorrowedConnection} rolls it
    * back.
    */
-  private static <T> T transact(Connection connection, Database.Work<T> work) throws SQLException {
+  private static <T> T transact(Connection connection, SqlWork<T> work) throws SQLException {
     connection.setAutoCommit(false);
     T result = work.on(connection);
     connection.commit();

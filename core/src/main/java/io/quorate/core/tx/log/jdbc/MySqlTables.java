@@ -300,7 +300,7 @@ final class MySqlTables implements LogTables {
    * enough.
    */
   @Override
-  public Database.Work<?> settlement(BatchPlan unanswered) {
+  public SqlWork<?> settlement(BatchPlan unanswered) {
     long number =
         unanswered.members().stream().map(Member::number).findAny().orElse(unanswered.epoch());
     return connection -> {

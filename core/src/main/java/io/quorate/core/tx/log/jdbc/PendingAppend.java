@@ -81,7 +81,8 @@ final class PendingAppend {
             throw new IndeterminateException(String.valueOf(unknown.getMessage()), unknown);
         case LogUnavailableException outage ->
             throw new LogUnavailableException(String.valueOf(outage.getMessage()), outage);
-        case LogDamagedException damaged -> throw damaged.withCallerStack();
+        case LogDamagedException damaged ->
+            throw new LogDamagedException(String.valueOf(damaged.getMessage()), damaged);
         case null, default -> throw failed;
       }
     }

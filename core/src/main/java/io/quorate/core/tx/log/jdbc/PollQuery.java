@@ -19,11 +19,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The one statement with which a member polls its group, the due transactions and the inbox. */
 final class PollQuery {
-  private static final Logger LOG = LoggerFactory.getLogger(JdbcTransactionLog.class);
+  private static final Logger LOG = JdbcLoggers.log();
 
   /**
    * The result of a poll.

@@ -153,7 +153,10 @@ final class PostgresDialect implements Dialect {
     String sql =
         tags.isEmpty()
             ? insert
-            : "with written as (" + insert + " returning shard) " + TagRows.after("written", names);
+            : "with written as ("
+                + insert
+                + " returning shard) "
+                + AppendStatement.insertTags("written", names);
     Statements.update(
         connection, sql, Stream.concat(values.stream(), tags.parameters().stream()).toArray());
   }

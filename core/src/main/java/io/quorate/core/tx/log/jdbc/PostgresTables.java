@@ -230,7 +230,7 @@ final class PostgresTables implements LogTables {
   }
 
   @Override
-  public Database.Work<?> settlement(BatchPlan unanswered) {
+  public SqlWork<?> settlement(BatchPlan unanswered) {
     return generation.advance(unanswered);
   }
 

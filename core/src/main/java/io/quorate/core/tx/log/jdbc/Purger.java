@@ -6,7 +6,6 @@ import io.quorate.core.tx.log.LogUnavailableException;
 import java.time.Duration;
 import java.util.function.IntUnaryOperator;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Periodically deletes expired transactions on a background thread. Each batch is one database
@@ -15,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * failed batch, for example after a statement timeout, is retried at half the size.
  */
 final class Purger {
-  private static final Logger LOG = LoggerFactory.getLogger(Purger.class);
+  private static final Logger LOG = JdbcLoggers.named("Purger");
 
   /** The maximum number of transactions that one batch deletes. */
   static final int BATCH_MAX = 500;

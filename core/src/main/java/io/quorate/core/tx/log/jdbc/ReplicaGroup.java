@@ -15,11 +15,10 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The members that have joined the group of replicas through one log object. Thread-safe. */
 final class ReplicaGroup {
-  private static final Logger LOG = LoggerFactory.getLogger(JdbcTransactionLog.class);
+  private static final Logger LOG = JdbcLoggers.log();
 
   private final String shard;
   private final TableNames names;
@@ -94,7 +93,7 @@ final class ReplicaGroup {
   }
 
   private void requireTables() {
-    Database.Work<Boolean> check =
+    SqlWork<Boolean> check =
         connection -> {
           TableVersion.require(connection, names);
           return tables.orElseThrow().areTablesPresent(connection);

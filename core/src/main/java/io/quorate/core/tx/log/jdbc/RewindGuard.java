@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * Connects a {@link RewindDetector}, which detects lost commits, to the shard's epoch row. It
@@ -43,12 +42,7 @@ final class RewindGuard implements RewindDetector.Storage {
         "select %s, number, renewals, owner from %s where shard = ?"
             .formatted(names.dialect().server(), names.epoch());
     detector =
-        new RewindDetector(
-            shard,
-            this,
-            config.ticker(),
-            config.retention(),
-            LoggerFactory.getLogger(JdbcTransactionLog.class));
+        new RewindDetector(shard, this, config.ticker(), config.retention(), JdbcLoggers.log());
   }
 
   RewindDetector detector() {

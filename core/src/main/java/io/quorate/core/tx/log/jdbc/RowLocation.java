@@ -28,7 +28,14 @@ record RowLocation(String shard, String row) {
     try {
       return decoder.apply(value);
     } catch (RuntimeException invalid) {
-      throw LogDamagedException.unreadable(shard, row, column, value, invalid);
+      throw new LogDamagedException(
+          "shard %s, %s: column %s holds %s: %s".formatted(shard, row, column, value, invalid),
+          invalid);
     }
+  }
+
+  /** Returns the exception for a problem with this row. */
+  LogDamagedException damaged(String problem) {
+    return new LogDamagedException("shard %s, %s: %s".formatted(shard, row, problem), null);
   }
 }

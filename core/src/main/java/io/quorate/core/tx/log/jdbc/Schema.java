@@ -9,11 +9,10 @@ import java.sql.SQLException;
 import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Creates and finds the tables of a log. */
 final class Schema {
-  private static final Logger LOG = LoggerFactory.getLogger(JdbcTransactionLog.class);
+  private static final Logger LOG = JdbcLoggers.log();
 
   /** The SQL states of PostgreSQL and H2. */
   private static final Set<String> INSUFFICIENT_PRIVILEGE = Set.of("42501", "90096");
@@ -23,7 +22,7 @@ final class Schema {
   /** Checks the database, creates the tables if so configured, and returns their names. */
   static TableNames open(JdbcLogConfig config, boolean requiresPrimary) {
     try (Connection connection = DataSources.connect(config.dataSource())) {
-      Dialect dialect = Dialect.of(connection);
+      Dialect dialect = dialectOf(connection);
       if (requiresPrimary) {
         dialect.requireDurable(connection);
       }
@@ -134,5 +133,20 @@ final class Schema {
 
   private static SqlScript script(String name, String tablePrefix) {
     return SqlScript.of(Schema.class, name, Map.of("prefix", tablePrefix));
+  }
+
+  /** Returns the dialect of a connection, or throws {@link IllegalArgumentException}. */
+  static Dialect dialectOf(Connection connection) throws SQLException {
+    String product = connection.getMetaData().getDatabaseProductName();
+    return switch (product) {
+      case "PostgreSQL" -> new PostgresDialect();
+      case "H2" -> H2Dialect.of(connection);
+      case "MySQL", "MariaDB" -> MySqlDialect.of(connection);
+      default ->
+          throw new IllegalArgumentException(
+              "dataSource: a database named \""
+                  + product
+                  + "\" (expected: PostgreSQL, MySQL, MariaDB or H2)");
+    };
   }
 }

@@ -14,7 +14,7 @@ import java.util.Set;
  */
 final class TableVersion {
 
-  /** The schema version of this release. It must match the SQL scripts in this package. */
+  /** The schema version of this release. It must match the SQL scripts. */
   static final int SUPPORTED = 1;
 
   /** The SQL states for a missing table. The first is PostgreSQL's; MySQL and H2 use the others. */
@@ -36,7 +36,10 @@ final class TableVersion {
         return false;
       }
       if (row.getInt(1) > SUPPORTED) {
-        throw TableVersionException.of(names.format(), row.getInt(1), SUPPORTED);
+        throw new TableVersionException(
+            "%s: version %d (expected: <= %d); use the release that wrote the tables, or a later one"
+                .formatted(names.format(), row.getInt(1), SUPPORTED),
+            null);
       }
       return true;
     } catch (SQLException failure) {

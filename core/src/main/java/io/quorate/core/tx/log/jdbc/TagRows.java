@@ -47,7 +47,7 @@ final class TagRows {
     return ids.isEmpty();
   }
 
-  /** Returns the parameters of {@link #after}; none if there are no tags. */
+  /** Returns the IDs, names and values as three arrays; none if there are no tags. */
   List<Object> parameters() {
     return isEmpty()
         ? List.of()
@@ -55,15 +55,6 @@ final class TagRows {
             ids.toArray(String[]::new),
             tagNames.toArray(String[]::new),
             values.toArray(String[]::new));
-  }
-
-  /**
-   * Returns a PostgreSQL statement that inserts the tags. It takes the shard from the CTE named
-   * {@code source}, and so inserts nothing if that CTE returns no row.
-   */
-  static String after(String source, TableNames names) {
-    return "insert into %s (shard, tx, tag_name, tag_value) select shard, t.* from %s, unnest(?::text[], ?::text[], ?::text[]) t"
-        .formatted(names.tag(), source);
   }
 
   /** Inserts the rows in standard SQL. */

@@ -58,7 +58,7 @@ final class WriteGeneration {
   }
 
   /** Starts the next generation, and returns the idempotent work that revokes the plan's. */
-  Database.Work<?> advance(BatchPlan unanswered) {
+  SqlWork<?> advance(BatchPlan unanswered) {
     // Raise the counter of only one writer. That is enough, because the batch commits only if the
     // checks of all its writers pass.
     boolean isMember = !unanswered.members().isEmpty();

@@ -147,7 +147,7 @@ final class WriterSession implements AutoCloseable {
    * Runs the update of the clock's ceiling. A failure is rolled back, so that the next batch does
    * not commit a part of the update.
    */
-  private void raiseCeiling(Connection connection, Database.Work<?> update) throws SQLException {
+  private void raiseCeiling(Connection connection, SqlWork<?> update) throws SQLException {
     try {
       update.on(connection);
     } catch (SQLException failure) {
@@ -191,7 +191,7 @@ final class WriterSession implements AutoCloseable {
   private Connection connection() throws SQLException {
     BorrowedConnection current = borrowed;
     if (current == null) {
-      current = database.borrow(tables.writerUse());
+      current = database.borrow(database.writerUse());
       borrowed = current;
     }
     return current.connection();
