@@ -22,11 +22,29 @@ final class ArchitectureTest {
   private static final String MAIN = "target/classes";
   private static final String TESTS = "target/test-classes";
   private static final String RUNTIME = "io.quorate.core.tx.runtime";
+  private static final String JDBC = "io.quorate.core.tx.log.jdbc";
 
   /** The packages of a coordinator, from the top. */
   private static final List<String> LAYERS =
       Stream.of("host", "admin", "ownership", "engine")
           .map(name -> "io.quorate.core.internal.tx." + name)
+          .toList();
+
+  /** The packages of the JDBC log, from the top. */
+  private static final List<String> JDBC_LAYERS =
+      Stream.of(
+              "postgres",
+              "mysql",
+              "h2",
+              "outbox",
+              "ownership",
+              "write",
+              "query",
+              "connection",
+              "dialect",
+              "batch",
+              "sql")
+          .map(name -> "io.quorate.core.internal.jdbc." + name)
           .toList();
 
   private final JavaClasses main = imported(House.modules(), MAIN);
@@ -130,7 +148,19 @@ final class ArchitectureTest {
     for (String facade : List.of("TransactionRuntime", "RuntimeHandle", "Operator")) {
       above.add(RUNTIME + "." + facade);
     }
-    for (String layer : LAYERS) {
+    assertLayered(above, LAYERS);
+  }
+
+  @Test
+  void the_packages_of_the_jdbc_log_depend_only_on_those_below_them() {
+    assertThat(main.getPackage("io.quorate.core.internal.jdbc").getSubpackages())
+        .hasSameSizeAs(JDBC_LAYERS);
+    assertLayered(List.of(JDBC + ".JdbcTransactionLog"), JDBC_LAYERS);
+  }
+
+  private void assertLayered(List<String> facades, List<String> layers) {
+    List<String> above = new ArrayList<>(facades);
+    for (String layer : layers) {
       List<String> used =
           main.getPackage(layer).getClassDependenciesFromThisPackage().stream()
               .map(dependency -> dependency.getTargetClass().getName())
@@ -144,8 +174,9 @@ final class ArchitectureTest {
   }
 
   @Test
-  void the_packages_of_a_coordinator_have_at_most_25_files() {
-    for (String name : Stream.concat(LAYERS.stream(), Stream.of(RUNTIME)).toList()) {
+  void the_packages_of_a_coordinator_and_of_the_jdbc_log_have_at_most_25_files() {
+    for (String name :
+        Stream.of(LAYERS, JDBC_LAYERS, List.of(RUNTIME, JDBC)).flatMap(List::stream).toList()) {
       Path folder = House.ROOT.resolve("core/src/main/java").resolve(name.replace('.', '/'));
       assertThat(folder.toFile().list()).as(name).hasSizeBetween(2, 25);
     }

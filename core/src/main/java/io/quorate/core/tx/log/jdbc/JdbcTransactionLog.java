@@ -3,6 +3,28 @@ package io.quorate.core.tx.log.jdbc;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.DataSources;
+import io.quorate.core.internal.jdbc.batch.PendingAppend;
+import io.quorate.core.internal.jdbc.connection.Database;
+import io.quorate.core.internal.jdbc.connection.LogClock;
+import io.quorate.core.internal.jdbc.dialect.LogTables;
+import io.quorate.core.internal.jdbc.dialect.SessionTimeouts;
+import io.quorate.core.internal.jdbc.dialect.TableNames;
+import io.quorate.core.internal.jdbc.outbox.JoinGuard;
+import io.quorate.core.internal.jdbc.outbox.Outbox;
+import io.quorate.core.internal.jdbc.outbox.SignalTable;
+import io.quorate.core.internal.jdbc.ownership.ExclusiveEpochs;
+import io.quorate.core.internal.jdbc.ownership.LeaseHolders;
+import io.quorate.core.internal.jdbc.ownership.Leases;
+import io.quorate.core.internal.jdbc.ownership.ReplicaGroup;
+import io.quorate.core.internal.jdbc.ownership.RewindGuard;
+import io.quorate.core.internal.jdbc.query.HeadQueries;
+import io.quorate.core.internal.jdbc.query.JdbcSearch;
+import io.quorate.core.internal.jdbc.sql.DatabaseWork;
+import io.quorate.core.internal.jdbc.sql.JdbcLoggers;
+import io.quorate.core.internal.jdbc.write.AppendQueue;
+import io.quorate.core.internal.jdbc.write.BatchWriter;
+import io.quorate.core.internal.jdbc.write.Purger;
+import io.quorate.core.internal.jdbc.write.WriterSession;
 import io.quorate.core.internal.tx.DerivedPool;
 import io.quorate.core.internal.tx.LogSearch;
 import io.quorate.core.internal.tx.Membership;
@@ -394,7 +416,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
     requireNonNull(epoch, "epoch");
     requireLimit(limit);
     Instant now = now();
-    SqlWork<RewindGuard.Observed<Optional<List<TxHead>>>> read =
+    DatabaseWork<RewindGuard.Observed<Optional<List<TxHead>>>> read =
         connection -> {
           RewindGuard.Row row = guard.read(connection);
           boolean holds =
@@ -490,7 +512,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
     }
   }
 
-  private <T> T query(String what, SqlWork<T> read) {
+  private <T> T query(String what, DatabaseWork<T> read) {
     ensureOpen();
     return database.query(what, read);
   }

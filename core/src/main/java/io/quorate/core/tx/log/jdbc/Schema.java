@@ -1,6 +1,14 @@
 package io.quorate.core.tx.log.jdbc;
 
 import io.quorate.core.internal.DataSources;
+import io.quorate.core.internal.jdbc.dialect.Dialect;
+import io.quorate.core.internal.jdbc.dialect.TableNames;
+import io.quorate.core.internal.jdbc.dialect.TableVersion;
+import io.quorate.core.internal.jdbc.h2.H2Dialect;
+import io.quorate.core.internal.jdbc.mysql.MySqlDialect;
+import io.quorate.core.internal.jdbc.ownership.Leases;
+import io.quorate.core.internal.jdbc.postgres.PostgresDialect;
+import io.quorate.core.internal.jdbc.sql.JdbcLoggers;
 import io.quorate.core.tx.internal.SqlScript;
 import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.sql.SqlFailures;

@@ -4,11 +4,7 @@
  * io.quorate.core.tx.log.jdbc.JdbcLogConfig}. A single writer performs group commit: each batch
  * contains all appends that were queued during the previous COMMIT.
  *
- * <pre>
- *   append ──▶ AppendQueue ──▶ BatchWriter ──▶ BatchPlan (pure: accepts or rejects each append)
- *                                  │                │
- *                                  └── LogTables ◀──┘   lock the epoch, read heads; write; COMMIT
- * </pre>
+ * <p>The implementation is in the packages under {@code io.quorate.core.internal.jdbc}.
  *
  * <h2>Terminology</h2>
  *

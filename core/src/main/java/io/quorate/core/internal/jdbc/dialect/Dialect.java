@@ -1,0 +1,215 @@
+package io.quorate.core.internal.jdbc.dialect;
+
+import io.quorate.core.internal.jdbc.sql.Statements;
+import io.quorate.core.internal.tx.DueScan;
+import io.quorate.core.tx.internal.SqlScript;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/** Everything in which the log's databases differ. The defaults are standard SQL. Immutable. */
+public interface Dialect {
+
+  /** Returns the resource with the required tables. */
+  String schema();
+
+  /** Returns the features that have scripts of their own, in the order in which those run. */
+  List<String> features();
+
+  /** Returns the resource with the tables of a feature. */
+  default String script(String feature) {
+    return schema().replace(".sql", "-" + feature + ".sql");
+  }
+
+  /** Runs the script of a feature on a log that may be in use. */
+  default void createFeature(Connection connection, SqlScript script) throws SQLException {
+    script.run(connection);
+  }
+
+  /** Runs the script of the search indexes on a log that may be in use. */
+  default void createIndexes(Connection connection, SqlScript script) throws SQLException {
+    script.run(connection);
+  }
+
+  /** Returns the quoted database and schema in which this connection finds a table. */
+  String qualifier(Connection connection, String table) throws SQLException;
+
+  /** Throws {@link IllegalArgumentException} if the server could lose a commit. */
+  default void requireDurable(Connection connection) throws SQLException {}
+
+  /** Throws {@link IllegalArgumentException} if the server cannot receive a body of this size. */
+  default void requireStorable(byte[] body) {}
+
+  /**
+   * Returns whether an application's transaction reads from an old snapshot by default, and keeps a
+   * lock on a key that it has failed to insert.
+   */
+  default boolean defaultsToSnapshots() {
+    return false;
+  }
+
+  /**
+   * Rewrites a query so that it sees the latest committed rows. After an insert has hit a duplicate
+   * key, the conflicting row may be missing from the transaction's snapshot.
+   */
+  default String latest(String query) {
+    return query;
+  }
+
+  /**
+   * Returns whether the row of a query is locked, so that an update would wait. This matters only
+   * for databases on which an application's failed insert keeps the existing row locked.
+   */
+  default boolean isLocked(Connection connection, String query, Object... parameters)
+      throws SQLException {
+    return false;
+  }
+
+  /**
+   * Returns a table reference with an index hint, where supported. Without the hint, the planner
+   * could scan, or wait for, unrelated rows.
+   */
+  default String indexed(String table, String index) {
+    return table;
+  }
+
+  /** Returns the start of a statement that deletes rows which it finds by an index. */
+  default String deleteFrom(String table, String index) {
+    return "delete from " + table;
+  }
+
+  /** Returns the clause that locks the heads to purge. */
+  default String forPurge() {
+    return " for update";
+  }
+
+  /** Returns the tables whose rows are not deleted by deleting their head. */
+  default List<String> purgedWithHead(TableNames names) {
+    return List.of(names.log());
+  }
+
+  /** Returns the statements that write one shard. */
+  LogTables tables(String shard, TableNames names, SessionTimeouts timeouts);
+
+  /** Returns empty if the database supports only one active coordinator. */
+  Optional<ReplicaTables> replicas(String shard, TableNames names);
+
+  /** Returns the query for the database's time, in seconds since 1970. */
+  String now();
+
+  /** Returns the query for a connection's server and database; see {@code JoinGuard}. */
+  String location();
+
+  /**
+   * Returns an expression on the epoch table that starts with the server of {@link #location}, and
+   * changes with a failover.
+   */
+  String server();
+
+  /** Returns whether a server's tables can be replaced while the log is open. */
+  default boolean canBeRestored() {
+    return true;
+  }
+
+  /** Returns the shard's identity, generating one if necessary; empty if it cannot be stored. */
+  String identity(Connection connection, String shard, TableNames names) throws SQLException;
+
+  /**
+   * Returns an insert that leaves its transaction usable if the key exists. It then either changes
+   * no row or fails with a duplicate key.
+   */
+  default String insertIfAbsent(String insert, String key) {
+    return insert;
+  }
+
+  /** Runs the insert of a first record, and inserts its tags. */
+  default void insertBegin(
+      Connection connection,
+      String insert,
+      List<Object> values,
+      TagRows tags,
+      String shard,
+      TableNames names)
+      throws SQLException {
+    Statements.update(connection, insert, values.toArray());
+    tags.insert(connection, shard, names);
+  }
+
+  /** Bounds the lock waits of the current transaction, if the session does not. */
+  default void limitLockWait(Connection connection, Duration wait) throws SQLException {}
+
+  /** Returns the clause that limits a result to a literal number of rows, or to {@code ?}. */
+  default String limit(Object rows) {
+    return "fetch first " + rows + " rows only";
+  }
+
+  /** Returns the condition that a column has one of the values, and adds its parameters. */
+  default String oneOf(String column, Object[] values, List<Object> parameters) {
+    parameters.add(values);
+    return column + " = any(?)";
+  }
+
+  /** Returns a table of IDs with their position {@code n}, and adds its parameter. */
+  default String numbered(String alias, String column, List<String> ids, List<Object> parameters) {
+    parameters.add(ids.toArray(String[]::new));
+    return "unnest(cast(? as varchar array)) with ordinality %s (%s, n)".formatted(alias, column);
+  }
+
+  /** Sets up the current transaction for the statements of a search. */
+  default void beginSearch(Connection connection, long timeoutMillis) throws SQLException {}
+
+  /**
+   * Returns the ORDER BY list for reading an index in the order of {@code column}. The query fixes
+   * the leading columns of the index, {@code constants}, but H2 needs them in the list too.
+   */
+  default String indexOrder(String constants, String column) {
+    return constants + ", " + column;
+  }
+
+  /** Returns the column {@code tx} as the index of the tags orders it. */
+  default String taggedId() {
+    return "tx";
+  }
+
+  /** Returns an expression for the first bytes of {@code body}. */
+  default String bodyStart(int bytes) {
+    return "substr(body, 1, " + bytes + ")";
+  }
+
+  /** Returns an expression for {@code body}, which may leave out what lies between its two ends. */
+  default String bodyEnds(int firstBytes, int lastBytes) {
+    return "body";
+  }
+
+  /**
+   * Returns the indexed expression for a first record's family and name, which have this length.
+   */
+  default String definition(int bytes) {
+    return bodyStart(bytes);
+  }
+
+  /**
+   * Makes the current transaction read pages in the order of an index, even if statistics are
+   * outdated.
+   */
+  default void beginIndexScan(Connection connection) throws SQLException {}
+
+  /** Returns the condition that a head is at or after a position, and adds its parameters. */
+  default String dueFrom(DueScan.Position first, List<Object> parameters) {
+    Collections.addAll(parameters, first.due(), first.due(), first.tx());
+    return "due >= ? and (due > ? or tx >= ?)";
+  }
+
+  /**
+   * Returns a condition for at least the next {@code limit} unfinished heads by ID, and adds its
+   * parameters.
+   */
+  default String unfinishedAfter(
+      TableNames names, String shard, String after, int limit, List<Object> parameters) {
+    parameters.add(after);
+    return "status <> 2 and tx > ?";
+  }
+}

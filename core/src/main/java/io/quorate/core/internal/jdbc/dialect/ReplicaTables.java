@@ -1,0 +1,88 @@
+package io.quorate.core.internal.jdbc.dialect;
+
+import io.quorate.core.internal.jdbc.batch.Member;
+import io.quorate.core.internal.jdbc.sql.Statements;
+import io.quorate.core.internal.tx.Membership;
+import io.quorate.core.tx.TxId;
+import java.math.BigDecimal;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The statements of one dialect for a group of replicas. Each method takes a connection in
+ * autocommit mode and commits by itself. Thread-safe.
+ *
+ * <p>The group holds the shard's lease under one name, so single coordinators, including those of
+ * earlier releases, wait for it as for any holder.
+ */
+public interface ReplicaTables {
+  /** The number of inbox requests in one poll. */
+  int REQUESTS_MAX = 64;
+
+  /**
+   * A transaction that a member has claimed successfully.
+   *
+   * @param wasClaimedBefore whether the previous owner had also claimed the transaction, and then
+   *     wrote no record
+   */
+  record Claimed(TxId tx, long token, long previousOwner, boolean wasClaimedBefore) {}
+
+  /**
+   * The filter of a poll.
+   *
+   * @param skipped the IDs of the transactions to omit
+   * @param unknown the encoded IDs of definitions that the member cannot run; requests for their
+   *     transactions are omitted
+   * @param limit the maximum number of due transactions
+   */
+  record Wanted(Member member, String[] skipped, byte[][] unknown, BigDecimal now, int limit) {}
+
+  /** Returns whether the member and inbox tables exist. */
+  boolean areTablesPresent(Connection connection) throws SQLException;
+
+  /** Adds a member; returns empty if no group holds the log. */
+  Optional<Member> add(Connection connection, String owner, Duration lease) throws SQLException;
+
+  /**
+   * Renews the member's lease and the group's; returns false if the member is fenced. The group's
+   * row is skipped if it is locked, which a claim or another renewal does only while extending it.
+   */
+  boolean renew(Connection connection, Member member, Instant logTime) throws SQLException;
+
+  /**
+   * Removes a peer whose lease has expired. Returns false if it has renewed the lease since, or one
+   * of its database transactions still locks its row.
+   */
+  boolean remove(Connection connection, Membership.Peer peer) throws SQLException;
+
+  /** Removes a member, and releases the log if it was the last; returns whether it was. */
+  boolean leave(Connection connection, Member member) throws SQLException;
+
+  /**
+   * Claims transactions with a compare-and-set on their owner and fencing token, and returns those
+   * that succeeded. An owner that was not a member at the time of the poll never becomes one, so
+   * the members need not be read again. The new token is generated after the heads are locked, and
+   * is larger than their previous tokens even if lost commits have set the counter back.
+   */
+  List<Claimed> claim(
+      Connection connection, Member member, Collection<Membership.Candidate> candidates)
+      throws SQLException;
+
+  /** Gives up those transactions that the member still owns with these tokens. */
+  int release(Connection connection, Member member, Collection<Membership.Held> all)
+      throws SQLException;
+
+  /**
+   * Reads the rows of {@code PollQuery} from one snapshot. A read-only server omits the group's
+   * row.
+   */
+  void poll(Connection connection, Wanted wanted, Statements.RowHandler rows) throws SQLException;
+
+  /** Fails on a read-only server. */
+  void requirePrimary(Connection connection) throws SQLException;
+}

@@ -1,0 +1,268 @@
+package io.quorate.core.internal.jdbc.mysql;
+
+import io.quorate.core.internal.jdbc.dialect.Dialect;
+import io.quorate.core.internal.jdbc.dialect.LogTables;
+import io.quorate.core.internal.jdbc.dialect.ReplicaTables;
+import io.quorate.core.internal.jdbc.dialect.SessionTimeouts;
+import io.quorate.core.internal.jdbc.dialect.TableNames;
+import io.quorate.core.internal.jdbc.sql.Statements;
+import io.quorate.core.internal.tx.MySqlServer;
+import java.math.BigDecimal;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/**
+ * MySQL 8.0.30 and MariaDB 10.6 or later, with either driver.
+ *
+ * @param packetBytes the server's {@code max_allowed_packet}
+ * @param checksSnapshots whether the server can roll back a transaction for locking a row that is
+ *     newer than its snapshot
+ */
+public record MySqlDialect(boolean isMariaDb, long packetBytes, boolean checksSnapshots)
+    implements Dialect {
+  static final String NOW = "timestampdiff(microsecond, '1970-01-01', utc_timestamp(6)) * 0.000001";
+
+  /** Leaves room for the rest of a statement. */
+  private static final int PACKET_RESERVE = 256 << 10;
+
+  /** Returns the dialect, unless the server's version or character set is unsupported. */
+  public static Dialect of(Connection connection) throws SQLException {
+    MySqlServer.requireVersion(connection, "8.0.30", "10.6.0");
+    require(connection, "character_set_connection", "utf8mb4");
+    return new MySqlDialect(
+        MySqlServer.isMariaDb(connection),
+        Long.parseLong(setting(connection, "max_allowed_packet")),
+        Statements.exists(connection, "show variables like 'innodb_snapshot_isolation'"));
+  }
+
+  private static String setting(Connection connection, String name) throws SQLException {
+    return Statements.query(connection, "select @@" + name, row -> row.getString(1)).getFirst();
+  }
+
+  private static void require(Connection connection, String name, String... allowed)
+      throws SQLException {
+    String value = setting(connection, name);
+    if (!List.of(allowed).contains(value)) {
+      throw new IllegalArgumentException(
+          "%s: %s (expected for the transaction log: %s)"
+              .formatted(name, value, String.join(" or ", allowed)));
+    }
+  }
+
+  /**
+   * Checks that the server fsyncs each commit, which MySQL does not let a session choose. Also
+   * rejects statement-based binary logging, which fails at READ COMMITTED.
+   */
+  @Override
+  public void requireDurable(Connection connection) throws SQLException {
+    require(
+        connection,
+        "innodb_flush_log_at_trx_commit",
+        isMariaDb ? new String[] {"1", "3"} : new String[] {"1"});
+    if (setting(connection, "log_bin").equals("1")) {
+      require(connection, "sync_binlog", "1");
+      require(connection, "binlog_format", "ROW", "MIXED");
+    }
+  }
+
+  /**
+   * Rejects a body that might exceed {@code max_allowed_packet}, which would make the server drop
+   * the connection. The limit is halved because a driver may escape each byte as two.
+   */
+  @Override
+  public void requireStorable(byte[] body) {
+    long bytesMax = (packetBytes - PACKET_RESERVE) / 2;
+    if (body.length > bytesMax) {
+      throw new IllegalArgumentException(
+          "body: %d bytes (expected: <= %d, or a larger max_allowed_packet)"
+              .formatted(body.length, bytesMax));
+    }
+  }
+
+  @Override
+  public String schema() {
+    return "mysql.sql";
+  }
+
+  @Override
+  public List<String> features() {
+    return List.of();
+  }
+
+  @Override
+  public String script(String feature) {
+    return schema();
+  }
+
+  @Override
+  public String qualifier(Connection connection, String table) throws SQLException {
+    String database =
+        Statements.query(
+                connection, "select database(), count(*) from " + table, row -> row.getString(1))
+            .getFirst();
+    return '`' + database.replace("`", "``") + '`';
+  }
+
+  @Override
+  public LogTables tables(String shard, TableNames names, SessionTimeouts timeouts) {
+    return new MySqlTables(shard, names, new MySqlSession(this, timeouts));
+  }
+
+  @Override
+  public Optional<ReplicaTables> replicas(String shard, TableNames names) {
+    return Optional.of(new MySqlReplicas(shard, names));
+  }
+
+  @Override
+  public String now() {
+    return "select " + NOW;
+  }
+
+  @Override
+  public String location() {
+    return "select " + server() + ", coalesce(database(), '')";
+  }
+
+  @Override
+  public String server() {
+    return "concat(@@hostname, ':', @@port, '/', "
+        + (isMariaDb ? "@@server_id" : "@@server_uuid")
+        + ")";
+  }
+
+  @Override
+  public String identity(Connection connection, String shard, TableNames names)
+      throws SQLException {
+    Statements.update(
+        connection,
+        "insert ignore into " + names.identity() + " (shard, id) values (?, ?)",
+        shard,
+        UUID.randomUUID().toString());
+    return Statements.query(
+            connection,
+            "select id from " + names.identity() + " where shard = ?",
+            row -> row.getString(1),
+            shard)
+        .getFirst();
+  }
+
+  @Override
+  public boolean defaultsToSnapshots() {
+    return true;
+  }
+
+  @Override
+  public String latest(String query) {
+    return pastSnapshot(query + " lock in share mode");
+  }
+
+  private String pastSnapshot(String sql) {
+    return checksSnapshots
+        ? "/*M! set statement innodb_snapshot_isolation = off for */ " + sql
+        : sql;
+  }
+
+  @Override
+  public boolean isLocked(Connection connection, String query, Object... parameters)
+      throws SQLException {
+    return !Statements.exists(connection, query + " for update skip locked", parameters);
+  }
+
+  @Override
+  public String indexed(String table, String index) {
+    return table + " force index (" + index + ")";
+  }
+
+  @Override
+  public String deleteFrom(String table, String index) {
+    return "delete " + table + " from " + indexed(table, index);
+  }
+
+  @Override
+  public String forPurge() {
+    return " for update skip locked";
+  }
+
+  @Override
+  public List<String> purgedWithHead(TableNames names) {
+    return List.of(names.log(), names.tag(), names.signal());
+  }
+
+  @Override
+  public String insertIfAbsent(String insert, String key) {
+    return pastSnapshot("insert ignore" + insert.substring("insert".length()));
+  }
+
+  @Override
+  public String limit(Object rows) {
+    return "limit " + rows;
+  }
+
+  @Override
+  public String oneOf(String column, Object[] values, List<Object> parameters) {
+    Collections.addAll(parameters, values);
+    return values.length == 0 ? "false" : column + " in (?" + ",?".repeat(values.length - 1) + ")";
+  }
+
+  @Override
+  public String numbered(String alias, String column, List<String> ids, List<Object> parameters) {
+    parameters.add(
+        ids.stream()
+            .map(id -> '"' + id.replace("\\", "\\\\").replace("\"", "\\\"") + '"')
+            .collect(Collectors.joining(",", "[", "]")));
+    return "json_table(convert(? using utf8mb4), '$[*]' columns (n for ordinality, %s varchar(128) character set ascii collate ascii_bin path '$')) %s"
+        .formatted(column, alias);
+  }
+
+  String statementTimeout() {
+    return isMariaDb ? "max_statement_time" : "max_execution_time";
+  }
+
+  /** Sets the session's statement timeout, which {@link MySqlSession} restores afterwards. */
+  @Override
+  public void beginSearch(Connection connection, long timeoutMillis) throws SQLException {
+    Statements.update(
+        connection,
+        "set session "
+            + statementTimeout()
+            + " = "
+            + BigDecimal.valueOf(timeoutMillis, isMariaDb ? 3 : 0));
+  }
+
+  @Override
+  public String bodyEnds(int firstBytes, int lastBytes) {
+    return "concat(substr(body, 1, %1$s), substr(body, greatest(%1$s, length(body) - %2$s) + 1))"
+        .formatted(firstBytes, lastBytes);
+  }
+
+  @Override
+  public String definition(int bytes) {
+    return "definition";
+  }
+
+  @Override
+  public String indexOrder(String constants, String column) {
+    return column;
+  }
+
+  /**
+   * Reads open and parked transactions as two index ranges, because MySQL has no partial indexes.
+   */
+  @Override
+  public String unfinishedAfter(
+      TableNames names, String shard, String after, int limit, List<Object> parameters) {
+    Collections.addAll(parameters, shard, 0, after, shard, 1, after);
+    String range =
+        "(select tx from "
+            + indexed(names.head(), "head_status")
+            + " where shard = ? and status = ? and tx > ? order by tx limit "
+            + limit
+            + ")";
+    return "tx in (select tx from (" + range + " union all " + range + ") next_ids)";
+  }
+}

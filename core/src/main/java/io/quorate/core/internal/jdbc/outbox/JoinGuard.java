@@ -1,0 +1,70 @@
+package io.quorate.core.internal.jdbc.outbox;
+
+import io.quorate.core.internal.jdbc.connection.Database;
+import io.quorate.core.internal.jdbc.dialect.Dialect;
+import io.quorate.core.internal.jdbc.sql.Statements;
+import io.quorate.core.internal.tx.ForeignConnectionException;
+import io.quorate.core.internal.tx.RewindDetector;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that an application's connection leads to the database that this log polls. Thread-safe.
+ *
+ * <p>Nothing in the tables can show that, because a restored dump or a cloned server has the same
+ * contents. The server is recognized by properties of its own instead.
+ */
+public final class JoinGuard {
+  private record Location(String server, String database) {
+    @Override
+    public String toString() {
+      return "database " + database + (server.isEmpty() ? "" : " of server " + server);
+    }
+  }
+
+  private final Database database;
+  private final RewindDetector detector;
+  private final String select;
+  private volatile @Nullable Location known;
+
+  public JoinGuard(Dialect dialect, Database database, RewindDetector detector) {
+    this.database = database;
+    this.detector = detector;
+    select = dialect.location();
+  }
+
+  /**
+   * Records the log's server and database when it is opened, so that {@link #require} usually needs
+   * no second connection.
+   */
+  public void open(Connection own) throws SQLException {
+    known = read(own);
+  }
+
+  /**
+   * Throws {@link ForeignConnectionException} for another database; the transaction stays usable.
+   */
+  public void require(Connection callers) throws SQLException {
+    Location actual = read(callers);
+    String polled = detector.baseline().highest().server();
+    if (actual.equals(known) && (polled.isEmpty() || polled.startsWith(actual.server()))) {
+      return;
+    }
+    // The server may have restarted or failed over.
+    Location current = database.query("location", this::read);
+    known = current;
+    if (!actual.equals(current)) {
+      throw new ForeignConnectionException(actual.toString(), current.toString());
+    }
+  }
+
+  private Location read(Connection connection) throws SQLException {
+    return Statements.query(
+            connection,
+            select,
+            row -> new Location(Objects.toString(row.getString(1), ""), row.getString(2)))
+        .getFirst();
+  }
+}

@@ -1,0 +1,184 @@
+package io.quorate.core.internal.jdbc.postgres;
+
+import io.quorate.core.internal.jdbc.dialect.Dialect;
+import io.quorate.core.internal.jdbc.dialect.LogTables;
+import io.quorate.core.internal.jdbc.dialect.ReplicaTables;
+import io.quorate.core.internal.jdbc.dialect.SessionTimeouts;
+import io.quorate.core.internal.jdbc.dialect.TableNames;
+import io.quorate.core.internal.jdbc.dialect.TagRows;
+import io.quorate.core.internal.jdbc.sql.Statements;
+import io.quorate.core.internal.tx.DueScan;
+import io.quorate.core.tx.internal.SqlScript;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** PostgreSQL 12 or later. */
+public final class PostgresDialect implements Dialect {
+  /**
+   * An expression on the epoch table that changes with a failover, a restart or a restored dump.
+   */
+  static final String SERVER = "extract(epoch from pg_postmaster_start_time()) || '/' || tableoid";
+
+  /**
+   * Limits how long DDL waits for a lock. A new foreign key or index waits for open transactions
+   * that have written to its table, and all other writers would queue behind it.
+   */
+  private static final String LOCK_TIMEOUT = "select set_config('lock_timeout', '200ms', true); ";
+
+  /**
+   * The planner settings and timeout of a search. Custom plans are forced because partial indexes
+   * match only if parameters are known when planning. The timeout stops a scan on the server before
+   * the client would drop the connection and repeat it.
+   */
+  private static final String SEARCH_SETTINGS =
+      """
+      select set_config('plan_cache_mode', 'force_custom_plan', true), set_config('jit', 'off', true),
+        set_config('enable_bitmapscan', 'off', true), set_config('enable_hashjoin', 'off', true),
+        set_config('enable_mergejoin', 'off', true), set_config('statement_timeout', ?, true)
+      """;
+
+  /**
+   * Extracts the protocol family and definition name from a first record. It must equal the indexed
+   * expression in postgresql-indexes.sql.
+   */
+  private static final String DEFINITION =
+      """
+      case when length(body) = 0 then null when length(body) > get_byte(body, 0) + 1
+        then substr(body, 1, get_byte(body, 0) + get_byte(body, get_byte(body, 0) + 1) + 2) end\
+      """;
+
+  @Override
+  public String schema() {
+    return "postgresql.sql";
+  }
+
+  @Override
+  public List<String> features() {
+    return List.of("replicas", "identity", "signals", "search");
+  }
+
+  @Override
+  public void createFeature(Connection connection, SqlScript script) throws SQLException {
+    script.run(connection, LOCK_TIMEOUT);
+  }
+
+  @Override
+  public void createIndexes(Connection connection, SqlScript script) throws SQLException {
+    script.createIndexesConcurrently(connection);
+  }
+
+  @Override
+  public String qualifier(Connection connection, String table) throws SQLException {
+    String sql =
+        "select current_database(), nspname from pg_namespace where oid = (select relnamespace from"
+            + " pg_class where oid = ?::regclass)";
+    return Statements.query(
+            connection, sql, row -> TableNames.quoted(row.getString(1), row.getString(2)), table)
+        .getFirst();
+  }
+
+  @Override
+  public LogTables tables(String shard, TableNames names, SessionTimeouts timeouts) {
+    return new PostgresTables(shard, names, timeouts);
+  }
+
+  @Override
+  public Optional<ReplicaTables> replicas(String shard, TableNames names) {
+    return Optional.of(new PostgresReplicas(shard, names));
+  }
+
+  @Override
+  public String now() {
+    return "select extract(epoch from clock_timestamp())";
+  }
+
+  @Override
+  public String location() {
+    return "select extract(epoch from pg_postmaster_start_time())::text, current_database()";
+  }
+
+  @Override
+  public String server() {
+    return SERVER;
+  }
+
+  @Override
+  public String identity(Connection connection, String shard, TableNames names)
+      throws SQLException {
+    return new IdentityTable(shard, names).readOrCreate(connection);
+  }
+
+  @Override
+  public String insertIfAbsent(String insert, String key) {
+    return insert + " on conflict (" + key + ") do nothing";
+  }
+
+  @Override
+  public void limitLockWait(Connection connection, Duration wait) throws SQLException {
+    Statements.forEach(
+        connection,
+        "select set_config('lock_timeout', ?, true)",
+        row -> {},
+        wait.toMillis() + "ms");
+  }
+
+  @Override
+  public void beginSearch(Connection connection, long timeoutMillis) throws SQLException {
+    Statements.forEach(connection, SEARCH_SETTINGS, row -> {}, Long.toString(timeoutMillis));
+  }
+
+  @Override
+  public String taggedId() {
+    return "tx collate \"POSIX\"";
+  }
+
+  @Override
+  public String bodyEnds(int firstBytes, int lastBytes) {
+    return "substr(body, 1, %1$s) || substr(body, greatest(%1$s, length(body) - %2$s) + 1)"
+        .formatted(firstBytes, lastBytes);
+  }
+
+  @Override
+  public String definition(int bytes) {
+    return DEFINITION;
+  }
+
+  @Override
+  public void insertBegin(
+      Connection connection,
+      String insert,
+      List<Object> values,
+      TagRows tags,
+      String shard,
+      TableNames names)
+      throws SQLException {
+    String sql =
+        tags.isEmpty()
+            ? insert
+            : "with written as ("
+                + insert
+                + " returning shard) "
+                + AppendStatement.insertTags("written", names);
+    Statements.update(
+        connection, sql, Stream.concat(values.stream(), tags.parameters().stream()).toArray());
+  }
+
+  @Override
+  public void beginIndexScan(Connection connection) throws SQLException {
+    Statements.exists(
+        connection,
+        "select set_config('enable_sort', 'off', true), set_config('enable_seqscan', 'off', true),"
+            + " set_config('jit', 'off', true)");
+  }
+
+  @Override
+  public String dueFrom(DueScan.Position first, List<Object> parameters) {
+    Collections.addAll(parameters, first.due(), first.tx());
+    return "(due, tx) >= (?, ?)";
+  }
+}

@@ -1,0 +1,211 @@
+package io.quorate.core.internal.jdbc.query;
+
+import io.quorate.core.internal.jdbc.connection.Database;
+import io.quorate.core.internal.jdbc.dialect.Dialect;
+import io.quorate.core.internal.jdbc.dialect.SessionTimeouts;
+import io.quorate.core.internal.jdbc.dialect.TableNames;
+import io.quorate.core.internal.jdbc.dialect.TableVersion;
+import io.quorate.core.internal.jdbc.sql.Columns;
+import io.quorate.core.internal.jdbc.sql.DatabaseWork;
+import io.quorate.core.internal.jdbc.sql.Statements;
+import io.quorate.core.internal.tx.DueScan;
+import io.quorate.core.internal.tx.LogSearch;
+import io.quorate.core.internal.tx.SearchCriteria;
+import io.quorate.core.internal.tx.SearchCriteria.Position;
+import io.quorate.core.internal.tx.StoredTags;
+import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.log.LogUnavailableException;
+import io.quorate.core.tx.log.TxHead;
+import io.quorate.core.tx.log.jdbc.LogDamagedException;
+import io.quorate.core.tx.machine.ProtocolId;
+import io.quorate.core.tx.search.TxSummary;
+import io.quorate.core.tx.search.VersionUsage;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The search of a JDBC log: runs a {@link SearchPlan} and loads its matches. */
+public final class JdbcSearch implements LogSearch {
+
+  /** Bounds the record bodies that are in memory at a time. */
+  private static final int LOADED_MAX = 500;
+
+  /** Keeps each statement of an inventory far below the network timeout. */
+  private static final int COUNTED_MAX = 2_000;
+
+  private final String shard;
+  private final TableNames names;
+  private final Dialect dialect;
+  private final Database database;
+  private final SessionTimeouts timeouts;
+  private final HeadRows rows;
+
+  public JdbcSearch(String shard, TableNames names, Database database, SessionTimeouts timeouts) {
+
+    this.shard = shard;
+    this.names = names;
+    this.dialect = names.dialect();
+    this.database = database;
+    this.timeouts = timeouts;
+    this.rows = new HeadRows(shard);
+  }
+
+  @Override
+  public void requireTags() {
+    database.autocommit(
+        "tags",
+        explained(on -> Statements.exists(on, "select 1 from " + names.tag() + " where false")));
+  }
+
+  private <T> DatabaseWork<T> explained(DatabaseWork<T> work) {
+    return connection -> {
+      try {
+        return work.on(connection);
+      } catch (SQLException failure) {
+        if (!TableVersion.NO_TABLE.contains(String.valueOf(failure.getSQLState()))) {
+          throw failure;
+        }
+        throw new LogUnavailableException(
+            "table %s: missing (expected for tags: created by createTables, or by the migration META-INF/quorate/sql/log/%s)"
+                .formatted(names.tag(), dialect.script("search")),
+            failure);
+      }
+    };
+  }
+
+  @Override
+  public List<TxSummary> find(SearchCriteria criteria, int limit) {
+    DatabaseWork<List<TxSummary>> work = connection -> find(connection, criteria, limit);
+    return criteria.statuses().isEmpty()
+        ? List.of()
+        : run(criteria.tags().isEmpty() ? work : explained(work));
+  }
+
+  private List<TxSummary> find(Connection connection, SearchCriteria criteria, int limit)
+      throws SQLException {
+    SearchPlan plan = new SearchPlan(connection, shard, names, criteria);
+    List<TxSummary> found = new ArrayList<>();
+    for (Position after = criteria.after(); found.size() < limit; ) {
+      int wanted = Math.min(LOADED_MAX, limit - found.size());
+      List<Position> matches = plan.next(after, wanted);
+      // Apply the criteria again, because a match may have changed its status since it was found.
+      load(connection, matches).stream().filter(criteria::matches).forEach(found::add);
+      if (matches.size() < wanted) {
+        break;
+      }
+      after = matches.getLast();
+    }
+    return List.copyOf(found);
+  }
+
+  private List<TxSummary> load(Connection connection, List<Position> matches) throws SQLException {
+    // The definition is at the start of a body, and the tags are at its end.
+    String body = dialect.bodyEnds(2 * ProtocolId.NAME_BYTES_MAX + 6, StoredTags.BYTES_MAX);
+    List<Object> parameters = new ArrayList<>();
+    String ids =
+        dialect.numbered("u", "id", matches.stream().map(Position::tx).toList(), parameters);
+    parameters.add(shard);
+    String sql =
+        """
+        select %s, (select %s from %s l where l.shard = h.shard and l.tx = h.tx and l.seq = 0)
+        from %s
+          left join %s h on h.shard = ? and h.tx = u.id order by n
+        """
+            .formatted(HeadRows.COLUMNS, body, names.log(), ids, names.head());
+    List<TxSummary> loaded = new ArrayList<>();
+    Statements.RowHandler collect =
+        row -> {
+          String id = row.getString(1);
+          try {
+            if (id != null) {
+              loaded.add(
+                  LogSearch.summary(
+                      rows.head(row), Objects.requireNonNullElse(row.getBytes(9), new byte[0])));
+            }
+          } catch (LogDamagedException damaged) {
+            rows.report(id, damaged);
+          }
+        };
+    Statements.forEach(connection, sql, collect, parameters.toArray());
+    return loaded;
+  }
+
+  @Override
+  public Map<TxHead.Status, Long> countByStatus() {
+    String sql =
+        "select status, count(*) from %s where shard = ? and status between 0 and 2 group by status"
+            .formatted(names.head());
+    return run(
+        connection -> {
+          Map<TxHead.Status, Long> counts = new EnumMap<>(TxHead.Status.class);
+          Statements.forEach(
+              connection,
+              sql,
+              row -> counts.put(Columns.status(row.getInt(1)), row.getLong(2)),
+              shard);
+          return counts;
+        });
+  }
+
+  @Override
+  public Optional<Instant> earliestDue() {
+    String sql =
+        "select due from %s where shard = ? and status = 0 and held = 0 and due >= 0 order by due %s"
+            .formatted(names.head(), dialect.limit(1));
+    Statements.RowMapper<Instant> due = row -> Columns.instant(row.getBigDecimal(1));
+    return run(connection -> Statements.query(connection, sql, due, shard).stream().findFirst());
+  }
+
+  @Override
+  public Optional<DueScan> dueScan(Epoch holder) {
+    return Optional.of(
+        new JdbcDueScan(database, new VersionedHeads(shard, names), "held < ?", holder.number()));
+  }
+
+  @Override
+  public void forEachUnfinished(Consumer<VersionUsage> action) {
+    // One pass over both statuses, so that a transaction which is parked or retried meanwhile
+    // counts once.
+    for (var page = unfinished("");
+        !page.isEmpty();
+        page = page.size() < COUNTED_MAX ? List.of() : unfinished(page.getLast().tx())) {
+      for (VersionedHeads.Row row : page) {
+        if (row.definition() != null) {
+          action.accept(
+              new VersionUsage(
+                  row.definition(), 1, row.isParked() ? 1 : 0, Columns.instant(row.started())));
+        }
+      }
+    }
+  }
+
+  private List<VersionedHeads.Row> unfinished(String after) {
+    List<Object> values = new ArrayList<>();
+    String condition =
+        dialect.unfinishedAfter(names, shard, after, COUNTED_MAX, values)
+            + " order by tx "
+            + dialect.limit(COUNTED_MAX);
+    return database.submit(
+        "inventory",
+        connection -> {
+          dialect.beginIndexScan(connection);
+          return new VersionedHeads(shard, names).query(connection, "primary", condition, values);
+        });
+  }
+
+  private <T> T run(DatabaseWork<T> work) {
+    return database.submit(
+        "search",
+        connection -> {
+          dialect.beginSearch(connection, timeouts.networkMillis() * 9 / 10);
+          return work.on(connection);
+        });
+  }
+}

@@ -1,0 +1,205 @@
+package io.quorate.core.internal.jdbc.query;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.quorate.core.internal.jdbc.dialect.Dialect;
+import io.quorate.core.internal.jdbc.dialect.TableNames;
+import io.quorate.core.internal.jdbc.sql.Columns;
+import io.quorate.core.internal.jdbc.sql.Statements;
+import io.quorate.core.internal.tx.SearchCriteria;
+import io.quorate.core.internal.tx.SearchCriteria.Position;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the IDs that match a search. The database cannot choose the join order well: it has no
+ * statistics on definitions, and assumes that matches are spread evenly, whereas IDs usually
+ * cluster by definition and age. So this class reads a block of IDs from each filter's index, takes
+ * the block that reaches furthest, and tests only its IDs against the other filters.
+ */
+final class SearchPlan {
+  private static final int BLOCK = 1_000;
+
+  /** Sorting up to this many matches of one filter is cheaper than walking the start times. */
+  private static final int SORTED_MAX = 4_000;
+
+  /**
+   * The number of oldest transactions that a search by start time tests first. For unselective
+   * filters, they usually fill the page, which avoids sorting the whole log.
+   */
+  private static final int OLDEST_FIRST = 20_000;
+
+  private final Connection connection;
+  private final String shard;
+  private final TableNames names;
+  private final Dialect dialect;
+  private final SearchCriteria criteria;
+  private final List<SearchFilter> filters;
+
+  SearchPlan(Connection connection, String shard, TableNames names, SearchCriteria criteria) {
+
+    this.connection = connection;
+    this.shard = shard;
+    this.names = names;
+    this.dialect = names.dialect();
+    this.criteria = criteria;
+    this.filters = SearchFilter.of(criteria, names);
+  }
+
+  /** Returns the next matches in order; fewer than {@code limit} only if there are no more. */
+  List<Position> next(@Nullable Position after, int limit) throws SQLException {
+    if (criteria.isByAge()) {
+      return byAge(after, limit);
+    }
+    String id = after == null ? "" : after.tx();
+    List<String> ids =
+        filters.size() == 1 ? range(filters.getFirst(), id, limit) : intersection(id, limit);
+    return ids.stream().map(tx -> new Position(tx, Instant.EPOCH)).toList();
+  }
+
+  private List<String> intersection(String after, int limit) throws SQLException {
+    List<String> found = new ArrayList<>();
+    for (String from = after; found.size() < limit; ) {
+      Block block = sparsest(from, BLOCK);
+      List<Object> parameters = new ArrayList<>();
+
+      String sql =
+          "select tx from %s where true%s order by n %s"
+              .formatted(
+                  dialect.numbered("c", "tx", block.ids(), parameters),
+                  probes(block.filter(), parameters),
+                  dialect.limit("?"));
+      parameters.add(limit - found.size());
+      found.addAll(
+          Statements.query(connection, sql, row -> row.getString(1), parameters.toArray()));
+      if (block.ids().size() < BLOCK) {
+        break;
+      }
+      from = block.ids().getLast();
+    }
+    return found;
+  }
+
+  private record Block(SearchFilter filter, List<String> ids) {}
+
+  /**
+   * Reads a block of IDs for each filter, and returns that of the most selective one: the first
+   * block that is not full, or else the one that reaches the largest ID.
+   */
+  private Block sparsest(String after, int size) throws SQLException {
+    List<Block> full = new ArrayList<>();
+    for (SearchFilter filter : filters) {
+      Block block = new Block(filter, range(filter, after, size));
+      if (block.ids().size() < size) {
+        return block;
+      }
+      full.add(block);
+    }
+    return Collections.max(full, Comparator.comparing(block -> block.ids().getLast()));
+  }
+
+  private List<String> range(SearchFilter filter, String after, int limit) throws SQLException {
+    List<Object> parameters = new ArrayList<>(filter.values());
+    Collections.addAll(parameters, shard, after, limit);
+    List<String> ids = new ArrayList<>();
+    for (String range : filter.ranges()) {
+      String sql = range + " " + dialect.limit("?");
+      ids.addAll(Statements.query(connection, sql, row -> row.getString(1), parameters.toArray()));
+    }
+    // Merge the ranges and remove duplicates, which occur if a status changes between the queries.
+    return filter.ranges().size() == 1
+        ? ids
+        : ids.stream().sorted().distinct().limit(limit).toList();
+  }
+
+  /** Returns a block that contains all matches, unless it is full. */
+  private Block candidates() throws SQLException {
+    Block block = sparsest("", SORTED_MAX);
+    if (filters.size() == 1 || block.ids().size() < SORTED_MAX) {
+      return block;
+    }
+    // No match precedes this block, so compare the filters again from its first ID. Another filter
+    // may be more selective from there on.
+    String first = block.ids().getFirst();
+    return sparsest(first.substring(0, first.length() - 1), SORTED_MAX);
+  }
+
+  private List<Position> byAge(@Nullable Position after, int limit) throws SQLException {
+    Block block = filters.isEmpty() ? null : candidates();
+    if (block == null || block.ids().size() < SORTED_MAX) {
+      return oldest(block, block == null ? limit : SORTED_MAX, after, limit);
+    }
+    List<Position> found = oldest(null, OLDEST_FIRST, after, limit);
+    return found.size() == limit ? found : oldest(null, Integer.MAX_VALUE, after, limit);
+  }
+
+  /** Tests at most the {@code window} oldest transactions of a block, or of the whole log. */
+  private List<Position> oldest(
+      @Nullable Block block, int window, @Nullable Position after, int limit) throws SQLException {
+    List<Object> parameters = new ArrayList<>();
+    SearchFilter applied = null;
+    String source =
+        dialect.indexed(names.head() + " c", "head_started") + " where shard = ? and started >= 0";
+    String order = dialect.indexOrder("shard", "started, tx");
+    parameters.add(shard);
+    if (block != null) {
+      applied = block.filter();
+      // The limit keeps the lookup from being repeated for each use of its result.
+      source =
+          "(select u.tx, (select started from %s h where shard = ? and h.tx = u.tx) as started from %s order by started, tx %s) c where true"
+              .formatted(
+                  names.head(),
+                  dialect.numbered("u", "tx", block.ids(), parameters),
+                  dialect.limit(SORTED_MAX));
+      order = "started, tx";
+    }
+    Position from = new Position("", requireNonNullElse(criteria.from(), Instant.EPOCH));
+    if (after != null && criteria.order().compare(after, from) > 0) {
+      from = after;
+    }
+    Collections.addAll(
+        parameters,
+        Columns.seconds(requireNonNullElse(criteria.before(), Instant.MAX)),
+        Columns.seconds(from.startedAt()),
+        Columns.seconds(from.startedAt()),
+        from.tx());
+    String sql =
+        """
+        select tx, started from (
+          select tx, started from %s and started < ? and started >= ? and (started <> ? or tx > ?)
+          order by %s %s) c
+        where true%s order by started, tx %s
+        """
+            .formatted(
+                source,
+                order,
+                dialect.limit(window),
+                probes(applied, parameters),
+                dialect.limit("?"));
+    parameters.add(limit);
+    return Statements.query(
+        connection,
+        sql,
+        row -> new Position(row.getString(1), Columns.instant(row.getBigDecimal(2))),
+        parameters.toArray());
+  }
+
+  /** Returns the conditions of the filters that are not yet applied, and adds their parameters. */
+  private String probes(@Nullable SearchFilter applied, List<Object> parameters) {
+    StringBuilder sql = new StringBuilder();
+    for (SearchFilter filter : filters) {
+      if (!filter.equals(applied)) {
+        sql.append(" and ").append(filter.probe());
+        parameters.addAll(filter.values());
+        parameters.add(shard);
+      }
+    }
+    return sql.toString();
+  }
+}

@@ -1,0 +1,9 @@
+/**
+ * Reads histories, due transactions, search results and the inventory.
+ *
+ * <p>For terminology, see {@link io.quorate.core.tx.log.jdbc}.
+ */
+@NullMarked
+package io.quorate.core.internal.jdbc.query;
+
+import org.jspecify.annotations.NullMarked;
