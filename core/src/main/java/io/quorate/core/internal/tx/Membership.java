@@ -53,6 +53,9 @@ public interface Membership {
   /** Returns the due transactions that the log attributes to this member. */
   List<Held> held();
 
+  /** Works like {@link #held()}, but reads only these transactions. */
+  List<Held> held(Collection<TxId> among);
+
   /** Takes over those of the candidates whose owner and token have not changed since the poll. */
   List<Claim> claim(Collection<Candidate> candidates);
 

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -105,11 +106,16 @@ public final class SqlScript {
     }
   }
 
-  /** Runs a PostgreSQL script of indexes without blocking writers; needs autocommit. */
+  /**
+   * Runs a PostgreSQL script of indexes without blocking writers; needs autocommit. An index within
+   * a {@code do} block is built regardless of the block's conditions.
+   */
   public void createIndexesConcurrently(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      for (String sql : statements) {
-        String name = CREATION.matcher(sql).results().findFirst().orElseThrow().group(2);
+      for (String block : statements) {
+        MatchResult creation = CREATION.matcher(block).results().findFirst().orElseThrow();
+        String name = creation.group(2);
+        String sql = block.substring(creation.start()).split(";", 2)[0];
         if (!isDone(connection, statement, sql)) {
           statement.execute(sql.replace("create index", "create index concurrently"));
         }

@@ -162,6 +162,11 @@ final class SimMembership implements Membership {
   }
 
   @Override
+  public List<Held> held(Collection<TxId> among) {
+    return held().stream().filter(each -> among.contains(each.tx())).toList();
+  }
+
+  @Override
   public List<Claim> claim(Collection<Candidate> candidates) {
     return session.query(
         "claim",

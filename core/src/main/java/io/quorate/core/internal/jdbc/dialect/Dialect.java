@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Everything in which the log's databases differ. The defaults are standard SQL. Immutable. */
 public interface Dialect {
@@ -25,13 +26,31 @@ public interface Dialect {
   }
 
   /** Runs the script of a feature on a log that may be in use. */
-  default void createFeature(Connection connection, SqlScript script) throws SQLException {
+  default void createFeature(Connection connection, TableNames names, SqlScript script)
+      throws SQLException {
     script.run(connection);
   }
 
   /** Runs the script of the search indexes on a log that may be in use. */
   default void createIndexes(Connection connection, SqlScript script) throws SQLException {
     script.run(connection);
+  }
+
+  /** Builds the polling index on a log that may be large and in use, if the database has one. */
+  default void createPollingIndex(Connection connection, Supplier<SqlScript> script)
+      throws SQLException {}
+
+  /**
+   * Returns whether an index is usable. Its name starts with that of its table, without the prefix.
+   */
+  default boolean hasIndex(Connection connection, TableNames names, String index)
+      throws SQLException {
+    return false;
+  }
+
+  /** Returns the selection that reads the {@link DueSelection#POLLING_INDEX}. */
+  default DueSelection pollingIndex() {
+    return DueSelection.RELEASED;
   }
 
   /** Returns the quoted database and schema in which this connection finds a table. */
@@ -198,9 +217,9 @@ public interface Dialect {
   default void beginIndexScan(Connection connection) throws SQLException {}
 
   /** Returns the condition that a head is at or after a position, and adds its parameters. */
-  default String dueFrom(DueScan.Position first, List<Object> parameters) {
+  default String dueFrom(String due, DueScan.Position first, List<Object> parameters) {
     Collections.addAll(parameters, first.due(), first.due(), first.tx());
-    return "due >= ? and (due > ? or tx >= ?)";
+    return "%1$s >= ? and (%1$s > ? or tx >= ?)".formatted(due);
   }
 
   /**

@@ -40,7 +40,13 @@ public interface ReplicaTables {
    *     transactions are omitted
    * @param limit the maximum number of due transactions
    */
-  record Wanted(Member member, String[] skipped, byte[][] unknown, BigDecimal now, int limit) {}
+  record Wanted(
+      Member member,
+      DueSelection unowned,
+      String[] skipped,
+      byte[][] unknown,
+      BigDecimal now,
+      int limit) {}
 
   /** Returns whether the member and inbox tables exist. */
   boolean areTablesPresent(Connection connection) throws SQLException;

@@ -1,12 +1,15 @@
 package io.quorate.core.internal.jdbc.mysql;
 
 import io.quorate.core.internal.jdbc.dialect.Dialect;
+import io.quorate.core.internal.jdbc.dialect.DueSelection;
 import io.quorate.core.internal.jdbc.dialect.LogTables;
 import io.quorate.core.internal.jdbc.dialect.ReplicaTables;
 import io.quorate.core.internal.jdbc.dialect.SessionTimeouts;
 import io.quorate.core.internal.jdbc.dialect.TableNames;
+import io.quorate.core.internal.jdbc.sql.JdbcLoggers;
 import io.quorate.core.internal.jdbc.sql.Statements;
 import io.quorate.core.internal.tx.MySqlServer;
+import io.quorate.core.tx.internal.SqlScript;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -14,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -91,12 +95,56 @@ public record MySqlDialect(boolean isMariaDb, long packetBytes, boolean checksSn
 
   @Override
   public List<String> features() {
-    return List.of();
+    return List.of("polling");
   }
 
   @Override
   public String script(String feature) {
-    return schema();
+    return features().contains(feature) ? Dialect.super.script(feature) : schema();
+  }
+
+  /**
+   * Alters only an unused log, because the change must wait for every open transaction on the
+   * table.
+   */
+  @Override
+  public void createFeature(Connection connection, TableNames names, SqlScript script)
+      throws SQLException {
+    try {
+      if (!Statements.exists(connection, "select 1 from " + names.epoch() + " limit 1")) {
+        createPollingIndex(connection, () -> script);
+      }
+    } catch (SQLException failure) {
+      // The index is optional: another process may be building it, or the user may not alter
+      // tables.
+      JdbcLoggers.log().info("polling index not created: cause={}", failure.getMessage());
+    }
+  }
+
+  @Override
+  public void createPollingIndex(Connection connection, Supplier<SqlScript> script)
+      throws SQLException {
+    String lockWait = setting(connection, "lock_wait_timeout");
+    try {
+      script.get().run(connection);
+    } finally {
+      Statements.update(connection, "set session lock_wait_timeout = " + lockWait);
+    }
+  }
+
+  @Override
+  public boolean hasIndex(Connection connection, TableNames names, String index)
+      throws SQLException {
+    // The main script creates all others.
+    return !index.equals(DueSelection.POLLING_INDEX)
+        || Statements.exists(
+            connection, "show index from " + names.head() + " where key_name = '" + index + "'");
+  }
+
+  @Override
+  public DueSelection pollingIndex() {
+    return new DueSelection(
+        DueSelection.POLLING_INDEX, "unowned_due", "unowned_due is not null", List.of());
   }
 
   @Override

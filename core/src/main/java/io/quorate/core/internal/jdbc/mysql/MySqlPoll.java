@@ -29,9 +29,9 @@ record MySqlPoll(String shard, TableNames names) {
           from %1$s where shard = ? and concat(@@read_only) in ('0', 'OFF')
         union all select 'member', owner, number, renewals, lease, null, 0, 0, 0, null from members
         union all (
-          select 'due', tx, held, epoch, null, %5$s, 0, 0, 0, null from %3$s h force index (head_due)
-          where shard = ? and status = 0 and due <= ? and held not in (select number from members)
-            and not (%6$s) order by due, tx limit ?)
+          select 'due', tx, held, epoch, null, %5$s, 0, 0, 0, null from %3$s h force index (%10$s)
+          where shard = ? and %11$s <= ? and %12$s
+            and not (%6$s) order by %11$s, tx limit ?)
         union all (
           select 'request', h.tx, held, epoch, null, %5$s, status = 2, sender, id, request
           from %4$s i straight_join %3$s h force index (primary) on h.shard = i.shard and h.tx = i.tx
@@ -50,9 +50,13 @@ record MySqlPoll(String shard, TableNames names) {
                 isSkipped,
                 MySqlDialect.NOW,
                 names.dialect().server(),
-                isUnknown);
+                isUnknown,
+                wanted.unowned().index(),
+                wanted.unowned().due(),
+                wanted.unowned().condition());
     long self = wanted.member().number();
     List<Object> parameters = new ArrayList<>(List.of(shard, shard, shard, wanted.now()));
+    parameters.addAll(wanted.unowned().values());
     parameters.addAll(filter);
     Collections.addAll(parameters, wanted.limit(), shard, self);
     parameters.addAll(filter);

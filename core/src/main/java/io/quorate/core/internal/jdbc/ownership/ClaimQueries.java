@@ -1,10 +1,12 @@
 package io.quorate.core.internal.jdbc.ownership;
 
 import io.quorate.core.internal.jdbc.batch.Member;
+import io.quorate.core.internal.jdbc.dialect.LogTables;
 import io.quorate.core.internal.jdbc.dialect.ReplicaTables;
 import io.quorate.core.internal.jdbc.dialect.ReplicaTables.Claimed;
 import io.quorate.core.internal.jdbc.dialect.TableNames;
 import io.quorate.core.internal.jdbc.query.HeadQueries;
+import io.quorate.core.internal.jdbc.query.UnownedHeads;
 import io.quorate.core.internal.jdbc.sql.Columns;
 import io.quorate.core.internal.jdbc.sql.Statements;
 import io.quorate.core.internal.tx.Membership;
@@ -22,20 +24,21 @@ import java.util.Map;
 /** Claims transactions for a member, and lists those that it owns. */
 final class ClaimQueries {
 
+  /** Bounds the time that leaving takes. */
+  private static final int HANDED_BACK_MAX = 1_000;
+
   private final String shard;
   private final Member member;
   private final HeadQueries heads;
   private final ReplicaTables tables;
-  private final String held;
+  private final TableNames names;
 
   ClaimQueries(String shard, TableNames names, ReplicaTables tables, Member member) {
     this.shard = shard;
     this.member = member;
     heads = new HeadQueries(shard, names);
     this.tables = tables;
-    held =
-        "select tx, epoch from %s where shard = ? and status = 0 and due <= ? and held = ?"
-            .formatted(names.head());
+    this.names = names;
   }
 
   List<Membership.Claim> claim(
@@ -64,13 +67,46 @@ final class ClaimQueries {
     return claims;
   }
 
-  List<Membership.Held> held(Connection connection, Instant now) throws SQLException {
+  List<Membership.Held> held(Connection connection, Instant dueBy) throws SQLException {
+    return held(connection, dueBy, "head_due", "status = 0", List.of());
+  }
+
+  List<Membership.Held> held(Connection connection, Instant dueBy, Collection<TxId> among)
+      throws SQLException {
+    List<Object> ids = new ArrayList<>();
+    // With "status = 0", PostgreSQL could scan the due transactions instead of looking up the IDs.
+    String condition = "status < 1 and " + names.dialect().oneOf("tx", LogTables.ids(among), ids);
+    return held(connection, dueBy, "primary", condition, ids);
+  }
+
+  private List<Membership.Held> held(
+      Connection connection, Instant dueBy, String index, String condition, List<Object> values)
+      throws SQLException {
+    String sql =
+        "select tx, epoch from %s where shard = ? and due <= ? and held = ? and %s"
+            .formatted(names.dialect().indexed(names.head(), index), condition);
+    List<Object> parameters =
+        new ArrayList<>(List.of(shard, Columns.seconds(dueBy), member.number()));
+    parameters.addAll(values);
     return Statements.query(
         connection,
-        held,
+        sql,
         row -> new Membership.Held(new TxId(row.getString(1)), row.getLong(2), false),
-        shard,
-        Columns.seconds(now),
-        member.number());
+        parameters.toArray());
+  }
+
+  /**
+   * Releases the transactions of a member that is about to leave. Its peers look for orphans when
+   * they see it go, but it may have joined after their last poll.
+   */
+  int handBack(Connection connection, Instant now) throws SQLException {
+    List<Membership.Held> owned =
+        held(
+            connection,
+            now.plus(UnownedHeads.CHECK_INTERVAL),
+            "head_due",
+            "status = 0 order by due " + names.dialect().limit(HANDED_BACK_MAX),
+            List.of());
+    return owned.isEmpty() ? 0 : tables.release(connection, member, owned);
   }
 }

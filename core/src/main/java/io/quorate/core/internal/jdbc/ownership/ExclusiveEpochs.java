@@ -2,17 +2,23 @@ package io.quorate.core.internal.jdbc.ownership;
 
 import io.quorate.core.internal.jdbc.connection.Database;
 import io.quorate.core.internal.jdbc.connection.LogClock;
+import io.quorate.core.internal.jdbc.dialect.DueSelection;
 import io.quorate.core.internal.jdbc.dialect.SessionTimeouts;
 import io.quorate.core.internal.jdbc.dialect.TableNames;
 import io.quorate.core.internal.jdbc.dialect.TableVersion;
+import io.quorate.core.internal.jdbc.query.HeadQueries;
+import io.quorate.core.internal.jdbc.query.UnownedHeads;
 import io.quorate.core.internal.jdbc.sql.DatabaseWork;
 import io.quorate.core.internal.jdbc.sql.JdbcLoggers;
 import io.quorate.core.internal.jdbc.write.AppendQueue;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.log.EpochHeldException;
 import io.quorate.core.tx.log.LogUnavailableException;
+import io.quorate.core.tx.log.TxHead;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -32,6 +38,8 @@ public final class ExclusiveEpochs {
   private final LogClock clock;
   private final AppendQueue queue;
   private final RewindGuard guard;
+  private final UnownedHeads unowned;
+  private final HeadQueries queries;
   private final Set<Epoch> acquired = ConcurrentHashMap.newKeySet();
 
   public ExclusiveEpochs(
@@ -42,7 +50,8 @@ public final class ExclusiveEpochs {
       Leases leases,
       LogClock clock,
       AppendQueue queue,
-      RewindGuard guard) {
+      RewindGuard guard,
+      UnownedHeads unowned) {
     this.shard = shard;
     this.names = names;
     this.database = database;
@@ -51,6 +60,8 @@ public final class ExclusiveEpochs {
     this.clock = clock;
     this.queue = queue;
     this.guard = guard;
+    this.unowned = unowned;
+    queries = new HeadQueries(shard, names);
   }
 
   Epoch acquire(String owner, Duration lease) throws EpochHeldException {
@@ -92,6 +103,24 @@ public final class ExclusiveEpochs {
       TableVersion.require(connection, names);
       return work.on(connection);
     };
+  }
+
+  /** Returns the most overdue transactions, or empty if the epoch is not the current one. */
+  public Optional<List<TxHead>> due(Epoch epoch, Instant now, int limit) {
+    DatabaseWork<RewindGuard.Observed<Optional<List<TxHead>>>> read =
+        connection -> {
+          RewindGuard.Row row = guard.read(connection);
+          if (row == null
+              || row.number() != epoch.number()
+              || epoch.number() == Epoch.NONE.number()) {
+            return new RewindGuard.Observed<>(row, Optional.empty());
+          }
+          DueSelection selection =
+              unowned.select(connection, DueSelection.ofSingleCoordinator(epoch.number()), now);
+          return new RewindGuard.Observed<>(
+              row, Optional.of(queries.due(connection, selection, now, limit)));
+        };
+    return guard.checked(() -> database.query("due", read));
   }
 
   void release(Epoch epoch) {

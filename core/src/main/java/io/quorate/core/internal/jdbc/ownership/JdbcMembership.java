@@ -6,11 +6,13 @@ import io.quorate.core.internal.jdbc.batch.Member;
 import io.quorate.core.internal.jdbc.connection.Database;
 import io.quorate.core.internal.jdbc.connection.LogClock;
 import io.quorate.core.internal.jdbc.dialect.Dialect;
+import io.quorate.core.internal.jdbc.dialect.DueSelection;
 import io.quorate.core.internal.jdbc.dialect.LogTables;
 import io.quorate.core.internal.jdbc.dialect.MemberTable;
 import io.quorate.core.internal.jdbc.dialect.ReplicaTables;
 import io.quorate.core.internal.jdbc.dialect.TableNames;
 import io.quorate.core.internal.jdbc.query.JdbcDueScan;
+import io.quorate.core.internal.jdbc.query.UnownedHeads;
 import io.quorate.core.internal.jdbc.query.VersionedHeads;
 import io.quorate.core.internal.jdbc.sql.Statements;
 import io.quorate.core.internal.jdbc.write.AppendQueue;
@@ -43,6 +45,7 @@ final class JdbcMembership implements Membership {
   private final PollQuery poll;
   private final ClaimQueries claims;
   private final VersionedHeads heads;
+  private final DueScan dueScan;
   private final String isUnowned;
   private final String inbox;
   private final String isMember;
@@ -56,6 +59,7 @@ final class JdbcMembership implements Membership {
       LogClock clock,
       AppendQueue queue,
       RewindGuard guard,
+      UnownedHeads unowned,
       Member member,
       Epoch epoch) {
     this.shard = shard;
@@ -68,10 +72,12 @@ final class JdbcMembership implements Membership {
     members = new MemberTable(shard, names);
     dialect = names.dialect();
     tables = dialect.replicas(shard, names).orElseThrow();
-    poll = new PollQuery(shard, tables, member, clock);
+    DueSelection complete = DueSelection.ofReplicas(shard, names);
+    poll = new PollQuery(shard, tables, member, clock, unowned, complete);
     claims = new ClaimQueries(shard, names, tables, member);
     inbox = names.inbox();
     heads = new VersionedHeads(shard, names);
+    dueScan = new JdbcDueScan(database, heads, unowned, complete);
     isUnowned = "held not in (select number from " + names.member() + " where shard = ?)";
     isMember = MemberTable.isMember(names);
     newest = new AtomicReference<>(epoch);
@@ -106,7 +112,7 @@ final class JdbcMembership implements Membership {
 
   @Override
   public DueScan dueScan() {
-    return new JdbcDueScan(database, heads, isUnowned, shard);
+    return dueScan;
   }
 
   @Override
@@ -126,6 +132,12 @@ final class JdbcMembership implements Membership {
   public List<Held> held() {
     Instant now = clock.now(database::update);
     return database.attempt("poll", on -> claims.held(on, now));
+  }
+
+  @Override
+  public List<Held> held(Collection<TxId> among) {
+    Instant now = clock.now(database::update);
+    return database.attempt("poll", on -> claims.held(on, now, among));
   }
 
   @Override

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.core.internal.jdbc.batch.Member;
 import io.quorate.core.internal.jdbc.connection.LogClock;
+import io.quorate.core.internal.jdbc.dialect.DueSelection;
 import io.quorate.core.internal.jdbc.dialect.ReplicaTables;
+import io.quorate.core.internal.jdbc.query.UnownedHeads;
 import io.quorate.core.internal.jdbc.sql.Columns;
 import io.quorate.core.internal.jdbc.sql.JdbcLoggers;
 import io.quorate.core.internal.jdbc.sql.RowLocation;
@@ -24,6 +26,7 @@ import java.util.HashMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,15 +48,49 @@ final class PollQuery {
   private final ReplicaTables tables;
   private final Set<String> invalidIds = ConcurrentHashMap.newKeySet();
 
-  PollQuery(String shard, ReplicaTables tables, Member member, LogClock clock) {
+  private final UnownedHeads unowned;
+  private final DueSelection complete;
+
+  /** The numbers of the other members in the previous poll; {@code null} before the first. */
+  private volatile @Nullable Set<Long> peers;
+
+  PollQuery(
+      String shard,
+      ReplicaTables tables,
+      Member member,
+      LogClock clock,
+      UnownedHeads unowned,
+      DueSelection complete) {
     this.shard = shard;
     this.member = member;
     this.clock = clock;
     this.tables = tables;
+    this.unowned = unowned;
+    this.complete = complete;
   }
 
   RewindGuard.Observed<Result> run(Connection connection, Membership.Filter filter, Instant now)
       throws SQLException {
+    RewindGuard.Observed<Result> observed = runOnce(connection, filter, now);
+    while (!observed.result().isFenced() && hasLostPeer(observed.result().poll())) {
+      // The poll may have missed that peer's transactions.
+      unowned.onOwnerGone();
+      observed = runOnce(connection, filter, now);
+    }
+    return observed;
+  }
+
+  private boolean hasLostPeer(Membership.Poll poll) {
+    Set<Long> before = peers;
+    Set<Long> current =
+        poll.peers().stream().map(Membership.Peer::number).collect(Collectors.toSet());
+    peers = current;
+    return before == null || !current.containsAll(before);
+  }
+
+  private RewindGuard.Observed<Result> runOnce(
+      Connection connection, Membership.Filter filter, Instant now) throws SQLException {
+    DueSelection selection = unowned.select(connection, complete, now);
     String[] skipped =
         Stream.concat(filter.skipped().stream().map(TxId::value), invalidIds.stream())
             .toArray(String[]::new);
@@ -62,7 +99,8 @@ final class PollQuery {
     Rows rows = new Rows();
     tables.poll(
         connection,
-        new ReplicaTables.Wanted(member, skipped, unknown, Columns.seconds(now), filter.limit()),
+        new ReplicaTables.Wanted(
+            member, selection, skipped, unknown, Columns.seconds(now), filter.limit()),
         rows);
     RewindGuard.Row group = rows.group;
     if (group == null) {

@@ -7,6 +7,7 @@ import io.quorate.core.internal.jdbc.dialect.MemberTable;
 import io.quorate.core.internal.jdbc.dialect.ReplicaTables;
 import io.quorate.core.internal.jdbc.dialect.TableNames;
 import io.quorate.core.internal.jdbc.dialect.TableVersion;
+import io.quorate.core.internal.jdbc.query.UnownedHeads;
 import io.quorate.core.internal.jdbc.sql.DatabaseWork;
 import io.quorate.core.internal.jdbc.sql.JdbcLoggers;
 import io.quorate.core.internal.jdbc.write.AppendQueue;
@@ -39,6 +40,7 @@ public final class ReplicaGroup {
   private final MemberTable table;
   private final Optional<ReplicaTables> tables;
   private final RewindGuard guard;
+  private final UnownedHeads unowned;
 
   /**
    * The members by the owner name in their epochs. Former members are kept, so that their late
@@ -55,8 +57,10 @@ public final class ReplicaGroup {
       Leases leases,
       LogClock clock,
       AppendQueue queue,
-      RewindGuard guard) {
+      RewindGuard guard,
+      UnownedHeads unowned) {
     this.guard = guard;
+    this.unowned = unowned;
     this.shard = shard;
     this.names = names;
     this.database = database;
@@ -99,7 +103,7 @@ public final class ReplicaGroup {
     byOwner.put(epoch.owner(), member);
     current.add(member);
     LOG.info("replica joined: shard={} member={} lease={}", shard, epoch, lease);
-    return new JdbcMembership(shard, names, database, clock, queue, guard, member, epoch);
+    return new JdbcMembership(shard, names, database, clock, queue, guard, unowned, member, epoch);
   }
 
   private void requireTables() {
@@ -154,6 +158,7 @@ public final class ReplicaGroup {
         if (database.autocommit("leave", on -> table.isReissued(on, member))) {
           guard.detector().onEvidence("member number " + member.number() + " was issued twice");
         }
+        handBack(member);
         database.autocommit("leave", on -> tables.orElseThrow().leave(on, member));
       }
     } catch (LogUnavailableException unavailable) {
@@ -162,6 +167,17 @@ public final class ReplicaGroup {
           shard,
           member.number(),
           unavailable.getMessage());
+    }
+  }
+
+  private void handBack(Member member) {
+    Instant now = clock.now(database::update);
+    var claims = new ClaimQueries(shard, names, tables.orElseThrow(), member);
+    try {
+      database.autocommit("leave", on -> claims.handBack(on, now));
+    } catch (LogUnavailableException failed) {
+      LOG.debug(
+          "transactions are left as orphans: shard={} member={}", shard, member.number(), failed);
     }
   }
 

@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
 public final class RewindGuard implements RewindDetector.Storage {
 
   /** The shard's epoch row, and the server that returned it. */
-  public record Row(String server, long number, long renewals, String holder) {}
+  record Row(String server, long number, long renewals, String holder) {}
 
   /** The result of a query that has also read the epoch row, unless that is missing. */
-  public record Observed<T>(@Nullable Row row, T result) {}
+  record Observed<T>(@Nullable Row row, T result) {}
 
   private final String shard;
   private final TableNames names;
@@ -59,7 +59,7 @@ public final class RewindGuard implements RewindDetector.Storage {
   }
 
   /** Returns the epoch row, or {@code null} if it is missing. */
-  public @Nullable Row read(Connection connection) throws SQLException {
+  @Nullable Row read(Connection connection) throws SQLException {
     return read(connection, select);
   }
 
@@ -79,7 +79,7 @@ public final class RewindGuard implements RewindDetector.Storage {
   }
 
   /** Returns the result of a query, which is repeated if the log had to be repaired. */
-  public <T> T checked(Supplier<Observed<T>> query) {
+  <T> T checked(Supplier<Observed<T>> query) {
     while (true) {
       RewindDetector.Baseline before = detector.baseline();
       Observed<T> observed = query.get();

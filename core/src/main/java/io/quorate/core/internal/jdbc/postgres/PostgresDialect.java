@@ -1,6 +1,7 @@
 package io.quorate.core.internal.jdbc.postgres;
 
 import io.quorate.core.internal.jdbc.dialect.Dialect;
+import io.quorate.core.internal.jdbc.dialect.DueSelection;
 import io.quorate.core.internal.jdbc.dialect.LogTables;
 import io.quorate.core.internal.jdbc.dialect.ReplicaTables;
 import io.quorate.core.internal.jdbc.dialect.SessionTimeouts;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** PostgreSQL 12 or later. */
@@ -59,17 +61,42 @@ public final class PostgresDialect implements Dialect {
 
   @Override
   public List<String> features() {
-    return List.of("replicas", "identity", "signals", "search");
+    return List.of("replicas", "identity", "signals", "search", "polling");
   }
 
   @Override
-  public void createFeature(Connection connection, SqlScript script) throws SQLException {
+  public void createFeature(Connection connection, TableNames names, SqlScript script)
+      throws SQLException {
     script.run(connection, LOCK_TIMEOUT);
   }
 
   @Override
   public void createIndexes(Connection connection, SqlScript script) throws SQLException {
     script.createIndexesConcurrently(connection);
+  }
+
+  @Override
+  public void createPollingIndex(Connection connection, Supplier<SqlScript> script)
+      throws SQLException {
+    createIndexes(connection, script.get());
+  }
+
+  @Override
+  public boolean hasIndex(Connection connection, TableNames names, String index)
+      throws SQLException {
+    return Statements.exists(
+        connection,
+        "select 1 from pg_index where indexrelid = to_regclass(?) and indisvalid",
+        names.prefix() + index);
+  }
+
+  /**
+   * With {@code status = 0}, the planner could choose {@code head_due}, which looks just as cheap.
+   */
+  @Override
+  public DueSelection pollingIndex() {
+    return new DueSelection(
+        DueSelection.POLLING_INDEX, "due", "status between 0 and 0 and held <= 0", List.of());
   }
 
   @Override
@@ -177,8 +204,8 @@ public final class PostgresDialect implements Dialect {
   }
 
   @Override
-  public String dueFrom(DueScan.Position first, List<Object> parameters) {
+  public String dueFrom(String due, DueScan.Position first, List<Object> parameters) {
     Collections.addAll(parameters, first.due(), first.tx());
-    return "(due, tx) >= (?, ?)";
+    return "(" + due + ", tx) >= (?, ?)";
   }
 }

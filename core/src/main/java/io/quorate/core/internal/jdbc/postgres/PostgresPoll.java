@@ -2,6 +2,7 @@ package io.quorate.core.internal.jdbc.postgres;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.core.internal.jdbc.dialect.DueSelection;
 import io.quorate.core.internal.jdbc.dialect.ReplicaTables;
 import io.quorate.core.internal.jdbc.dialect.TableNames;
 import io.quorate.core.internal.tx.CurrentVersion;
@@ -25,7 +26,7 @@ final class PostgresPoll {
    * <p>The filter for unknown definitions uses {@code coalesce}. With {@code is null}, the planner
    * expects so few matches that it JIT-compiles every poll.
    */
-  static String sql(TableNames names) {
+  static String sql(TableNames names, DueSelection unowned) {
     return """
     with members as (select number, owner, lease, renewals from %2$s where shard = ?),
     unskipped as not materialized (
@@ -40,7 +41,7 @@ final class PostgresPoll {
     select 'member', owner, number, renewals, lease, null, false, 0, 0, null from members
     union all (
       select 'due', tx, held, epoch, null, protocol, false, 0, 0, null from unskipped
-      where status = 0 and due <= ? and held not in (select number from members)
+      where %8$s and due <= ?
       order by due, tx limit ?)
     union all (
       select 'request', h.tx, held, epoch, null, protocol, status = 2, sender, id, request
@@ -61,7 +62,8 @@ final class PostgresPoll {
             protocolSql(names),
             names.inbox(),
             ReplicaTables.REQUESTS_MAX,
-            PostgresDialect.SERVER);
+            PostgresDialect.SERVER,
+            unowned.condition());
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.quorate.core.internal.jdbc.postgres;
 
 import io.quorate.core.internal.jdbc.batch.Member;
+import io.quorate.core.internal.jdbc.dialect.DueSelection;
 import io.quorate.core.internal.jdbc.dialect.LogTables;
 import io.quorate.core.internal.jdbc.dialect.MemberTable;
 import io.quorate.core.internal.jdbc.dialect.ReplicaTables;
@@ -15,8 +16,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Replicas on PostgreSQL. Each change is one {@link PipelinedTransaction}: a member that freezes
@@ -35,14 +39,14 @@ final class PostgresReplicas implements ReplicaTables {
 
   private final String shard;
   private final TableNames names;
-  private final String poll;
+  private final Map<DueSelection, String> polls = new ConcurrentHashMap<>();
   private final PipelinedTransaction claim;
   private final String release;
 
   PostgresReplicas(String shard, TableNames names) {
     this.shard = shard;
     this.names = names;
-    poll = PostgresPoll.sql(names);
+
     claim = new PipelinedTransaction(SETTINGS, claimSql(names));
     release =
         """
@@ -238,21 +242,13 @@ final class PostgresReplicas implements ReplicaTables {
   public void poll(Connection connection, Wanted wanted, Statements.RowHandler rows)
       throws SQLException {
     long self = wanted.member().number();
-    Statements.forEach(
-        connection,
-        poll,
-        rows,
-        shard,
-        shard,
-        wanted.skipped(),
-        shard,
-        wanted.now(),
-        wanted.limit(),
-        shard,
-        self,
-        wanted.unknown(),
-        shard,
-        self);
+    List<Object> parameters = new ArrayList<>(List.of(shard, shard, wanted.skipped(), shard));
+    parameters.addAll(wanted.unowned().values());
+    Collections.addAll(
+        parameters, wanted.now(), wanted.limit(), shard, self, wanted.unknown(), shard, self);
+    String sql =
+        polls.computeIfAbsent(wanted.unowned(), unowned -> PostgresPoll.sql(names, unowned));
+    Statements.forEach(connection, sql, rows, parameters.toArray());
   }
 
   @Override

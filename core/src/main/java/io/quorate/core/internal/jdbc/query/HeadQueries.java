@@ -2,6 +2,7 @@ package io.quorate.core.internal.jdbc.query;
 
 import static java.util.stream.Collectors.joining;
 
+import io.quorate.core.internal.jdbc.dialect.DueSelection;
 import io.quorate.core.internal.jdbc.dialect.LogTables;
 import io.quorate.core.internal.jdbc.dialect.TableNames;
 import io.quorate.core.internal.jdbc.sql.Columns;
@@ -34,7 +35,7 @@ public final class HeadQueries {
   private final HeadRows rows;
   private final String records;
   private final String head;
-  private final String due;
+
   private final String ended;
   private final String lastSequences;
 
@@ -48,12 +49,7 @@ public final class HeadQueries {
             + names.log()
             + " where shard = ? and tx = ? order by seq";
     head = heads + "tx = ?";
-    // "held < epoch" matches both transactions that wait for a due time (held = 0) and those left
-    // by an older epoch. Only the holder of the epoch runs this query, so it needs no row locks.
-    due =
-        heads
-            + "status = 0 and due <= ? and held < ? order by due, tx "
-            + names.dialect().limit("?");
+
     // The rows are locked. Otherwise, of two concurrent purges, the slower one could delete a new
     // transaction that has reused an ID which the faster one had freed.
     ended =
@@ -159,13 +155,24 @@ public final class HeadQueries {
   }
 
   /** Returns the due transactions. Corrupt rows are logged and skipped. */
-  public List<TxHead> due(Connection connection, long epoch, Instant now, int limit)
+  public List<TxHead> due(Connection connection, DueSelection unowned, Instant now, int limit)
       throws SQLException {
-    try (PreparedStatement select = connection.prepareStatement(due)) {
+    String sql =
+        "select %1$s from %2$s where shard = ? and %3$s <= ? and %4$s order by %3$s, tx %5$s"
+            .formatted(
+                HeadRows.COLUMNS,
+                names.dialect().indexed(names.head(), unowned.index()),
+                unowned.due(),
+                unowned.condition(),
+                names.dialect().limit("?"));
+    try (PreparedStatement select = connection.prepareStatement(sql)) {
       select.setString(1, shard);
       select.setBigDecimal(2, Columns.seconds(now));
-      select.setLong(3, epoch);
-      return rows.readable(select, 4, limit);
+      int next = 3;
+      for (Object value : unowned.values()) {
+        select.setObject(next++, value);
+      }
+      return rows.readable(select, next, limit);
     }
   }
 

@@ -2,6 +2,7 @@ package io.quorate.core.internal.jdbc.query;
 
 import io.quorate.core.internal.jdbc.connection.Database;
 import io.quorate.core.internal.jdbc.dialect.Dialect;
+import io.quorate.core.internal.jdbc.dialect.DueSelection;
 import io.quorate.core.internal.jdbc.sql.Columns;
 import io.quorate.core.internal.tx.DueScan;
 import io.quorate.core.internal.tx.Membership;
@@ -9,41 +10,47 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Pages through the due transactions that no coordinator owns, using the index on their due time.
  *
- * @param isUnowned an SQL condition on the column {@code held}, which stores a transaction's owner
- * @param parameter the value of that condition's only parameter
+ * @param complete defines the unowned transactions
  */
 public record JdbcDueScan(
-    Database database, VersionedHeads heads, String isUnowned, Object parameter)
+    Database database, VersionedHeads heads, UnownedHeads unowned, DueSelection complete)
     implements DueScan {
-
   @Override
   public Page from(Position first, Instant now, int limit) {
-    List<Object> values = new ArrayList<>(List.of(parameter, Columns.seconds(now)));
-    return page(
-        "and " + heads.names().dialect().dueFrom(first, values) + " order by due, tx ",
-        values,
-        limit);
+    return page(first, now, limit);
   }
 
   @Override
   public Page latest(Instant now, int limit) {
-    return page("order by due desc, tx desc ", List.of(parameter, Columns.seconds(now)), limit);
+    return page(null, now, limit);
   }
 
-  private Page page(String range, List<Object> values, int limit) {
+  /** Reads forwards from a position, or backwards from the current time if there is none. */
+  private Page page(@Nullable Position first, Instant now, int limit) {
     Dialect dialect = heads.names().dialect();
-    String condition =
-        "status = 0 and " + isUnowned + " and due <= ? " + range + dialect.limit(limit);
     List<VersionedHeads.Row> rows =
         database.submit(
             "due",
             connection -> {
               dialect.beginIndexScan(connection);
-              return heads.query(connection, "head_due", condition, values);
+              DueSelection selection = unowned.select(connection, complete, now);
+              String due = selection.due();
+              List<Object> values = new ArrayList<>(selection.values());
+              values.add(Columns.seconds(now));
+              String range =
+                  first == null
+                      ? "order by %s desc, tx desc".formatted(due)
+                      : "and %s order by %s, tx"
+                          .formatted(dialect.dueFrom(due, first, values), due);
+              String condition =
+                  "%s and %s <= ? %s %s"
+                      .formatted(selection.condition(), due, range, dialect.limit(limit));
+              return heads.query(connection, selection.index(), condition, values);
             });
     TreeMap<Position, Membership.Candidate> due = new TreeMap<>();
     rows.forEach(row -> row.candidate().ifPresent(candidate -> due.put(position(row), candidate)));

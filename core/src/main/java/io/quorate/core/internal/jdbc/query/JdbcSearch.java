@@ -2,6 +2,7 @@ package io.quorate.core.internal.jdbc.query;
 
 import io.quorate.core.internal.jdbc.connection.Database;
 import io.quorate.core.internal.jdbc.dialect.Dialect;
+import io.quorate.core.internal.jdbc.dialect.DueSelection;
 import io.quorate.core.internal.jdbc.dialect.SessionTimeouts;
 import io.quorate.core.internal.jdbc.dialect.TableNames;
 import io.quorate.core.internal.jdbc.dialect.TableVersion;
@@ -23,6 +24,7 @@ import io.quorate.core.tx.search.VersionUsage;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -30,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The search of a JDBC log: runs a {@link SearchPlan} and loads its matches. */
 public final class JdbcSearch implements LogSearch {
@@ -46,8 +49,17 @@ public final class JdbcSearch implements LogSearch {
   private final Database database;
   private final SessionTimeouts timeouts;
   private final HeadRows rows;
+  private final VersionedHeads heads;
+  private final UnownedHeads unowned;
+  private final InstantSource clock;
 
-  public JdbcSearch(String shard, TableNames names, Database database, SessionTimeouts timeouts) {
+  public JdbcSearch(
+      String shard,
+      TableNames names,
+      Database database,
+      SessionTimeouts timeouts,
+      UnownedHeads unowned,
+      InstantSource clock) {
 
     this.shard = shard;
     this.names = names;
@@ -55,6 +67,9 @@ public final class JdbcSearch implements LogSearch {
     this.database = database;
     this.timeouts = timeouts;
     this.rows = new HeadRows(shard);
+    this.heads = new VersionedHeads(shard, names);
+    this.unowned = unowned;
+    this.clock = clock;
   }
 
   @Override
@@ -156,17 +171,25 @@ public final class JdbcSearch implements LogSearch {
 
   @Override
   public Optional<Instant> earliestDue() {
+    DueSelection selection = unowned.current(clock.instant());
     String sql =
-        "select due from %s where shard = ? and status = 0 and held = 0 and due >= 0 order by due %s"
-            .formatted(names.head(), dialect.limit(1));
+        "select due from %1$s where %2$s and shard = ? and %3$s >= 0 order by %3$s %4$s"
+            .formatted(
+                dialect.indexed(names.head(), selection.index()),
+                selection.condition(),
+                selection.due(),
+                dialect.limit(1));
+    Object[] parameters = Stream.concat(selection.values().stream(), Stream.of(shard)).toArray();
     Statements.RowMapper<Instant> due = row -> Columns.instant(row.getBigDecimal(1));
-    return run(connection -> Statements.query(connection, sql, due, shard).stream().findFirst());
+    return run(
+        connection -> Statements.query(connection, sql, due, parameters).stream().findFirst());
   }
 
   @Override
   public Optional<DueScan> dueScan(Epoch holder) {
     return Optional.of(
-        new JdbcDueScan(database, new VersionedHeads(shard, names), "held < ?", holder.number()));
+        new JdbcDueScan(
+            database, heads, unowned, DueSelection.ofSingleCoordinator(holder.number())));
   }
 
   @Override
@@ -196,7 +219,7 @@ public final class JdbcSearch implements LogSearch {
         "inventory",
         connection -> {
           dialect.beginIndexScan(connection);
-          return new VersionedHeads(shard, names).query(connection, "primary", condition, values);
+          return heads.query(connection, "primary", condition, values);
         });
   }
 

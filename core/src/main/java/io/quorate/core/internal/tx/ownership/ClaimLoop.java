@@ -136,9 +136,9 @@ final class ClaimLoop implements Ownership {
   private void turn() throws FencedException {
     if (ticker.nanos() - auditAtNanos >= 0) {
       auditAtNanos = ticker.nanos() + lease.toNanos();
-      if (!claims.recoverStranded()) {
-        auditAtNanos = ticker.nanos();
-      }
+      claims.findStranded();
+    } else {
+      claims.confirmStranded();
     }
     // Select the requests before releasing. A transaction that was evicted before its request
     // arrived is then released first, and can be claimed again for that request.

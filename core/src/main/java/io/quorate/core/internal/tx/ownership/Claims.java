@@ -145,12 +145,24 @@ final class Claims {
   /**
    * Finds transactions that are owned but not in memory, for example because the response to their
    * claim was lost. One must be missing twice, since a healthy one may be about to enter memory.
-   *
-   * @return false if the search must be repeated in the next turn
    */
-  boolean recoverStranded() {
+  void findStranded() {
+    recoverStranded(membership.held());
+  }
+
+  /** Looks again at only those transactions that the previous search has left in doubt. */
+  void confirmStranded() {
+    if (!missing.isEmpty()) {
+      recoverStranded(
+          missing.size() > BATCH_MAX
+              ? membership.held()
+              : membership.held(missing.stream().map(Held::tx).toList()));
+    }
+  }
+
+  private void recoverStranded(List<Held> owned) {
     Set<Held> unconfirmed = new HashSet<>();
-    for (Held held : membership.held()) {
+    for (Held held : owned) {
       LiveTransaction<?> live = table.get(held.tx());
       if (live == null && missing.contains(held)) {
         recover(held);
@@ -159,7 +171,6 @@ final class Claims {
       }
     }
     missing = unconfirmed;
-    return missing.isEmpty();
   }
 
   private void recover(Held held) {

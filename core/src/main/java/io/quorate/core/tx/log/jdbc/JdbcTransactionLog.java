@@ -19,6 +19,7 @@ import io.quorate.core.internal.jdbc.ownership.ReplicaGroup;
 import io.quorate.core.internal.jdbc.ownership.RewindGuard;
 import io.quorate.core.internal.jdbc.query.HeadQueries;
 import io.quorate.core.internal.jdbc.query.JdbcSearch;
+import io.quorate.core.internal.jdbc.query.UnownedHeads;
 import io.quorate.core.internal.jdbc.sql.DatabaseWork;
 import io.quorate.core.internal.jdbc.sql.JdbcLoggers;
 import io.quorate.core.internal.jdbc.write.AppendQueue;
@@ -126,6 +127,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   private final Purger purger;
   private final TableNames names;
   private final LeaseHolders holders;
+  private final ExclusiveEpochs exclusive;
   private final RewindGuard guard;
   private final JoinGuard joinGuard;
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -137,8 +139,9 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
     LogTables tables = names.dialect().tables(config.shard(), names, timeouts);
     this.database = new Database(config, tables, timeouts, requiresPrimary);
     this.queries = new HeadQueries(config.shard(), names);
-    this.search = new JdbcSearch(config.shard(), names, database, timeouts);
     this.clock = new LogClock(config, names, tables);
+    var unowned = new UnownedHeads(config.shard(), names);
+    this.search = new JdbcSearch(config.shard(), names, database, timeouts, unowned, this::now);
     this.leases = new Leases(config, clock, names, tables);
     this.queue = new AppendQueue(config);
     this.writer =
@@ -150,9 +153,11 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
 
     this.guard = new RewindGuard(config, names, database, tables);
     this.joinGuard = new JoinGuard(names.dialect(), database, guard.detector());
-    var exclusive =
-        new ExclusiveEpochs(config.shard(), names, database, timeouts, leases, clock, queue, guard);
-    var group = new ReplicaGroup(config.shard(), names, database, leases, clock, queue, guard);
+    this.exclusive =
+        new ExclusiveEpochs(
+            config.shard(), names, database, timeouts, leases, clock, queue, guard, unowned);
+    var group =
+        new ReplicaGroup(config.shard(), names, database, leases, clock, queue, guard, unowned);
     this.holders = new LeaseHolders(database, timeouts, leases, exclusive, group);
     this.outbox =
         new Outbox(config.shard(), names, database, tables, holders, joinGuard, guard, this::now);
@@ -226,6 +231,24 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
       throws SQLException {
     try (Connection connection = DataSources.connect(dataSource)) {
       Schema.createSearchIndexes(connection, Schema.dialectOf(connection), tablePrefix);
+    }
+  }
+
+  /**
+   * Creates the optional index with which a poll skips running transactions, unless it exists.
+   * {@link #createTables} builds it only on a new or small log. Call this method from one process,
+   * as the owner of the tables; running coordinators use the index within 15 seconds. On
+   * PostgreSQL, it behaves like {@link #createSearchIndexes}. On MySQL and MariaDB, it builds the
+   * index online, and delays writers for up to a second at a time while it waits for open
+   * transactions on the table. On H2, it does nothing.
+   *
+   * @param tablePrefix see {@link JdbcLogConfig#tablePrefix()}
+   * @throws SQLException if the build failed or could not lock the table; it can be repeated
+   */
+  public static void createPollingIndex(DataSource dataSource, String tablePrefix)
+      throws SQLException {
+    try (Connection connection = DataSources.connect(dataSource)) {
+      Schema.createPollingIndex(connection, Schema.dialectOf(connection), tablePrefix);
     }
   }
 
@@ -415,25 +438,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   public List<TxHead> due(Epoch epoch, int limit) throws FencedException {
     requireNonNull(epoch, "epoch");
     requireLimit(limit);
-    Instant now = now();
-    DatabaseWork<RewindGuard.Observed<Optional<List<TxHead>>>> read =
-        connection -> {
-          RewindGuard.Row row = guard.read(connection);
-          boolean holds =
-              row != null
-                  && row.number() == epoch.number()
-                  && epoch.number() != Epoch.NONE.number();
-          return new RewindGuard.Observed<>(
-              row,
-              holds
-                  ? Optional.of(queries.due(connection, epoch.number(), now, limit))
-                  : Optional.empty());
-        };
-    Optional<List<TxHead>> due = guard.checked(() -> query("due", read));
-    if (due.isEmpty()) {
-      throw holders.fenced(epoch);
-    }
-    return due.get();
+    return exclusive.due(epoch, now(), limit).orElseThrow(() -> holders.fenced(epoch));
   }
 
   @Override

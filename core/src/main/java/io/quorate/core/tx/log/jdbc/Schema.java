@@ -107,7 +107,10 @@ final class Schema {
       Connection connection, Dialect dialect, String feature, String tablePrefix)
       throws SQLException {
     try {
-      dialect.createFeature(connection, script(dialect.script(feature), tablePrefix));
+      dialect.createFeature(
+          connection,
+          new TableNames(dialect, tablePrefix),
+          script(dialect.script(feature), tablePrefix));
     } catch (SQLException failure) {
       if (SqlFailures.of(failure) == SqlFailures.BLOCKED) {
         LOG.warn(
@@ -121,13 +124,38 @@ final class Schema {
 
   static void createSearchIndexes(Connection connection, Dialect dialect, String tablePrefix)
       throws SQLException {
-    SqlScript script =
-        script(dialect.script("indexes"), SqlScript.requireIdentifier("tablePrefix", tablePrefix));
+    alter(
+        connection,
+        dialect,
+        tablePrefix,
+        () -> dialect.createIndexes(connection, script(dialect.script("indexes"), tablePrefix)));
+  }
+
+  static void createPollingIndex(Connection connection, Dialect dialect, String tablePrefix)
+      throws SQLException {
+    alter(
+        connection,
+        dialect,
+        tablePrefix,
+        () ->
+            dialect.createPollingIndex(
+                connection, () -> script(dialect.script("polling"), tablePrefix)));
+  }
+
+  private interface Change {
+    void run() throws SQLException;
+  }
+
+  /** Changes existing tables of a known version, in autocommit mode. */
+  private static void alter(
+      Connection connection, Dialect dialect, String tablePrefix, Change change)
+      throws SQLException {
+    SqlScript.requireIdentifier("tablePrefix", tablePrefix);
     boolean autoCommit = connection.getAutoCommit();
     connection.setAutoCommit(true);
     try {
       TableVersion.require(connection, new TableNames(dialect, tablePrefix));
-      dialect.createIndexes(connection, script);
+      change.run();
     } finally {
       restore(connection, autoCommit);
     }
