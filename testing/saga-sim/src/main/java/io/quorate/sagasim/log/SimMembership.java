@@ -49,6 +49,10 @@ final class SimMembership implements Membership {
   private long issueAbove(Tables tables, long token) {
     tables.counter = Math.max(tables.counter, token) + 1;
     tables.renew(session.database.clock.instant());
+    return issue(tables);
+  }
+
+  private long issue(Tables tables) {
     session.rewinds.onIssued(tables.counter, tables.holder);
     newest.accumulateAndGet(tables.counter, Math::max);
     return tables.counter;
@@ -187,7 +191,12 @@ final class SimMembership implements Membership {
   }
 
   private Claim claim(Tables tables, TxRow row) {
-    Epoch token = new Epoch(epoch.owner(), issueAbove(tables, row.token()));
+    Epoch token =
+        new Epoch(
+            epoch.owner(), row.token() == 0 ? issue(tables) : issueAbove(tables, row.token()));
+    if (row.records().size() == 1) {
+      session.rewinds.onDurable(row.tx(), 0);
+    }
     tables.transactions.put(row.tx(), row.heldBy(number, token.number()));
     boolean afterCrash = row.holder() != -group;
     return new Claim(

@@ -61,6 +61,17 @@ public interface ReplicaTables {
   boolean renew(Connection connection, Member member, Instant logTime) throws SQLException;
 
   /**
+   * Returns the condition under which a member renews the group's lease: a quarter of it has passed
+   * on the database's clock or the log's, or the former was set back. Every append passes the old
+   * versions of that row, so its updates must not grow with the number of members. The parameter is
+   * the log's time.
+   */
+  static String needsRenewal(String now) {
+    return "(expires - %s not between lease * 0.75 and lease or clock + lease * 0.25 < cast(? as decimal(28, 9)))"
+        .formatted(now);
+  }
+
+  /**
    * Removes a peer whose lease has expired. Returns false if it has renewed the lease since, or one
    * of its database transactions still locks its row.
    */
@@ -73,7 +84,9 @@ public interface ReplicaTables {
    * Claims transactions with a compare-and-set on their owner and fencing token, and returns those
    * that succeeded. An owner that was not a member at the time of the poll never becomes one, so
    * the members need not be read again. The new token is generated after the heads are locked, and
-   * is larger than their previous tokens even if lost commits have set the counter back.
+   * is larger than their previous tokens even if lost commits have set the counter back. If none of
+   * them has ever had a token, they take the counter's current value, as a direct start does, and
+   * the epoch row is not updated.
    */
   List<Claimed> claim(
       Connection connection, Member member, Collection<Membership.Candidate> candidates)

@@ -115,8 +115,13 @@ record MySqlReplicas(String shard, TableNames names) implements ReplicaTables {
     }
     if (Statements.exists(
         connection,
-        "select 1 from " + names.epoch() + " where shard = ? for update skip locked",
-        shard)) {
+        "select 1 from "
+            + names.epoch()
+            + " where shard = ? and "
+            + ReplicaTables.needsRenewal(MySqlDialect.NOW)
+            + " for update skip locked",
+        shard,
+        Columns.seconds(logTime))) {
       Statements.update(
           connection,
           "update "
@@ -226,15 +231,17 @@ record MySqlReplicas(String shard, TableNames names) implements ReplicaTables {
       return heads;
     }
     long highest = heads.stream().mapToLong(Claimed::token).max().orElseThrow();
-    Statements.update(
-        connection,
-        "update "
-            + names.epoch()
-            + " set number = greatest(number, ?) + 1, "
-            + EXTEND_LEASE
-            + " where shard = ?",
-        highest,
-        shard);
+    if (highest > 0) {
+      Statements.update(
+          connection,
+          "update "
+              + names.epoch()
+              + " set number = greatest(number, ?) + 1, "
+              + EXTEND_LEASE
+              + " where shard = ?",
+          highest,
+          shard);
+    }
     long token =
         Statements.query(
                 connection,

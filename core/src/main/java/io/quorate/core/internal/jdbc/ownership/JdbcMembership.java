@@ -145,7 +145,13 @@ final class JdbcMembership implements Membership {
     try {
       List<Claim> won =
           database.attempt("claim", on -> claims.claim(on, epoch.owner(), candidates));
-      won.forEach(claim -> observe(claim.epoch()));
+      for (Claim claim : won) {
+        observe(claim.epoch());
+        if (claim.history().size() == 1) {
+          // The claim of a start leaves the counter unchanged, which could not reveal its loss.
+          guard.detector().onDurable(claim.tx(), 0);
+        }
+      }
       return won;
     } catch (LogUnavailableException failed) {
       if (failed.getCause() instanceof SQLException cause

@@ -47,7 +47,7 @@ final class PostgresReplicas implements ReplicaTables {
     this.shard = shard;
     this.names = names;
 
-    claim = new PipelinedTransaction(SETTINGS, claimSql(names));
+    claim = new PipelinedTransaction(SETTINGS + " || " + PostgresTables.PLANS, claimSql(names));
     release =
         """
         update %s h set held = given.held from unnest(?, ?, ?) as given (tx, epoch, held)
@@ -115,11 +115,17 @@ final class PostgresReplicas implements ReplicaTables {
           where shard = ? and number = ? and exists (%4$s) returning shard),
         extended as (
           update %1$s set %3$s, clock = greatest(clock, ?::numeric) where shard = (
-            select shard from %1$s where shard = (select shard from renewed)
+            select shard from %1$s where shard = (select shard from renewed) and %5$s
             for no key update skip locked))
         select 1 from renewed
         """
-            .formatted(names.epoch(), names.member(), extendLease(), fence(names));
+            .formatted(
+                names.epoch(),
+                names.member(),
+                extendLease(),
+                fence(names),
+                ReplicaTables.needsRenewal(NOW));
+    String time = Columns.seconds(logTime).toPlainString();
     return commit(
         connection,
         sql,
@@ -129,7 +135,8 @@ final class PostgresReplicas implements ReplicaTables {
         member.groupName(),
         member.number(),
         member.identity(),
-        Columns.seconds(logTime).toPlainString());
+        time,
+        time);
   }
 
   /** Returns the assignments that renew the group's lease. */
@@ -179,11 +186,13 @@ final class PostgresReplicas implements ReplicaTables {
       where exists (%4$s)),
     drawn as (
       update %1$s set number = greatest(number, (select max(epoch) from picked)) + 1, %5$s
-      where shard = ? and (select count(*) from picked) > 0 returning number),
+      where shard = ? and (select max(epoch) from picked) > 0 returning number),
+    token as (
+      select coalesce((select number from drawn), (select number from %1$s where shard = ?)) as number),
     claimed as (
-      update %2$s set held = ?, epoch = (select number from drawn)
+      update %2$s set held = ?, epoch = (select number from token)
       where shard = ? and tx = any(array(select tx from picked)))
-    select n, (select number from drawn), held,
+    select n, (select number from token), held,
       epoch <> (select epoch from %3$s where shard = p.shard and tx = p.tx and seq = p.seq)
     from picked p
     """
@@ -207,6 +216,7 @@ final class PostgresReplicas implements ReplicaTables {
             member.groupName(),
             member.number(),
             member.identity(),
+            shard,
             shard,
             member.number(),
             shard),
