@@ -110,7 +110,12 @@ public interface Membership {
    * @param holder the number of the stored owner; a claim fails if it has changed since
    */
   record Candidate(
-      TxId tx, @Nullable ProtocolId protocol, long holder, long token, boolean hasEnded) {}
+      TxId tx, @Nullable ProtocolId protocol, long holder, long token, boolean hasEnded) {
+    /** Returns whether no coordinator has claimed or continued it since an application added it. */
+    public boolean isNew() {
+      return token == 0;
+    }
+  }
 
   /**
    * A transaction that this member now owns.

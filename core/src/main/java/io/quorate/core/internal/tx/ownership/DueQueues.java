@@ -16,14 +16,14 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules due transactions fairly: round-robin across definitions, and oldest first within a
- * definition. Not thread-safe.
+ * definition. The new transactions of a definition take turns with its older ones, so that neither
+ * starts nor timers can starve the others. Not thread-safe.
  *
  * <p>A log orders its due transactions by time alone. Filtering a backlog by definition would read
  * all of it in every poll, so this class reads it once, in pages, and queues the oldest
@@ -49,6 +49,9 @@ final class DueQueues {
    */
   private static final Duration COMMIT_DELAY = Duration.ofSeconds(1);
 
+  /** Identifies a queue. Transactions with a corrupt first record have no definition. */
+  private record Key(@Nullable ProtocolId definition, boolean isNew) {}
+
   private static final class DefinitionQueue {
     final TreeMap<Position, Candidate> entries = new TreeMap<>();
 
@@ -63,11 +66,8 @@ final class DueQueues {
   private final Duration interval;
   private final Predicate<Candidate> isWanted;
 
-  /**
-   * One queue per definition, in round-robin order. Transactions with a corrupt first record share
-   * one queue.
-   */
-  private final LinkedHashMap<Optional<ProtocolId>, DefinitionQueue> queues = new LinkedHashMap<>();
+  /** The queues in round-robin order. */
+  private final LinkedHashMap<Key, DefinitionQueue> queues = new LinkedHashMap<>();
 
   private boolean isPaging;
   private Instant polledAt = Instant.MIN;
@@ -155,7 +155,7 @@ final class DueQueues {
     }
     DefinitionQueue queue =
         queues.computeIfAbsent(
-            Optional.ofNullable(candidate.protocol()), first -> new DefinitionQueue());
+            new Key(candidate.protocol(), candidate.isNew()), first -> new DefinitionQueue());
     if (queue.overflow == null || position.compareTo(queue.overflow) < 0) {
       queue.entries.put(position, candidate);
       if (queue.entries.size() > QUEUED_MAX) {

@@ -12,13 +12,13 @@ import io.quorate.core.tx.log.TxHead;
 import io.quorate.core.tx.machine.ProtocolId;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
 
 /**
  * Implements {@link DueScan} for a log without paged queries, by caching a list of its most overdue
@@ -37,7 +37,7 @@ final class ListedDueScan implements DueScan {
   private final Epoch epoch;
   private final Ticker ticker;
   private final IntSupplier skipped;
-  private final NavigableMap<Position, TxId> listed = new TreeMap<>();
+  private final NavigableMap<Position, TxHead> listed = new TreeMap<>();
   private final Map<TxId, Optional<ProtocolId>> definitions = new HashMap<>();
   private long staleAtNanos;
 
@@ -75,21 +75,25 @@ final class ListedDueScan implements DueScan {
         listed.put(
             Position.of(
                 Objects.requireNonNullElse(head.due(), head.changedAt()), head.tx().value()),
-            head.tx());
+            head);
       }
-      definitions.keySet().retainAll(new HashSet<>(listed.values()));
+      definitions
+          .keySet()
+          .retainAll(listed.values().stream().map(TxHead::tx).collect(Collectors.toSet()));
       staleAtNanos = startNanos + IDLE_FACTOR * (ticker.nanos() - startNanos);
     }
   }
 
-  private Page page(Map<Position, TxId> rows, int limit) throws FencedException {
+  private Page page(Map<Position, TxHead> rows, int limit) throws FencedException {
     NavigableMap<Position, Membership.Candidate> due = new TreeMap<>();
     for (var row : rows.entrySet()) {
-      TxId tx = row.getValue();
+      TxId tx = row.getValue().tx();
       Optional<ProtocolId> definition =
           definitions.containsKey(tx) ? definitions.get(tx) : definition(tx);
       definitions.put(tx, definition);
-      due.put(row.getKey(), new Membership.Candidate(tx, definition.orElse(null), 0, 0, false));
+      due.put(
+          row.getKey(),
+          new Membership.Candidate(tx, definition.orElse(null), 0, row.getValue().epoch(), false));
       if (due.size() == limit) {
         return new Page(due, row.getKey());
       }
