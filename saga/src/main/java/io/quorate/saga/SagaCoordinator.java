@@ -293,6 +293,7 @@ public final class SagaCoordinator implements AutoCloseable {
     byte[] encoded = encode(saga, id, input);
     try {
       joinable.append(callersTransaction, firstRecord(saga, id, encoded, log.now()));
+      runtime.onEnlisted(id, saga.id());
     } catch (SequenceConflictException exists) {
       TransactionReader.requireSame(
           saga.protocol(), id, joinable.readWithin(callersTransaction, id), encoded);
@@ -487,7 +488,8 @@ public final class SagaCoordinator implements AutoCloseable {
 
   /**
    * Checks immediately, rather than at the next poll, for sagas and signals that were added to the
-   * log by local transactions or by other processes.
+   * log by local transactions or by other processes. If the calling thread has just committed one
+   * start, an equal replica claims that saga directly, which is cheaper than a poll.
    */
   public void nudge() {
     runtime.active().ifPresent(TransactionRuntime::nudge);

@@ -58,7 +58,14 @@ final class Client {
     events.note(replica.process.name, "order", tx + " " + order);
     try {
       if (events.random.chance(0.3)) {
-        transact(replica, true, local -> coordinator.startWithin(saga, tx, order, local));
+        // A nudge is only a hint: it may be missing, or follow a rollback.
+        for (boolean commits = false; !commits; ) {
+          commits = !events.fails(0.2);
+          transact(replica, commits, local -> coordinator.startWithin(saga, tx, order, local));
+          if (events.random.chance(0.7)) {
+            coordinator.nudge();
+          }
+        }
       } else if (events.random.chance(0.4)) {
         Duration wait = Duration.ofMillis(events.random.pick(List.of(0, 50, 2_000)));
         report(coordinator.run(saga, tx, order, wait));

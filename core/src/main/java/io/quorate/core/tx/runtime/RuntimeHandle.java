@@ -77,6 +77,11 @@ public sealed interface RuntimeHandle extends AutoCloseable
     return get().start(id, tx, input);
   }
 
+  /** Reports that the calling thread has added a transaction within an open local transaction. */
+  default void onEnlisted(TxId tx, ProtocolId protocol) {
+    active().ifPresent(runtime -> runtime.engine().ownership().onEnlisted(tx, protocol));
+  }
+
   /** See {@link TransactionRuntime#outcome}. */
   default Optional<Outcome<byte[]>> outcome(TxId tx) {
     return get().outcome(tx);

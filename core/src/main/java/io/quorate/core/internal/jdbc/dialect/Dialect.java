@@ -1,6 +1,5 @@
 package io.quorate.core.internal.jdbc.dialect;
 
-import io.quorate.core.internal.jdbc.sql.Statements;
 import io.quorate.core.internal.tx.DueScan;
 import io.quorate.core.tx.internal.SqlScript;
 import java.sql.Connection;
@@ -144,17 +143,15 @@ public interface Dialect {
     return insert;
   }
 
-  /** Runs the insert of a first record, and inserts its tags. */
-  default void insertBegin(
-      Connection connection,
-      String insert,
-      List<Object> values,
-      TagRows tags,
-      String shard,
-      TableNames names)
-      throws SQLException {
-    Statements.update(connection, insert, values.toArray());
-    tags.insert(connection, shard, names);
+  /**
+   * Returns one statement that inserts a head and, unless its ID exists, its first record and tags;
+   * empty if the database needs several. It changes no row if the ID exists.
+   *
+   * @param recordValues the expressions for the columns in {@code insertRecord}
+   */
+  default Optional<String> insertBegin(
+      String insertHead, String insertRecord, String recordValues, TagRows tags, TableNames names) {
+    return Optional.empty();
   }
 
   /** Bounds the lock waits of the current transaction, if the session does not. */

@@ -14,11 +14,15 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Inserts a {@code BEGIN} record within the application's local transaction (transactional outbox).
  */
 final class JoinedBegin {
+  private static final String RECORD_VALUES = "?, ?, 0, ?, ?, ?, ?, ?";
+
   private final String shard;
   private final TableNames names;
 
@@ -37,9 +41,7 @@ final class JoinedBegin {
                 "insert into " + names.head() + columns + "values (?, ?, 0, 0, ?, ?, ?, ?, ?)",
                 "shard, tx");
     insertRecord =
-        "insert into "
-            + names.log()
-            + " (shard, tx, seq, kind, forced, due, epoch, body) values (?, ?, 0, ?, ?, ?, ?, ?)";
+        "insert into " + names.log() + " (shard, tx, seq, kind, forced, due, epoch, body)";
   }
 
   /** Checks that the record is a {@code BEGIN} with a due time and without locks. */
@@ -84,16 +86,29 @@ final class JoinedBegin {
             owner,
             begin.body());
     Dialect dialect = names.dialect();
+    TagRows tags = TagRows.of(begin);
+    Optional<String> combined =
+        dialect.insertBegin(insertHead, insertRecord, RECORD_VALUES, tags, names);
+    if (combined.isPresent()) {
+      insertNew(
+          connection,
+          begin,
+          combined.get(),
+          Stream.of(head, record, tags.parameters()).flatMap(List::stream).toList());
+      return;
+    }
+    String insert = insertRecord + " values (" + RECORD_VALUES + ")";
     if (dialect.defaultsToSnapshots()) {
       // A failed insert keeps the existing row locked until the application commits. The record is
       // inserted first, because a lock on it blocks no update, whereas a lock on the head would.
-      insertNew(connection, begin, dialect.insertIfAbsent(insertRecord, "shard, tx, seq"), record);
+      insertNew(connection, begin, dialect.insertIfAbsent(insert, "shard, tx, seq"), record);
       insertNew(connection, begin, insertHead, head);
-      TagRows.of(begin).insert(connection, shard, names);
+
     } else {
       insertNew(connection, begin, insertHead, head);
-      dialect.insertBegin(connection, insertRecord, record, TagRows.of(begin), shard, names);
+      Statements.update(connection, insert, record.toArray());
     }
+    tags.insert(connection, shard, names);
   }
 
   private static void insertNew(

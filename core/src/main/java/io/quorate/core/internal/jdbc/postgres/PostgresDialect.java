@@ -17,7 +17,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** PostgreSQL 12 or later. */
 public final class PostgresDialect implements Dialect {
@@ -159,6 +158,16 @@ public final class PostgresDialect implements Dialect {
     Statements.forEach(connection, SEARCH_SETTINGS, row -> {}, Long.toString(timeoutMillis));
   }
 
+  /** Avoids an array for one value, because a statement with an array is planned anew each time. */
+  @Override
+  public String oneOf(String column, Object[] values, List<Object> parameters) {
+    if (values.length != 1) {
+      return Dialect.super.oneOf(column, values, parameters);
+    }
+    parameters.add(values[0]);
+    return column + " = ?";
+  }
+
   @Override
   public String taggedId() {
     return "tx collate \"POSIX\"";
@@ -176,23 +185,14 @@ public final class PostgresDialect implements Dialect {
   }
 
   @Override
-  public void insertBegin(
-      Connection connection,
-      String insert,
-      List<Object> values,
-      TagRows tags,
-      String shard,
-      TableNames names)
-      throws SQLException {
-    String sql =
+  public Optional<String> insertBegin(
+      String insertHead, String insertRecord, String recordValues, TagRows tags, TableNames names) {
+    String head = "with begun as (" + insertHead + " returning shard)";
+    String record = insertRecord + " select " + recordValues + " from begun";
+    return Optional.of(
         tags.isEmpty()
-            ? insert
-            : "with written as ("
-                + insert
-                + " returning shard) "
-                + AppendStatement.insertTags("written", names);
-    Statements.update(
-        connection, sql, Stream.concat(values.stream(), tags.parameters().stream()).toArray());
+            ? head + " " + record
+            : head + ", written as (" + record + ") " + AppendStatement.insertTags("begun", names));
   }
 
   @Override

@@ -25,6 +25,9 @@ public interface Ownership {
   /** Looks for due transactions without waiting for the next poll. */
   void nudge();
 
+  /** Reports that the calling thread has added a transaction within an open local transaction. */
+  default void onEnlisted(TxId tx, ProtocolId protocol) {}
+
   /** Stops looking for due transactions. Idempotent. */
   void stop();
 

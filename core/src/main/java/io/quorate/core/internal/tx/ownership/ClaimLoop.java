@@ -24,6 +24,7 @@ import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.core.tx.runtime.RuntimePort;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -78,6 +80,13 @@ final class ClaimLoop implements Ownership {
    */
   private volatile long auditAtNanos;
 
+  private final LocalStarts starts = new LocalStarts();
+
+  /** Whether the loop was woken for anything but {@link #starts}, which need no whole turn. */
+  private final AtomicBoolean isTurnRequested = new AtomicBoolean(true);
+
+  private long turnAtNanos;
+
   ClaimLoop(
       Tenure.Setup setup,
       Engine engine,
@@ -104,9 +113,10 @@ final class ClaimLoop implements Ownership {
             interval,
             this::runOnce,
             this::onFailure);
-    claims = new Claims(log, config, engine, port, membership, isPinned, loop::nudge);
+    claims = new Claims(log, config, engine, port, membership, isPinned, this::requestTurn);
     sender =
-        new RequestSender(log, config, engine.views(), lifecycle, port, membership, loop::nudge);
+        new RequestSender(
+            log, config, engine.views(), lifecycle, port, membership, this::requestTurn);
     detector = new FailureDetector(interval);
   }
 
@@ -115,13 +125,28 @@ final class ClaimLoop implements Ownership {
     scheduler.start(loop, Duration.ZERO);
   }
 
+  private void requestTurn() {
+    isTurnRequested.set(true);
+    loop.nudge();
+  }
+
   private Duration runOnce() {
+    Collection<Membership.Candidate> committed = starts.take();
+    if (!committed.isEmpty() && !claims.claimStarts(committed)) {
+      claims.expectStarts();
+      isTurnRequested.set(true);
+    }
+    long untilTurn = turnAtNanos - ticker.nanos();
+    if (!isTurnRequested.getAndSet(false) && untilTurn > 0) {
+      return Duration.ofNanos(untilTurn);
+    }
     try {
       turn();
       health.onSuccess(HealthReporter.Part.RECOVERY);
     } catch (FencedException fenced) {
       lifecycle.fenced(fenced);
     }
+    turnAtNanos = ticker.nanos() + interval.toNanos();
     return interval;
   }
 
@@ -164,8 +189,17 @@ final class ClaimLoop implements Ownership {
 
   @Override
   public void nudge() {
-    claims.expectStarts();
-    loop.nudge();
+    if (starts.onNudge()) {
+      loop.nudge();
+    } else {
+      claims.expectStarts();
+      requestTurn();
+    }
+  }
+
+  @Override
+  public void onEnlisted(TxId tx, ProtocolId protocol) {
+    starts.onEnlisted(tx, protocol);
   }
 
   @Override
@@ -210,7 +244,7 @@ final class ClaimLoop implements Ownership {
       return false;
     }
     sender.add(head, input.apply(log.now()), result);
-    loop.nudge();
+    requestTurn();
     return true;
   }
 
@@ -219,7 +253,7 @@ final class ClaimLoop implements Ownership {
     CompletableFuture<TxId> turn = new CompletableFuture<>();
     CompletableFuture<Standing> result = turn.thenApply(id -> claims.whileOwning(id, action));
     tasks.add(Map.entry(tx, turn));
-    loop.nudge();
+    requestTurn();
     Optional.ofNullable(lifecycle.stopCause()).ifPresent(this::failTasks);
     return result;
   }

@@ -28,6 +28,7 @@ import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.core.tx.runtime.RuntimePort;
 import io.quorate.core.tx.runtime.SetAsideTransaction;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -241,6 +242,22 @@ final class Claims {
     }
     nudgeIfWorthwhile();
     return poll;
+  }
+
+  /**
+   * Claims new transactions without a poll, unless they have to take turns with a backlog. Returns
+   * whether it has claimed them all.
+   */
+  boolean claimStarts(Collection<Candidate> starts) {
+    if (hasBacklog
+        || starts.size() > capacity()
+        || !engine.lifecycle().isRunning()
+        || !starts.stream().allMatch(this::isLoadable)) {
+      return false;
+    }
+    List<Claim> won = membership.claim(starts);
+    won.forEach(claim -> resume(claim, List.of()));
+    return won.size() == starts.size();
   }
 
   /**
