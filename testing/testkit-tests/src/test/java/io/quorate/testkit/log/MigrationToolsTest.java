@@ -45,6 +45,7 @@ final class MigrationToolsTest {
           "META-INF/quorate/sql/log/postgresql-identity.sql",
           "META-INF/quorate/sql/log/postgresql-signals.sql",
           "META-INF/quorate/sql/log/postgresql-search.sql",
+          "META-INF/quorate/sql/log/postgresql-polling.sql",
           "META-INF/quorate/sql/log/postgresql-indexes.sql");
 
   @TempDir Path directory;
@@ -121,13 +122,12 @@ final class MigrationToolsTest {
   @EnumSource
   void a_tool_creates_the_tables_on_mysql(Tool tool) throws Exception {
     DataSource migrated = MySql.dataSource(MySql.shared(MySql.Product.MYSQL).newDatabase());
-    List<String> folders = List.of("log", "barrier");
-    for (int i = 0; i < folders.size(); i++) {
+    List<String> scripts = List.of("log/mysql.sql", "log/mysql-polling.sql", "barrier/mysql.sql");
+    for (int i = 0; i < scripts.size(); i++) {
       Path script = directory.resolve("V" + (i + 1) + "__mysql.sql");
       Files.write(
           script,
-          new ClassPathResource("META-INF/quorate/sql/" + folders.get(i) + "/mysql.sql")
-              .getContentAsByteArray());
+          new ClassPathResource("META-INF/quorate/sql/" + scripts.get(i)).getContentAsByteArray());
       migrate(tool, migrated, script);
     }
     try (var log = JdbcTransactionLog.open(JdbcLogConfig.builder(migrated).build())) {

@@ -146,6 +146,45 @@ abstract class SharedLogContract<L extends JoinableLog & SharedLog> {
   }
 
   @Test
+  void the_next_poll_finds_a_start_that_was_committed_a_minute_late() throws Exception {
+    try (Connection local = beginLocal()) {
+      log.append(local, due(begin(ID), log.now().minusSeconds(60)));
+      log.submit(due(begin(new TxId("punctual")), log.now()));
+      assertThat(claim(first).tx()).isNotEqualTo(ID);
+      assertThat(first.poll(ALL).due()).isEmpty();
+      local.commit();
+    }
+    assertThat(first.poll(ALL).due()).map(Candidate::tx).containsExactly(ID);
+  }
+
+  @Test
+  void the_next_poll_finds_the_transactions_of_a_closed_replica() throws Exception {
+    log.append(first.epoch(), List.of(begin(ID)));
+    assertThat(second.poll(ALL).due()).isEmpty();
+    log.release(first.epoch());
+    assertThat(claim(second)).returns(ID, Claim::tx).returns(true, Claim::afterCrash);
+  }
+
+  @Test
+  void the_next_poll_finds_the_transactions_of_a_replica_that_it_has_never_seen() throws Exception {
+    assertThat(second.poll(ALL).due()).isEmpty();
+    Membership brief = join();
+    log.append(brief.epoch(), List.of(begin(ID)));
+    log.release(brief.epoch());
+    assertThat(claim(second).tx()).isEqualTo(ID);
+  }
+
+  @Test
+  void only_the_first_claim_of_a_start_needs_no_new_token() throws Exception {
+    log.submit(due(begin(ID), log.now()));
+    Claim unused = claim(first);
+    assertThat(unused.epoch().number()).isEqualTo(second.epoch().number());
+    assertThat(first.held(List.of(ID))).hasSize(1).isEqualTo(first.held());
+    first.release(first.held());
+    assertThat(claim(second).epoch().number()).isGreaterThan(unused.epoch().number());
+  }
+
+  @Test
   void ending_releases_a_lock_whichever_record_has_taken_it() throws Exception {
     for (int taking = 0; taking < 3; taking++) {
       TxId tx = new TxId("holder/" + taking);
@@ -349,7 +388,7 @@ abstract class SharedLogContract<L extends JoinableLog & SharedLog> {
     return new ProtocolId("saga", "order", version);
   }
 
-  private static LogRecord migrationFrom(int version) {
+  static LogRecord migrationFrom(int version) {
     ByteBuffer body = ByteBuffer.allocate(CurrentVersion.VERSION_OFFSET + Integer.BYTES);
     body.put(CurrentVersion.TAG_OFFSET, (byte) CurrentVersion.TAG);
     body.putInt(CurrentVersion.VERSION_OFFSET, version + 1);

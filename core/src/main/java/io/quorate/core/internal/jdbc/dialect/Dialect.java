@@ -1,5 +1,6 @@
 package io.quorate.core.internal.jdbc.dialect;
 
+import io.quorate.core.internal.jdbc.sql.DatabaseWork;
 import io.quorate.core.internal.tx.DueScan;
 import io.quorate.core.tx.internal.SqlScript;
 import java.sql.Connection;
@@ -176,6 +177,11 @@ public interface Dialect {
 
   /** Sets up the current transaction for the statements of a search. */
   default void beginSearch(Connection connection, long timeoutMillis) throws SQLException {}
+
+  /** Runs a part of a search that reads a whole index range, whose order does not matter. */
+  default <T> T readUnordered(Connection connection, DatabaseWork<T> read) throws SQLException {
+    return read.on(connection);
+  }
 
   /**
    * Returns the ORDER BY list for reading an index in the order of {@code column}. The query fixes

@@ -31,7 +31,7 @@ record MySqlPoll(String shard, TableNames names) {
         union all (
           select 'due', tx, held, epoch, null, %5$s, 0, 0, 0, null from %3$s h force index (%10$s)
           where shard = ? and %11$s <= ? and %12$s
-            and not (%6$s) order by %11$s, tx limit ?)
+            and not (%6$s) order by h.%11$s, tx limit ?)
         union all (
           select 'request', h.tx, held, epoch, null, %5$s, status = 2, sender, id, request
           from %4$s i straight_join %3$s h force index (primary) on h.shard = i.shard and h.tx = i.tx

@@ -7,6 +7,7 @@ import io.quorate.core.internal.jdbc.dialect.ReplicaTables;
 import io.quorate.core.internal.jdbc.dialect.SessionTimeouts;
 import io.quorate.core.internal.jdbc.dialect.TableNames;
 import io.quorate.core.internal.jdbc.dialect.TagRows;
+import io.quorate.core.internal.jdbc.sql.DatabaseWork;
 import io.quorate.core.internal.jdbc.sql.Statements;
 import io.quorate.core.internal.tx.DueScan;
 import io.quorate.core.tx.internal.SqlScript;
@@ -166,6 +167,15 @@ public final class PostgresDialect implements Dialect {
     }
     parameters.add(values[0]);
     return column + " = ?";
+  }
+
+  /** Allows a bitmap scan, which visits each page of the table at most once. */
+  @Override
+  public <T> T readUnordered(Connection connection, DatabaseWork<T> read) throws SQLException {
+    Statements.update(connection, "set local enable_bitmapscan = on");
+    T result = read.on(connection);
+    Statements.update(connection, "set local enable_bitmapscan = off");
+    return result;
   }
 
   @Override

@@ -1,7 +1,6 @@
 package io.quorate.core.internal.jdbc.query;
 
-import static java.util.stream.Collectors.joining;
-
+import io.quorate.core.internal.jdbc.dialect.Dialect;
 import io.quorate.core.internal.jdbc.dialect.DueSelection;
 import io.quorate.core.internal.jdbc.dialect.LogTables;
 import io.quorate.core.internal.jdbc.dialect.TableNames;
@@ -20,6 +19,7 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -165,15 +165,15 @@ public final class HeadQueries {
                 unowned.due(),
                 unowned.condition(),
                 names.dialect().limit("?"));
-    try (PreparedStatement select = connection.prepareStatement(sql)) {
-      select.setString(1, shard);
-      select.setBigDecimal(2, Columns.seconds(now));
-      int next = 3;
-      for (Object value : unowned.values()) {
-        select.setObject(next++, value);
-      }
-      return rows.readable(select, next, limit);
-    }
+    return rows.readable(
+        connection,
+        limit,
+        (rowLimit, parameters) -> {
+          Collections.addAll(parameters, shard, Columns.seconds(now));
+          parameters.addAll(unowned.values());
+          parameters.add(rowLimit);
+          return sql;
+        });
   }
 
   /**
@@ -182,32 +182,28 @@ public final class HeadQueries {
   public List<TxHead> list(
       Connection connection, Set<TxHead.Status> statuses, @Nullable TxId after, int limit)
       throws SQLException {
-    // Literals, not parameters: PostgreSQL matches its partial indexes against them.
-    String codes =
-        statuses.stream()
-            .map(s -> Integer.toString(Columns.code(s)))
-            .sorted()
-            .collect(joining(","));
-    String sql =
-        "select "
-            + HeadRows.COLUMNS
-            + " from "
-            + names
-                .dialect()
-                .indexed(
-                    names.head(),
-                    statuses.size() > 1 && statuses.contains(TxHead.Status.ENDED)
-                        ? "primary"
-                        : "head_status")
-            + " where shard = ? and tx > ? and status in ("
-            + codes
-            + ") order by tx "
-            + names.dialect().limit("?");
-    try (PreparedStatement select = connection.prepareStatement(sql)) {
-      select.setString(1, shard);
-      select.setString(2, after == null ? "" : after.value());
-      return rows.readable(select, 3, limit);
-    }
+
+    Dialect dialect = names.dialect();
+    String from = after == null ? "" : after.value();
+    String table = dialect.indexed(names.head(), statuses.size() > 1 ? "primary" : "head_status");
+    return rows.readable(
+        connection,
+        limit,
+        (rowLimit, parameters) -> {
+          Collections.addAll(parameters, shard, from);
+          String unfinished =
+              statuses.equals(Set.of(TxHead.Status.OPEN, TxHead.Status.PARKED))
+                  ? " and " + dialect.unfinishedAfter(names, shard, from, rowLimit, parameters)
+                  : "";
+          parameters.add(rowLimit);
+          return "select %s from %s where shard = ? and tx > ? and %s%s order by tx %s"
+              .formatted(
+                  HeadRows.COLUMNS,
+                  table,
+                  Columns.statusIn(statuses),
+                  unfinished,
+                  dialect.limit("?"));
+        });
   }
 
   /** Returns an exception if the head's sequence number differs from that of the last record. */

@@ -3,18 +3,21 @@ package io.quorate.core.internal.jdbc.query;
 import io.quorate.core.internal.jdbc.sql.Columns;
 import io.quorate.core.internal.jdbc.sql.JdbcLoggers;
 import io.quorate.core.internal.jdbc.sql.RowLocation;
+import io.quorate.core.internal.jdbc.sql.Statements;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.TxHead;
 import io.quorate.core.tx.log.jdbc.LogDamagedException;
 import java.math.BigDecimal;
-import java.sql.PreparedStatement;
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import org.slf4j.Logger;
 
 /**
@@ -61,27 +64,31 @@ final class HeadRows {
   /**
    * Returns the first {@code limit} valid heads; fewer only if there are no more.
    *
-   * @param limitIndex the index of the statement's row limit parameter
+   * @param query returns the statement for a row limit, and adds its parameters
    */
-  List<TxHead> readable(PreparedStatement select, int limitIndex, int limit) throws SQLException {
+  List<TxHead> readable(
+      Connection connection, int limit, BiFunction<Integer, List<Object>, String> query)
+      throws SQLException {
     for (long rowLimit = limit; ; ) {
-      int rows = 0;
-      List<TxHead> heads = new ArrayList<>();
-      select.setInt(limitIndex, (int) Math.min(Integer.MAX_VALUE, rowLimit));
-      try (ResultSet row = select.executeQuery()) {
-        for (; heads.size() < limit && row.next(); rows++) {
-          try {
-            heads.add(head(row));
-          } catch (LogDamagedException damaged) {
-            report(row.getString(1), damaged);
-          }
-        }
-      }
-      if (heads.size() == limit || rows < rowLimit) {
-        return List.copyOf(heads);
+      List<Object> parameters = new ArrayList<>();
+      String sql = query.apply((int) Math.min(Integer.MAX_VALUE, rowLimit), parameters);
+      List<Optional<TxHead>> rows =
+          Statements.query(connection, sql, this::validHead, parameters.toArray());
+      List<TxHead> heads = rows.stream().flatMap(Optional::stream).limit(limit).toList();
+      if (heads.size() == limit || rows.size() < rowLimit) {
+        return heads;
       }
       // Corrupt rows have used up part of the limit, so the query is repeated with a larger one.
       rowLimit += limit - heads.size();
+    }
+  }
+
+  private Optional<TxHead> validHead(ResultSet row) throws SQLException {
+    try {
+      return Optional.of(head(row));
+    } catch (LogDamagedException damaged) {
+      report(row.getString(1), damaged);
+      return Optional.empty();
     }
   }
 

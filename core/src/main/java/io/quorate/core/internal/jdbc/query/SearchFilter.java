@@ -1,7 +1,5 @@
 package io.quorate.core.internal.jdbc.query;
 
-import static java.util.stream.Collectors.joining;
-
 import io.quorate.core.internal.jdbc.dialect.Dialect;
 import io.quorate.core.internal.jdbc.dialect.TableNames;
 import io.quorate.core.internal.jdbc.sql.Columns;
@@ -21,7 +19,12 @@ import java.util.Set;
  * @param probe a condition that tests the transaction {@code c.tx} by its primary key. It takes
  *     {@code values} and the shard
  */
-record SearchFilter(List<String> ranges, String probe, List<Object> values) {
+record SearchFilter(Kind kind, List<String> ranges, String probe, List<Object> values) {
+  enum Kind {
+    TAG,
+    STATUS,
+    DEFINITION
+  }
 
   /**
    * Returns a filter for each criterion except the start time. Filters whose index always exists
@@ -39,6 +42,7 @@ record SearchFilter(List<String> ranges, String probe, List<Object> values) {
     if (filters.isEmpty() && !criteria.isByAge()) {
       filters.add(
           new SearchFilter(
+              Kind.STATUS,
               List.of(range(names.dialect(), names.head(), "primary", "true", "shard", "tx")),
               "true",
               List.of()));
@@ -49,6 +53,7 @@ record SearchFilter(List<String> ranges, String probe, List<Object> values) {
   private static SearchFilter tag(String name, String value, TableNames names) {
     String id = names.dialect().taggedId();
     return new SearchFilter(
+        Kind.TAG,
         List.of(
             range(
                 names.dialect(),
@@ -64,6 +69,7 @@ record SearchFilter(List<String> ranges, String probe, List<Object> values) {
   private static SearchFilter statuses(Set<TxHead.Status> statuses, TableNames names) {
     List<Integer> codes = statuses.stream().map(Columns::code).sorted().toList();
     return new SearchFilter(
+        Kind.STATUS,
         codes.stream()
             .map(
                 code ->
@@ -75,10 +81,7 @@ record SearchFilter(List<String> ranges, String probe, List<Object> values) {
                         "shard, status",
                         "tx"))
             .toList(),
-        probe(
-            names.head(),
-            codes.stream().map(String::valueOf).collect(joining(", ", "status in (", ")")),
-            "true"),
+        probe(names.head(), Columns.statusIn(statuses), "true"),
         List.of());
   }
 
@@ -86,6 +89,7 @@ record SearchFilter(List<String> ranges, String probe, List<Object> values) {
     byte[] prefix = Arrays.copyOf(id.encode(), id.encode().length - Integer.BYTES);
     String matches = names.dialect().bodyStart(prefix.length) + " = ?";
     return new SearchFilter(
+        Kind.DEFINITION,
         List.of(
             range(
                 names.dialect(),

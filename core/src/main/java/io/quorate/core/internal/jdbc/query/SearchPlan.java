@@ -8,6 +8,7 @@ import io.quorate.core.internal.jdbc.sql.Columns;
 import io.quorate.core.internal.jdbc.sql.Statements;
 import io.quorate.core.internal.tx.SearchCriteria;
 import io.quorate.core.internal.tx.SearchCriteria.Position;
+import io.quorate.core.tx.log.TxHead;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SearchPlan {
   private static final int BLOCK = 1_000;
+  private static final String ORDER = "started, tx";
 
   /** Sorting up to this many matches of one filter is cheaper than walking the start times. */
   private static final int SORTED_MAX = 4_000;
@@ -131,34 +133,88 @@ final class SearchPlan {
   }
 
   private List<Position> byAge(@Nullable Position after, int limit) throws SQLException {
-    Block block = filters.isEmpty() ? null : candidates();
-    if (block == null || block.ids().size() < SORTED_MAX) {
-      return oldest(block, block == null ? limit : SORTED_MAX, after, limit);
+    if (!criteria.statuses().contains(TxHead.Status.ENDED)) {
+      return unfinishedByAge(after, limit);
     }
-    List<Position> found = oldest(null, OLDEST_FIRST, after, limit);
-    return found.size() == limit ? found : oldest(null, Integer.MAX_VALUE, after, limit);
+    if (filters.isEmpty()) {
+      return oldest(wholeLog(), limit, after, limit);
+    }
+    Block block = candidates();
+    if (block.ids().size() < SORTED_MAX) {
+      return oldest(rowsOf(block), SORTED_MAX, after, limit);
+    }
+    List<Position> found = oldest(wholeLog(), OLDEST_FIRST, after, limit);
+    return found.size() == limit ? found : oldest(wholeLog(), Integer.MAX_VALUE, after, limit);
   }
 
-  /** Tests at most the {@code window} oldest transactions of a block, or of the whole log. */
-  private List<Position> oldest(
-      @Nullable Block block, int window, @Nullable Position after, int limit) throws SQLException {
-    List<Object> parameters = new ArrayList<>();
-    SearchFilter applied = null;
-    String source =
-        dialect.indexed(names.head() + " c", "head_started") + " where shard = ? and started >= 0";
-    String order = dialect.indexOrder("shard", "started, tx");
-    parameters.add(shard);
-    if (block != null) {
-      applied = block.filter();
-      // The limit keeps the lookup from being repeated for each use of its result.
-      source =
-          "(select u.tx, (select started from %s h where shard = ? and h.tx = u.tx) as started from %s order by started, tx %s) c where true"
-              .formatted(
-                  names.head(),
-                  dialect.numbered("u", "tx", block.ids(), parameters),
-                  dialect.limit(SORTED_MAX));
-      order = "started, tx";
+  /**
+   * Searches without walking the finished transactions, which are most of a log and usually its
+   * oldest. If no index yields the page within a bounded number of rows, the unfinished ones are
+   * sorted.
+   */
+  private List<Position> unfinishedByAge(@Nullable Position after, int limit) throws SQLException {
+    SearchFilter status = null;
+    for (SearchFilter filter : filters) {
+      boolean isTag = filter.kind() == SearchFilter.Kind.TAG;
+      if (filter.kind() == SearchFilter.Kind.STATUS) {
+        status = filter;
+      } else if (isTag || dialect.hasIndex(connection, names, "log_definition")) {
+        // Only the index of the tags can be read without its table.
+        int size = isTag ? SORTED_MAX : BLOCK;
+        Block block = new Block(filter, range(filter, "", size));
+        if (block.ids().size() < size) {
+          return oldest(rowsOf(block), size, after, limit);
+        }
+      }
     }
+    if (dialect.hasIndex(connection, names, "head_started")) {
+      List<Position> found = oldest(wholeLog(), 2 * limit, after, limit);
+      if (found.size() == limit) {
+        return found;
+      }
+    }
+    // The addition keeps the planner from using the index of the start times.
+    String rows =
+        "(select tx, started + 0 as started from %s where shard = ? and %s) c where true"
+            .formatted(
+                dialect.indexed(names.head(), "head_status"),
+                Columns.statusIn(criteria.statuses()));
+    Source unfinished = new Source(rows, List.of(shard), ORDER, status);
+    return dialect.readUnordered(
+        connection, on -> oldest(unfinished, Integer.MAX_VALUE, after, limit));
+  }
+
+  /**
+   * The transactions that a search by start time considers.
+   *
+   * @param rows a table with the columns {@code tx} and {@code started}, and a WHERE clause
+   * @param applied the filter that all of them match
+   */
+  private record Source(
+      String rows, List<Object> values, String order, @Nullable SearchFilter applied) {}
+
+  private Source wholeLog() {
+    String rows =
+        dialect.indexed(names.head() + " c", "head_started") + " where shard = ? and started >= 0";
+    return new Source(rows, List.of(shard), dialect.indexOrder("shard", ORDER), null);
+  }
+
+  private Source rowsOf(Block block) {
+    List<Object> values = new ArrayList<>(List.of(shard));
+    // The limit keeps the lookup from being repeated for each use of its result.
+    String rows =
+        "(select u.tx, (select started from %s h where shard = ? and h.tx = u.tx) as started from %s order by started, tx %s) c where true"
+            .formatted(
+                names.head(),
+                dialect.numbered("u", "tx", block.ids(), values),
+                dialect.limit(SORTED_MAX));
+    return new Source(rows, values, ORDER, block.filter());
+  }
+
+  /** Tests at most the {@code window} oldest transactions of a source. */
+  private List<Position> oldest(Source source, int window, @Nullable Position after, int limit)
+      throws SQLException {
+    List<Object> parameters = new ArrayList<>(source.values());
     Position from = new Position("", requireNonNullElse(criteria.from(), Instant.EPOCH));
     if (after != null && criteria.order().compare(after, from) > 0) {
       from = after;
@@ -177,10 +233,10 @@ final class SearchPlan {
         where true%s order by started, tx %s
         """
             .formatted(
-                source,
-                order,
+                source.rows(),
+                source.order(),
                 dialect.limit(window),
-                probes(applied, parameters),
+                probes(source.applied(), parameters),
                 dialect.limit("?"));
     parameters.add(limit);
     return Statements.query(

@@ -1,5 +1,7 @@
 package io.quorate.core.internal.jdbc.query;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.core.internal.jdbc.dialect.TableNames;
 import io.quorate.core.internal.jdbc.sql.Columns;
 import io.quorate.core.internal.jdbc.sql.Statements;
@@ -13,12 +15,22 @@ import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads heads together with the {@link CurrentVersion} of their definition. */
-public record VersionedHeads(String shard, TableNames names) {
+/** Reads heads together with the {@link CurrentVersion} of their definition. Thread-safe. */
+public final class VersionedHeads {
+  /** Smaller results are not cached, so that a small log needs no memory for the cache. */
+  private static final int CACHED_ROWS_MIN = 64;
+
+  /** From 200 values on, MySQL estimates a list from statistics, and may scan the whole shard. */
+  private static final int IDS_MAX = 199;
+
   private static final int PROTOCOL_BYTES_MAX = 2 * ProtocolId.NAME_BYTES_MAX + 6;
 
   /** A head. Its ID is not validated, so that a page can continue after a corrupt row. */
@@ -30,6 +42,10 @@ public record VersionedHeads(String shard, TableNames names) {
       boolean isParked,
       BigDecimal started,
       @Nullable ProtocolId definition) {
+    private Row with(@Nullable ProtocolId found) {
+      return new Row(tx, due, holder, token, isParked, started, found);
+    }
+
     /** Returns empty if the ID is invalid. */
     public Optional<Membership.Candidate> candidate() {
       try {
@@ -41,53 +57,98 @@ public record VersionedHeads(String shard, TableNames names) {
     }
   }
 
+  private final String shard;
+  private final TableNames names;
+  private final DefinitionCache cache = new DefinitionCache();
+
+  public VersionedHeads(String shard, TableNames names) {
+    this.shard = shard;
+    this.names = names;
+  }
+
+  TableNames names() {
+    return names;
+  }
+
   /**
    * Returns the rows that an index finds for a condition, which may end with an order and a limit.
    */
   public List<Row> query(Connection connection, String index, String condition, List<?> values)
       throws SQLException {
     String sql =
-        """
-        select tx, due, held, epoch, status, started,
-          (select substr(body, 1, %3$s) from %2$s l where l.shard = h.shard and l.tx = h.tx and l.seq = 0),
-          (select substr(body, %4$s, 4) from %2$s l where l.shard = h.shard and l.tx = h.tx and l.seq > 0
-            and substr(body, %5$s, 1) = ? order by l.seq desc %6$s)
-        from %1$s where shard = ? and %7$s
-        """
+        "select %s from %s where shard = ? and %s"
             .formatted(
-                names.dialect().indexed(names.head() + " h", index),
-                names.log(),
-                PROTOCOL_BYTES_MAX,
-                CurrentVersion.VERSION_OFFSET + 1,
-                CurrentVersion.TAG_OFFSET + 1,
-                names.dialect().limit(1),
-                condition);
-    List<Object> parameters = new ArrayList<>(List.of(new byte[] {CurrentVersion.TAG}, shard));
-    parameters.addAll(values);
-    return Statements.query(
-        connection,
-        sql,
-        row ->
-            new Row(
-                row.getString(1),
-                row.getBigDecimal(2),
-                row.getLong(3),
-                row.getLong(4),
-                row.getInt(5) == Columns.code(TxHead.Status.PARKED),
-                row.getBigDecimal(6),
-                definition(row.getBytes(7), row.getBytes(8))),
-        parameters.toArray());
+                HeadRows.COLUMNS, names.dialect().indexed(names.head() + " h", index), condition);
+    Map<String, Long> uncached = new LinkedHashMap<>();
+    Statements.RowMapper<Row> head =
+        row -> {
+          String tx = row.getString("tx");
+          long key = DefinitionCache.key(tx, row.getInt("seq"), row.getBigDecimal("changed"));
+          ProtocolId known = cache.get(key);
+          if (known == null) {
+            uncached.put(tx, key);
+          }
+          return new Row(
+              tx,
+              row.getBigDecimal("due"),
+              row.getLong("held"),
+              row.getLong("epoch"),
+              row.getInt("status") == Columns.code(TxHead.Status.PARKED),
+              row.getBigDecimal("started"),
+              known);
+        };
+    List<Row> rows =
+        Statements.query(
+            connection, sql, head, Stream.concat(Stream.of(shard), values.stream()).toArray());
+    if (uncached.isEmpty()) {
+      return rows;
+    }
+    Map<String, ProtocolId> read = new HashMap<>();
+    List<String> ids = List.copyOf(uncached.keySet());
+    for (int from = 0; from < ids.size(); from += IDS_MAX) {
+      read.putAll(
+          readDefinitions(connection, ids.subList(from, Math.min(ids.size(), from + IDS_MAX))));
+    }
+    if (rows.size() >= CACHED_ROWS_MIN) {
+      read.forEach((tx, definition) -> cache.put(requireNonNull(uncached.get(tx)), definition));
+    }
+    return rows.stream()
+        .map(row -> row.definition() == null ? row.with(read.get(row.tx())) : row)
+        .toList();
   }
 
-  private static @Nullable ProtocolId definition(
-      byte @Nullable [] begin, byte @Nullable [] migratedTo) {
-    try {
-      ProtocolId first = begin == null ? null : ProtocolId.decode(ByteBuffer.wrap(begin));
-      return first == null || migratedTo == null || !first.family().equals(CurrentVersion.FAMILY)
-          ? first
-          : new ProtocolId(first.family(), first.name(), ByteBuffer.wrap(migratedTo).getInt());
-    } catch (RuntimeException reportedWhenLoaded) {
-      return null;
-    }
+  /** Reads first records and migrations. It omits the transactions in which they are damaged. */
+  private Map<String, ProtocolId> readDefinitions(Connection connection, List<String> ids)
+      throws SQLException {
+    List<Object> parameters = new ArrayList<>(List.of(shard, new byte[] {CurrentVersion.TAG}));
+    String sql =
+        "select tx, seq, substr(body, 1, %s) from %s where shard = ? and (seq = 0 or substr(body, %s, 1) = ?) and %s order by tx, seq"
+            .formatted(
+                PROTOCOL_BYTES_MAX,
+                names.dialect().indexed(names.log(), "primary"),
+                CurrentVersion.TAG_OFFSET + 1,
+                names.dialect().oneOf("tx", ids.toArray(String[]::new), parameters));
+    Map<String, ProtocolId> found = new HashMap<>();
+    Statements.RowHandler collect =
+        row -> {
+          String tx = row.getString(1);
+          boolean isFirst = row.getInt(2) == 0;
+          ByteBuffer body = ByteBuffer.wrap(row.getBytes(3));
+          ProtocolId before = found.get(tx);
+          try {
+            if (isFirst) {
+              found.put(tx, ProtocolId.decode(body));
+            } else if (before != null && before.family().equals(CurrentVersion.FAMILY)) {
+              found.put(
+                  tx,
+                  new ProtocolId(
+                      before.family(), before.name(), body.getInt(CurrentVersion.VERSION_OFFSET)));
+            }
+          } catch (RuntimeException reportedWhenLoaded) {
+            found.remove(tx);
+          }
+        };
+    Statements.forEach(connection, sql, collect, parameters.toArray());
+    return found;
   }
 }

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +82,17 @@ public final class Columns {
       case PARKED -> 1;
       case ENDED -> 2;
     };
+  }
+
+  /**
+   * Returns a condition on the status. It has literals, which PostgreSQL can match with partial
+   * indexes.
+   */
+  public static String statusIn(Set<Status> statuses) {
+    return statuses.stream()
+        .map(status -> Integer.toString(code(status)))
+        .sorted()
+        .collect(Collectors.joining(", ", "status in (", ")"));
   }
 
   /** Decodes the status of a head. */

@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests fair scheduling of due transactions: a backlog of one definition must not starve the
@@ -58,11 +60,15 @@ class DueQueuesTest {
   }
 
   private void add(String name, int count, long dueSeconds) {
+    add(name, count, dueSeconds, 1);
+  }
+
+  private void add(String name, int count, long dueSeconds, long token) {
     for (int i = 0; i < count; i++) {
       TxId tx = new TxId("tx" + (100_000 + positions.size()));
       Position position = Position.of(Instant.ofEpochSecond(dueSeconds), tx.value());
       positions.put(tx, position);
-      rows.put(position, new Candidate(tx, new ProtocolId("saga", name, 1), 0, 0, false));
+      rows.put(position, new Candidate(tx, new ProtocolId("saga", name, 1), 0, token, false));
     }
   }
 
@@ -129,5 +135,15 @@ class DueQueuesTest {
     queues.nudge();
     queues.read(scan);
     assertThat(queues.take(64, true)).extracting(DueQueuesTest::name).containsExactly("order");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 0", "0, 1"})
+  void starts_and_timers_of_one_definition_take_turns_whichever_are_older(
+      long olderToken, long newerToken) throws Exception {
+    add("order", 20_000, 1, olderToken);
+    add("order", 20_000, 2, newerToken);
+    queues.read(scan);
+    assertThat(queues.take(64, false)).hasSize(64).filteredOn(Candidate::isNew).hasSize(32);
   }
 }

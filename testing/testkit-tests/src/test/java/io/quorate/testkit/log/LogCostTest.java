@@ -1,0 +1,281 @@
+package io.quorate.testkit.log;
+
+import static io.quorate.testkit.log.TestRecords.begin;
+import static io.quorate.testkit.log.TestRecords.due;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.internal.jdbc.sql.Statements;
+import io.quorate.core.internal.tx.DueScan;
+import io.quorate.core.internal.tx.Membership;
+import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.EpochHeldException;
+import io.quorate.core.tx.log.TxHead;
+import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
+import io.quorate.core.tx.search.TransactionSearch;
+import io.quorate.core.tx.search.TxQuery;
+import io.quorate.core.tx.search.VersionUsage;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The cost of the log's periodic queries follows the work that is due. */
+@Timeout(900)
+class LogCostTest {
+  private static final Duration LEASE = SharedLogContract.LEASE;
+  private static final Membership.Filter ALL = SharedLogContract.ALL;
+  private static final TxId ID = new TxId("order/1");
+  private static final Set<TxHead.Status> UNFINISHED =
+      Set.of(TxHead.Status.OPEN, TxHead.Status.PARKED);
+
+  /** Enough executions for the driver and PostgreSQL to switch to a cached plan. */
+  private static final int REPEATS = 12;
+
+  /** The log's clock moves only with this, so that no periodic check falls into a measurement. */
+  private final AtomicLong nanos = new AtomicLong();
+
+  private MeteredDatabase database;
+  private JdbcTransactionLog log;
+
+  MeteredDatabase.Server server() {
+    return MeteredDatabase.Server.POSTGRESQL;
+  }
+
+  @BeforeEach
+  void open() throws SQLException {
+    database = new MeteredDatabase(server());
+    log = database.open(nanos::get);
+    nanos.set(Duration.ofDays(1).toNanos()); // A replica that is behind would step forward.
+  }
+
+  @AfterEach
+  void close() {
+    log.close();
+    database.close();
+  }
+
+  private Membership join() throws EpochHeldException {
+    return log.joinGroup("orders", LEASE).orElseThrow();
+  }
+
+  private long idlePollCost(Callable<List<?>> poll) throws Exception {
+    assertThat(poll.call()).isEmpty();
+    return database.cost(
+            REPEATS + " polls",
+            () -> {
+              for (int i = 0; i < REPEATS; i++) {
+                assertThat(poll.call()).isEmpty();
+              }
+            })
+        / REPEATS;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_poll_reads_neither_running_transactions_nor_those_that_a_snapshot_retains(
+      boolean isReplica) throws Exception {
+    Membership member = isReplica ? join() : null;
+    Epoch epoch = member != null ? member.epoch() : log.acquire("orders", LEASE);
+    Callable<List<?>> poll = () -> member != null ? member.poll(ALL).due() : log.due(epoch, 64);
+    try (Connection backup = database.unpooled.getConnection()) {
+      backup.setAutoCommit(false);
+      backup.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+      assertThat(Statements.exists(backup, "select 1 from tx_epoch")).isTrue();
+      database.insertSagas(5, "0, n, " + epoch.number());
+      assertThat(idlePollCost(poll)).isLessThan(30);
+      database.execute("update tx_head set status = 2");
+      database.analyze();
+      assertThat(idlePollCost(poll)).isLessThan(30);
+    }
+  }
+
+  @Test
+  void running_replicas_adopt_an_index_that_is_built_later() throws Exception {
+    database.dropPollingIndex();
+    Membership member = join();
+    database.insertSagas(5, "0, n, " + member.epoch().number());
+    assertThat(idlePollCost(() -> member.poll(ALL).due())).isGreaterThan(50);
+    JdbcTransactionLog.createPollingIndex(database.unpooled, "tx_");
+    JdbcTransactionLog.createPollingIndex(database.unpooled, "tx_");
+    nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+    assertThat(idlePollCost(() -> member.poll(ALL).due())).isLessThan(30);
+  }
+
+  /** Members come, close and die at random, with and without timers, while one of them polls. */
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2})
+  void every_poll_finds_exactly_the_due_transactions_without_a_living_owner(long seed)
+      throws Exception {
+    System.out.println("seed " + seed);
+    Random random = new Random(seed);
+    Membership poller = join();
+    Membership other = join();
+    Map<TxId, Instant> owned = new HashMap<>();
+    Map<TxId, Instant> unowned = new HashMap<>();
+    for (int step = 0; step < 120; step++) {
+      TxId tx = new TxId("tx/" + step);
+      Instant due = log.now().plusSeconds(random.nextInt(-20, 40));
+      switch (random.nextInt(6)) {
+        case 0, 1 -> {
+          log.append(other.epoch(), List.of(due(begin(tx), due)));
+          owned.put(tx, due);
+        }
+        case 2 -> {
+          log.submit(due(begin(tx), due));
+          unowned.put(tx, due);
+        }
+        case 3 -> {
+          if (random.nextBoolean()) {
+            log.release(other.epoch());
+          } else {
+            assertThat(poller.remove(poller.poll(ALL).peers().getFirst())).isTrue();
+          }
+          unowned.putAll(owned);
+          owned.clear();
+          other = join();
+        }
+        default -> nanos.addAndGet(Duration.ofSeconds(random.nextInt(12)).toNanos());
+      }
+      if (random.nextBoolean()) {
+        Instant now = log.now();
+        List<TxId> expected =
+            unowned.keySet().stream()
+                .filter(id -> !unowned.getOrDefault(id, now).isAfter(now))
+                .toList();
+        List<Membership.Candidate> found = poller.poll(ALL).due();
+        assertThat(found)
+            .map(Membership.Candidate::tx)
+            .as("step " + step)
+            .containsExactlyInAnyOrderElementsOf(expected);
+        assertThat(poller.dueScan().latest(now, 100).due().values())
+            .containsExactlyElementsOf(found);
+        assertThat(log.search().earliestDue().filter(time -> !time.isAfter(now)))
+            .isEqualTo(expected.stream().map(unowned::get).min(Comparator.naturalOrder()));
+        poller.claim(found).forEach(claim -> unowned.remove(claim.tx()));
+      }
+    }
+  }
+
+  @Test
+  void claims_of_starts_and_most_renewals_leave_the_epoch_row_alone() throws Exception {
+    String updates = "select renewals from tx_epoch";
+    Membership member = log.joinGroup("orders", Duration.ofHours(4)).orElseThrow();
+    log.renew(member.epoch());
+    long before = database.sum(updates);
+    log.submit(due(begin(ID), log.now()));
+    assertThat(member.claim(member.poll(ALL).due())).hasSize(1);
+    log.renew(member.epoch());
+    assertThat(database.sum(updates)).isEqualTo(before);
+    for (String clockChange : List.of("- 4000", "+ 4000")) {
+      database.execute("update tx_epoch set expires = expires " + clockChange);
+      log.renew(member.epoch());
+      assertThat(database.sum(updates)).isEqualTo(++before);
+    }
+  }
+
+  @Test
+  void a_backlog_is_swept_again_without_reading_its_records() throws Exception {
+    database.insertSagas(5, "0, n, -1");
+    DueScan scan = join().dueScan();
+    DueScan.Page page = scan.from(DueScan.Position.FIRST, log.now(), 500);
+    assertThat(
+            database.cost(
+                "sweep",
+                () ->
+                    assertThat(scan.from(DueScan.Position.FIRST, log.now(), 500)).isEqualTo(page)))
+        .isLessThan(database.isPostgres ? 30 : 550);
+  }
+
+  @Test
+  void a_repeated_inventory_sees_a_migration() throws Exception {
+    database.insertSagas(1, "0, n, 0");
+    TransactionSearch search = TransactionSearch.of(log);
+    assertThat(search.inventory()).map(VersionUsage::unfinished).containsExactly(1_000L);
+    byte[] migration = SharedLogContract.migrationFrom(1).body();
+    log.append(
+        log.acquire("orders", LEASE),
+        List.of(TestRecords.body(TestRecords.step(new TxId("o/0/0"), 2), migration)));
+    assertThat(search.inventory()).map(VersionUsage::unfinished).containsExactly(999L, 1L);
+  }
+
+  @Test
+  void operations_do_not_read_the_finished_transactions() throws Exception {
+    checkOperations(2_000, 4_000);
+  }
+
+  @Tag("long")
+  @Test
+  void operations_stay_cheap_with_a_year_of_data() throws Exception {
+    checkOperations(database.isPostgres ? 100_000 : 10_000, 20_000);
+  }
+
+  /** Ten sagas have finished for each that waits. Of the newest, every fifth waits. */
+  private void checkOperations(int waiting, int searchBuffersMax) throws Exception {
+    database.insertSagas(
+        11 * waiting / 1_000,
+        "case when n >= " + 6 * waiting + " and n % 5 = 0 then 0 else 2 end, n, -1");
+    TransactionSearch search = TransactionSearch.of(log);
+    TxQuery orders = TxQuery.all().definition("order").statuses(UNFINISHED);
+    for (String indexes : List.of("default", "optional")) {
+      for (int overdue : List.of(0, 20, waiting)) {
+        TxQuery query = orders.startedBefore(Instant.ofEpochSecond(6L * waiting + 5L * overdue));
+        List<Long> oldest =
+            LongStream.iterate(6L * waiting, n -> n + 5)
+                .limit(Math.min(100, overdue))
+                .boxed()
+                .toList();
+        assertThat(
+                database.cost(
+                    overdue + " overdue, " + indexes + " indexes",
+                    () ->
+                        assertThat(search.find(query, 100))
+                            .map(each -> each.head().startedAt().getEpochSecond())
+                            .isEqualTo(oldest)))
+            .isLessThan(database.isPostgres ? searchBuffersMax : 6 * waiting);
+      }
+      JdbcTransactionLog.createSearchIndexes(database.unpooled, "tx_");
+    }
+    assertThat(
+            database.cost(
+                "lag gauge",
+                () ->
+                    assertThat(log.search().earliestDue())
+                        .contains(Instant.ofEpochSecond(6L * waiting))))
+        .isLessThan(100);
+    assertThat(
+            database.cost(
+                "parked gauge",
+                () -> assertThat(log.list(Set.of(TxHead.Status.PARKED), null, 10_000)).isEmpty()))
+        .isLessThan(100);
+    assertThat(
+            database.cost(
+                "unfinished", () -> assertThat(log.list(UNFINISHED, null, 100)).hasSize(100)))
+        .isLessThan(1_000);
+    MeteredDatabase.Work inventory =
+        () ->
+            assertThat(search.inventory())
+                .map(VersionUsage::unfinished)
+                .containsExactly((long) waiting);
+    assertThat(database.cost("first inventory", inventory))
+        .isLessThan((database.isPostgres ? 7 : 9) * waiting);
+    assertThat(database.cost("next inventory", inventory))
+        .isLessThan((database.isPostgres ? 2 : 6) * waiting);
+  }
+}

@@ -1,0 +1,11 @@
+package io.quorate.testkit.log;
+
+import org.junit.jupiter.api.Tag;
+
+@Tag("integration")
+final class MySqlLogCostTest extends LogCostTest {
+  @Override
+  MeteredDatabase.Server server() {
+    return MeteredDatabase.Server.MYSQL;
+  }
+}
