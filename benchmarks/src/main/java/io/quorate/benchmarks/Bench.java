@@ -167,7 +167,10 @@ public final class Bench {
       case CommandLine.CountForces(Benchmark all) ->
           countForces(
               all.only(
-                  each -> each.site() == SubjectSpec.Site.LOCAL && !each.equals(Catalog.CONTROL)));
+                  each ->
+                      each.site() == SubjectSpec.Site.LOCAL
+                          && !each.peakOnly()
+                          && !each.equals(Catalog.CONTROL)));
     };
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.benchmarks;
 
 import io.quorate.benchmarks.kit.Load;
+import io.quorate.benchmarks.kit.SagaWorkload;
 import io.quorate.benchmarks.run.Benchmark;
 import io.quorate.benchmarks.run.Benchmark.Comparison;
 import io.quorate.benchmarks.run.Schedule;
@@ -9,12 +10,15 @@ import io.quorate.benchmarks.run.SubjectSpec.Site;
 import io.quorate.benchmarks.subjects.AutocommitFloor;
 import io.quorate.benchmarks.subjects.ForceEachAppend;
 import io.quorate.benchmarks.subjects.ForcePerFile;
+import io.quorate.benchmarks.subjects.QuorateReplicas;
 import io.quorate.benchmarks.subjects.QuorateSaga;
 import io.quorate.benchmarks.subjects.QuorateWal;
 import io.quorate.saga.Durability;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The side-by-side benchmarks there are. */
 final class Catalog {
@@ -24,10 +28,12 @@ final class Catalog {
       SubjectSpec.peer(
               "Seata saga engine 2.6.0", "seata", "io.quorate.benchmarks.peers.seata.SeataSaga")
           .onPostgres();
-  private static final SubjectSpec DBOS =
-      SubjectSpec.peer(
-              "DBOS Transact 1.1.0-m6", "dbos", "io.quorate.benchmarks.peers.dbos.DbosWorkflow")
-          .onPostgres();
+  private static final SubjectSpec DBOS = dbos("", SagaWorkload.EMPTY, 1);
+
+  /** The groups of subjects that write to an application's table. Each begins with its baseline. */
+  private static final List<List<SubjectSpec>> WORKLOADS =
+      List.of(
+          writes(1), writes(8), outbox(1).stream().map(SubjectSpec::optional).toList(), outbox(8));
 
   private static final SubjectSpec SHARE = share("Quorate, share", Durability.EVERY_STEP);
 
@@ -45,42 +51,46 @@ final class Catalog {
   private static final Benchmark SAGA =
       new Benchmark(
           "saga",
-          "sagas of three steps that do nothing, run to the end and durable",
+          "sagas of three steps, empty or writing, run to the end and durable",
           "sagas",
-          List.of(
-              FLOOR,
-              SEATA,
-              DBOS,
-              SHARE,
-              CONTROL,
-              SEATA.at(Site.DISTANT),
-              SHARE.at(Site.DISTANT),
-              SEATA.at(Site.MYSQL),
-              SHARE.at(Site.MYSQL),
-              SHARE_START,
-              JDBC_EACH,
-              JDBC_START,
-              FILE_EACH,
-              FILE_START),
-          List.of(
-              new Comparison(SHARE.name(), CONTROL.name()),
-              new Comparison(SHARE.name(), FLOOR.name()),
-              new Comparison(SHARE.name(), SEATA.name()).withCold(),
-              new Comparison(SHARE.name(), DBOS.name()),
-              new Comparison(SHARE.at(Site.DISTANT).name(), SEATA.at(Site.DISTANT).name()),
-              new Comparison(SHARE.at(Site.MYSQL).name(), SEATA.at(Site.MYSQL).name()),
-              new Comparison(SHARE.name(), JDBC_EACH.name()),
-              new Comparison(SHARE_START.name(), SHARE.name()),
-              new Comparison(SEATA.name(), FLOOR.name()),
-              new Comparison(DBOS.name(), FLOOR.name()),
-              new Comparison(JDBC_EACH.name(), FLOOR.name()),
-              new Comparison(JDBC_EACH.name(), SEATA.name()),
-              new Comparison(JDBC_EACH.name(), DBOS.name()),
-              new Comparison(JDBC_START.name(), JDBC_EACH.name()),
-              new Comparison(FILE_START.name(), FILE_EACH.name())),
-          // One turn's ratio varies by about 25 %, so an interval of 5 % either way needs 200.
+          Stream.concat(
+                  WORKLOADS.stream().flatMap(List::stream).map(SubjectSpec::atPeakOnly),
+                  Stream.of(
+                      FLOOR,
+                      SEATA,
+                      DBOS,
+                      SHARE,
+                      CONTROL,
+                      SEATA.at(Site.DISTANT).optional(),
+                      SHARE.at(Site.DISTANT).optional(),
+                      SEATA.at(Site.MYSQL),
+                      SHARE.at(Site.MYSQL),
+                      SHARE_START,
+                      JDBC_EACH,
+                      JDBC_START,
+                      FILE_EACH,
+                      FILE_START))
+              .toList(),
+          Stream.concat(
+                  WORKLOADS.stream().flatMap(Catalog::againstFirst),
+                  Stream.of(
+                      new Comparison(SHARE.name(), CONTROL.name()),
+                      new Comparison(SHARE.name(), FLOOR.name()),
+                      new Comparison(SHARE.name(), SEATA.name()).withCold(),
+                      new Comparison(SHARE.name(), DBOS.name()),
+                      new Comparison(SHARE.at(Site.DISTANT).name(), SEATA.at(Site.DISTANT).name()),
+                      new Comparison(SHARE.at(Site.MYSQL).name(), SEATA.at(Site.MYSQL).name()),
+                      new Comparison(SHARE.name(), JDBC_EACH.name()),
+                      new Comparison(SHARE_START.name(), SHARE.name()),
+                      new Comparison(JDBC_EACH.name(), FLOOR.name()),
+                      new Comparison(JDBC_EACH.name(), SEATA.name()),
+                      new Comparison(JDBC_EACH.name(), DBOS.name()),
+                      new Comparison(JDBC_START.name(), JDBC_EACH.name()),
+                      new Comparison(FILE_START.name(), FILE_EACH.name())))
+              .toList(),
+          // One turn's ratio varies by about 25 %, so an interval of 7 % either way needs 100.
           Schedule.of()
-              .with(List.of(new Load.Cold(1000), Load.platform(1), Load.platform(16)), 200),
+              .with(List.of(new Load.Cold(1000), Load.platform(1), Load.platform(16)), 100),
           List.of(
               "The floor keeps one row of progress and nothing else: it cannot compensate, recover"
                   + " or return results. It bounds what four separate commits cost.",
@@ -101,7 +111,11 @@ final class Catalog {
                   + " pool of the same size. With Quorate, one commit serves many sagas.",
               "share is a single replica with the JDBC log and EVERY_STEP; control is a second"
                   + " process of it. 1 ms is PostgreSQL behind a relay that delays each request by"
-                  + " at least that long, on the same CPUs."));
+                  + " at least that long, on the same CPUs.",
+              "Replicas and DBOS instances share one JVM, and each has its own connection pool.",
+              "In outbox, Quorate is nudged after the commit. DBOS has no such call, so its"
+                  + " instances together poll their queue every 10 ms, even during Quorate's turns."
+                  + " Its callers do not wait for the commit of the final status; Quorate's do."));
 
   private static final SubjectSpec EACH =
       SubjectSpec.ours("floor: one file, an fsync each", ForceEachAppend.class, Map.of());
@@ -151,6 +165,45 @@ final class Catalog {
           MYSQL);
 
   private Catalog() {}
+
+  private static List<SubjectSpec> writes(int replicas) {
+    String group = group("writes", replicas);
+    Map<String, String> options = SagaWorkload.WRITES.on(replicas);
+    Map<String, String> sqlChanges = new HashMap<>(options);
+    sqlChanges.put(QuorateReplicas.SQL_CHANGES, "true");
+    return List.of(
+        dbos(group, SagaWorkload.WRITES, replicas),
+        replicas(group + "Quorate, barrier", options),
+        replicas(group + "Quorate, SqlChanges", sqlChanges));
+  }
+
+  private static List<SubjectSpec> outbox(int replicas) {
+    String group = group("outbox", replicas);
+    return List.of(
+        dbos(group, SagaWorkload.OUTBOX, replicas),
+        replicas(group + "Quorate", SagaWorkload.OUTBOX.on(replicas)));
+  }
+
+  private static String group(String workload, int replicas) {
+    return "%s, %s %s: ".formatted(workload, replicas, replicas == 1 ? "replica" : "replicas");
+  }
+
+  private static Stream<Comparison> againstFirst(List<SubjectSpec> group) {
+    return group.stream().skip(1).map(each -> new Comparison(each.name(), group.getFirst().name()));
+  }
+
+  private static SubjectSpec replicas(String name, Map<String, String> options) {
+    return SubjectSpec.ours(name, QuorateReplicas.class, options).onPostgres();
+  }
+
+  private static SubjectSpec dbos(String group, SagaWorkload workload, int replicas) {
+    return SubjectSpec.peer(
+            group + "DBOS Transact 1.1.0-m6",
+            "dbos",
+            "io.quorate.benchmarks.peers.dbos.DbosWorkflow",
+            workload.on(replicas))
+        .onPostgres();
+  }
 
   private static SubjectSpec share(String name, Durability durability) {
     return SubjectSpec.ours(

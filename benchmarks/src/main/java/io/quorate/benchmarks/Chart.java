@@ -32,7 +32,7 @@ record Chart(
               "throughput@16",
               "",
               "Sagas per second on PostgreSQL, 16 callers" + HIGHER,
-              List.of("file log", "control", "1 ms: ", "MySQL: ")),
+              List.of("file log", "control", "1 ms: ", "MySQL: ", "replica")),
           new Chart(
               "tcc",
               "tx",

@@ -233,6 +233,18 @@ final class PageTables {
     return String.format(Locale.ROOT, value < 10 ? "%.2f" : value < 100 ? "%.1f" : "%,.0f", value);
   }
 
+  /** Returns the root README's table, from the results that {@code reports} finds by name. */
+  static List<String> headlines(Function<String, Report> reports, PageWords words) {
+    List<List<String>> table = new ArrayList<>();
+    table.add(List.of("work", "compared with", RATIO));
+    for (Headline row : Headline.ALL) {
+      String ratio =
+          new PageTables(reports.apply(row.result()), words, "").ratio(row.pair(), row.load());
+      table.add(List.of(row.work(), row.peer(), ratio.isEmpty() ? "not measured" : ratio));
+    }
+    return markdown(table, words);
+  }
+
   /** What became of the money: a row for each fault, a column for each transaction manager. */
   static List<String> verdicts(SafetyReport report, PageWords words) {
     List<String> subjects = report.findings().stream().map(Finding::subject).distinct().toList();

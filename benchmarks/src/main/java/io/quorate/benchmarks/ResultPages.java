@@ -25,9 +25,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The measured figures in this module's pages. A page has no figure of its own: a comment names
- * what it shows, and the lines below it, up to the next empty one, are written from the results'
- * files.
+ * The measured figures in this module's pages and the root README. A page has no figure of its own:
+ * a comment names what it shows, and the lines below it, up to the next empty one, are written from
+ * the results' files.
  *
  * <pre>
  *   &lt;!-- figures:saga machine --&gt;                               command, date and machine
@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  *   &lt;!-- figures:saga ratio 1 16 | Quorate, JDBC log --&gt;        throughputs divided
  *   &lt;!-- figures:registry ratio p99@register --&gt;             other figures divided
  *   &lt;!-- figures:txsafety verdicts --&gt;, &lt;!-- figures:txfailover times --&gt;
+ *   &lt;!-- figures:all headlines --&gt;                              each {@link Headline}
  * </pre>
  */
 final class ResultPages {
@@ -54,9 +55,9 @@ final class ResultPages {
 
   /** The pages with figures, in both languages. */
   List<Path> pages() {
-    return Stream.of("README", "gateway", "txsafety")
+    return Stream.of("README", "gateway", "txsafety", "../README")
         .flatMap(name -> Stream.of(name + ".md", name + ".zh-CN.md"))
-        .map(home::resolve)
+        .map(name -> home.resolve(name).normalize())
         .filter(Files::exists)
         .toList();
   }
@@ -152,6 +153,7 @@ final class ResultPages {
     List<String> lines =
         switch (asked.getFirst()) {
           case "machine" -> List.of(machine(name, words));
+          case "headlines" -> PageTables.headlines(this::report, words);
           case "verdicts" -> PageTables.verdicts(read(name, SafetyReport.class), words);
           case "times" -> PageTables.times(read(name, FailoverReport.class), words);
           default -> {

@@ -1,5 +1,6 @@
 package io.quorate.benchmarks;
 
+import io.quorate.benchmarks.kit.SagaWorkload;
 import io.quorate.benchmarks.run.Benchmark;
 import io.quorate.benchmarks.run.SubjectSpec;
 import io.quorate.benchmarks.subjects.QuorateSaga;
@@ -20,7 +21,10 @@ final class SagaReplicas {
 
   /** Returns the benchmark without the subjects that the jars cannot run. */
   static Benchmark runnable(Benchmark benchmark, List<Path> jars) throws IOException {
-    Predicate<SubjectSpec> shares = each -> each.options().containsKey(QuorateSaga.SHARE);
+    Predicate<SubjectSpec> shares =
+        each ->
+            each.options().containsKey(QuorateSaga.SHARE)
+                || each.options().containsKey(SagaWorkload.REPLICAS);
     return benchmark.subjects().stream().noneMatch(shares) || haveShare(jars)
         ? benchmark
         : benchmark.skipping(shares, "the other jars have no SagaCoordinator.share");

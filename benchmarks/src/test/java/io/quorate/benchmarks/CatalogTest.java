@@ -62,7 +62,8 @@ final class CatalogTest {
   @ValueSource(strings = {"saga", "tx"})
   void a_log_in_postgresql_is_compared_only_with_another_unless_noted(String benchmark) {
     Predicate<String> inPostgres =
-        Pattern.compile("share|JDBC log|log joined|autocommits|Seata|DBOS|dtm").asPredicate();
+        Pattern.compile("share|replica|JDBC log|log joined|autocommits|Seata|DBOS|dtm")
+            .asPredicate();
     assertThat(Catalog.named(benchmark).orElseThrow().comparisons())
         .filteredOn(each -> inPostgres.test(each.subject()) != inPostgres.test(each.baseline()))
         .allMatch(each -> each.subject().startsWith("TCC: Quorate, file log"));

@@ -39,7 +39,7 @@ final class PublishingTest {
     for (SubjectSpec subject : benchmark.subjects()) {
       Map<Load, List<Sample>> byLoad = new LinkedHashMap<>();
       samples.put(subject.name(), byLoad);
-      for (Load load : benchmark.schedule().loads()) {
+      for (Load load : benchmark.loadsOf(List.of(subject))) {
         long latencies = Math.min(inFlightMax, load.inFlight()) * SECOND;
         byLoad.put(
             load,
@@ -93,14 +93,17 @@ final class PublishingTest {
         .contains(
             "40 paired turns",
             "cpu first1000",
-            "| Quorate, share / Quorate, share, control | 0.80 [0.80, 0.80] |",
+            "| Quorate, share / Quorate, share, control | 0.92 [0.92, 0.92] |",
             "| Quorate, share / floor",
             "| Quorate, share / Seata",
-            "| 1 ms: Quorate, share / 1 ms: Seata",
+            "| writes, 8 replicas: Quorate, barrier / writes, 8 replicas: DBOS",
             "| MySQL: Quorate, share / MySQL: Seata",
             "| Quorate, file log / best peer | 0.20 [",
             "| Quorate, file log / dtm",
             "| Quorate raft / best peer | 0.17 [");
+    assertThat(pages.renewed("<!-- figures:all headlines -->\n", PageWords.of(page)))
+        .contains("`txStep` | 2.00 [2.00, 2.00] |")
+        .doesNotContain("not measured");
   }
 
   @Test

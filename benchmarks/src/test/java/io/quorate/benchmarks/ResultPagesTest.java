@@ -68,7 +68,7 @@ final class ResultPagesTest {
     List<Double> values =
         report.rows().stream()
             .filter(row -> row.metric().equals("throughput@16"))
-            .filter(row -> !row.subject().matches(".*(file log|control|1 ms:|MySQL:).*"))
+            .filter(row -> !row.subject().matches(".*(file log|control|1 ms:|MySQL:|replica).*"))
             .map(Row::value)
             .sorted(Comparator.reverseOrder())
             .toList();
@@ -145,7 +145,7 @@ final class ResultPagesTest {
     List<List<String>> asked =
         new ResultPages(HOME)
             .pages().stream().map(ResultPagesTest::read).map(ResultPagesTest::comments).toList();
-    assertThat(asked).hasSize(6);
+    assertThat(asked).hasSize(8);
     for (int english = 0; english < asked.size(); english += 2) {
       assertThat(asked.get(english)).isNotEmpty().isEqualTo(asked.get(english + 1));
     }

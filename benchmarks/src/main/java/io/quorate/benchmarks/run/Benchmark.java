@@ -193,6 +193,13 @@ public record Benchmark(
     return groups;
   }
 
+  /** Returns the loads at which a full run measures a group of subjects. */
+  public List<Load> loadsOf(List<SubjectSpec> group) {
+    return group.stream().allMatch(SubjectSpec::peakOnly)
+        ? List.of(schedule.loads().getLast())
+        : schedule.loads();
+  }
+
   /** One unit of work, in the singular. */
   public String unitSingular() {
     return unit.endsWith("s") ? unit.substring(0, unit.length() - 1) : unit;

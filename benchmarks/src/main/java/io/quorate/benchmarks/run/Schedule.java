@@ -16,7 +16,7 @@ import java.util.List;
 public record Schedule(
     int turns, int spareTurns, List<Load> loads, Duration warmupMax, Duration measured) {
   /** The pairs of cold starts in a full run. Each needs new processes, so short runs make fewer. */
-  private static final int COLD_STARTS = 30;
+  private static final int COLD_STARTS = 10;
 
   private static final int TURNS = 40;
   private static final int TURNS_QUICK = 6;

@@ -76,16 +76,21 @@ public final class SideBySide {
   }
 
   /** Runs all subjects of the benchmark. One that fails does not stop the others. */
-  public Measured run(Benchmark benchmark, Schedule schedule)
+  public Measured run(Benchmark benchmark, Schedule asked)
       throws IOException, InterruptedException, SQLException {
-    // A selected load must meet the same compiled code and pool sizes as in a full run.
-    List<Load> warming =
-        Stream.of(benchmark.schedule(), schedule)
-            .flatMap(each -> each.timedLoads().stream())
-            .distinct()
-            .toList();
-    ForkSpec.Measure task = new ForkSpec.Measure(warming, schedule.leadIn(), schedule.measured());
     for (List<SubjectSpec> group : benchmark.groups()) {
+      List<Load> usual = benchmark.loadsOf(group);
+      Schedule schedule =
+          asked.loads().equals(benchmark.schedule().loads())
+              ? asked.with(usual, asked.turns())
+              : asked;
+      // A selected load must meet the same compiled code and pool sizes as in a full run.
+      List<Load> warming =
+          Stream.of(asked.with(usual, asked.turns()), schedule)
+              .flatMap(each -> each.timedLoads().stream())
+              .distinct()
+              .toList();
+      ForkSpec.Measure task = new ForkSpec.Measure(warming, schedule.leadIn(), schedule.measured());
       try (Servers servers = new Servers(work, services);
           Cleanup cleanup = new Cleanup()) {
         startCold(

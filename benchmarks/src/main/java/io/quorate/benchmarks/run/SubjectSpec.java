@@ -16,6 +16,7 @@ import java.util.Map;
  * @param databases how many databases it gets: 0 to 2
  * @param site where those databases are
  * @param byDefault whether it runs without being selected by name
+ * @param peakOnly whether it runs only at the benchmark's last load, unless loads are selected
  */
 public record SubjectSpec(
     String name,
@@ -24,7 +25,8 @@ public record SubjectSpec(
     Home home,
     int databases,
     Site site,
-    boolean byDefault) {
+    boolean byDefault,
+    boolean peakOnly) {
 
   /** The server of a subject's databases. */
   public enum Site {
@@ -67,7 +69,8 @@ public record SubjectSpec(
 
   /** A subject of this module that works on files only. */
   public static SubjectSpec ours(String name, Class<?> subject, Map<String, String> options) {
-    return new SubjectSpec(name, subject.getName(), options, new Ours(), 0, Site.LOCAL, true);
+    return new SubjectSpec(
+        name, subject.getName(), options, new Ours(), 0, Site.LOCAL, true, false);
   }
 
   /** A subject of another module, loaded by its own process only. */
@@ -78,17 +81,17 @@ public record SubjectSpec(
   /** A variant of a subject of another module. */
   public static SubjectSpec peer(
       String name, String module, String className, Map<String, String> options) {
-    return new SubjectSpec(name, className, options, new Peer(module), 0, Site.LOCAL, true);
+    return new SubjectSpec(name, className, options, new Peer(module), 0, Site.LOCAL, true, false);
   }
 
   /** The same subject with a database of its own. */
   public SubjectSpec onPostgres() {
-    return new SubjectSpec(name, className, options, home, 1, site, byDefault);
+    return new SubjectSpec(name, className, options, home, 1, site, byDefault, peakOnly);
   }
 
   /** The same subject with two databases in one server, for transactions that span them. */
   public SubjectSpec onTwoDatabases() {
-    return new SubjectSpec(name, className, options, home, 2, site, byDefault);
+    return new SubjectSpec(name, className, options, home, 2, site, byDefault, peakOnly);
   }
 
   /** Whether it needs a server. */
@@ -98,21 +101,34 @@ public record SubjectSpec(
 
   /** Returns this subject at another site, which becomes the prefix of its name. */
   public SubjectSpec at(Site other) {
-    return new SubjectSpec(other.prefix + name, className, options, home, databases, other, true);
+    return new SubjectSpec(
+        other.prefix + name, className, options, home, databases, other, true, peakOnly);
   }
 
   /** Returns this subject under another name. */
   public SubjectSpec named(String other) {
-    return new SubjectSpec(other, className, options, home, databases, site, byDefault);
+    return new SubjectSpec(other, className, options, home, databases, site, byDefault, peakOnly);
   }
 
   /** Returns this subject, left out of default runs. */
   public SubjectSpec optional() {
-    return new SubjectSpec(name, className, options, home, databases, site, false);
+    return new SubjectSpec(name, className, options, home, databases, site, false, peakOnly);
+  }
+
+  /** Returns this subject, measured only at the benchmark's last load by default. */
+  public SubjectSpec atPeakOnly() {
+    return new SubjectSpec(name, className, options, home, databases, site, byDefault, true);
   }
 
   SubjectSpec withJars(List<Path> jars) {
     return new SubjectSpec(
-        name + ", other jars", className, options, new OtherJars(jars), databases, site, byDefault);
+        name + ", other jars",
+        className,
+        options,
+        new OtherJars(jars),
+        databases,
+        site,
+        byDefault,
+        peakOnly);
   }
 }

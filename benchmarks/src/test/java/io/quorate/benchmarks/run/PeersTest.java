@@ -1,10 +1,15 @@
 package io.quorate.benchmarks.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.benchmarks.kit.ConnectionPool;
 import io.quorate.benchmarks.kit.Database;
 import io.quorate.benchmarks.kit.ForkSpec;
+import io.quorate.benchmarks.kit.OrderRows;
+import io.quorate.benchmarks.kit.SagaWorkload;
 import io.quorate.benchmarks.subjects.AutocommitFloor;
+import io.quorate.benchmarks.subjects.QuorateReplicas;
 import io.quorate.benchmarks.subjects.QuorateSaga;
 import io.quorate.harness.ProcessGroup;
 import io.quorate.harness.WorkDirectory;
@@ -15,6 +20,7 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -24,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each subject on a database leaves there what it claims to have made durable. */
@@ -86,10 +93,37 @@ final class PeersTest {
         SAGAS);
   }
 
-  @Test
-  void dbos_leaves_finished_workflows_with_three_recorded_steps_each() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"WRITES, false, 3", "WRITES, true, 3", "OUTBOX, false, 1"})
+  void replicas_leave_the_rows_of_their_workload(SagaWorkload workload, String sqlChanges, int rows)
+      throws Exception {
+    Map<String, String> options = new HashMap<>(workload.on(2));
+    options.put(QuorateReplicas.SQL_CHANGES, sqlChanges);
     run(
-        SubjectSpec.peer("dbos", "dbos", "io.quorate.benchmarks.peers.dbos.DbosWorkflow"),
+        SubjectSpec.ours("replicas", QuorateReplicas.class, options),
+        "replicas",
+        "select count(*) from order_row",
+        rows * SAGAS);
+  }
+
+  @Test
+  void a_duplicate_row_does_not_hide_a_missing_one() throws Exception {
+    Database database = server.create("duplicate");
+    try (ConnectionPool pool = ConnectionPool.open(database.url(), database.user(), 1)) {
+      pool.execute(OrderRows.SCHEMA);
+      pool.execute("insert into order_row values ('order-0', 'ship'), ('order-0', 'ship')");
+      assertThatThrownBy(() -> OrderRows.requireExactlyOnce(pool, 2, List.of("ship")))
+          .hasMessage("rows missing, duplicated or unexpected: 2 (expected: 0)");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(SagaWorkload.class)
+  void dbos_leaves_finished_workflows_with_three_recorded_steps_each(SagaWorkload workload)
+      throws Exception {
+    run(
+        SubjectSpec.peer(
+            "dbos", "dbos", "io.quorate.benchmarks.peers.dbos.DbosWorkflow", workload.on(2)),
         "dbos",
         """
         select count(*) from dbos.workflow_status workflow

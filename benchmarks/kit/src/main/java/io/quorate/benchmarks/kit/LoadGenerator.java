@@ -179,8 +179,9 @@ final class LoadGenerator {
     }
   }
 
-  /** Waits until all nodes of a group have applied what was proposed; else nothing. */
+  /** Verifies the subject's work, and waits until a Raft group has applied all proposals. */
   void requireAllApplied() throws Exception {
+    subject.verify(next.get());
     if (proposals != null) {
       proposals.requireAllApplied(next.get());
     }

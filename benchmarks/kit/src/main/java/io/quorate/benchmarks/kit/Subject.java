@@ -20,6 +20,14 @@ public interface Subject extends AutoCloseable {
    */
   void run(long n) throws Exception;
 
+  /**
+   * Checks the stored effects after the last {@code run}, and throws if they are wrong, which
+   * discards the subject's figures. Not measured.
+   *
+   * @param units how many units have run
+   */
+  default void verify(long units) throws Exception {}
+
   /** Stops the system. Called once, after the last {@code run} has returned. */
   @Override
   void close() throws IOException;
