@@ -225,13 +225,16 @@ public interface Dialect {
     return "%1$s >= ? and (%1$s > ? or tx >= ?)".formatted(due);
   }
 
-  /**
-   * Returns a condition for at least the next {@code limit} unfinished heads by ID, and adds its
-   * parameters.
-   */
+  /** Returns a query for the next {@code limit} unfinished heads by ID, and adds its parameters. */
   default String unfinishedAfter(
-      TableNames names, String shard, String after, int limit, List<Object> parameters) {
-    parameters.add(after);
-    return "status <> 2 and tx > ?";
+      String columns,
+      TableNames names,
+      String shard,
+      String after,
+      int limit,
+      List<Object> parameters) {
+    Collections.addAll(parameters, shard, after);
+    return "select %s from %s where shard = ? and status <> 2 and tx > ? order by tx %s"
+        .formatted(columns, names.head(), limit(limit));
   }
 }

@@ -303,14 +303,17 @@ public record MySqlDialect(boolean isMariaDb, long packetBytes, boolean checksSn
    */
   @Override
   public String unfinishedAfter(
-      TableNames names, String shard, String after, int limit, List<Object> parameters) {
+      String columns,
+      TableNames names,
+      String shard,
+      String after,
+      int limit,
+      List<Object> parameters) {
     Collections.addAll(parameters, shard, 0, after, shard, 1, after);
+    String first = " order by tx limit " + limit;
     String range =
-        "(select tx from "
-            + indexed(names.head(), "head_status")
-            + " where shard = ? and status = ? and tx > ? order by tx limit "
-            + limit
-            + ")";
-    return "tx in (select tx from (" + range + " union all " + range + ") next_ids)";
+        "(select %s from %s where shard = ? and status = ? and tx > ?%s)"
+            .formatted(columns, indexed(names.head(), "head_status"), first);
+    return range + " union all " + range + first;
   }
 }

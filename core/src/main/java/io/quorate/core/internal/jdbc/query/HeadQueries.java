@@ -190,19 +190,13 @@ public final class HeadQueries {
         connection,
         limit,
         (rowLimit, parameters) -> {
-          Collections.addAll(parameters, shard, from);
-          String unfinished =
-              statuses.equals(Set.of(TxHead.Status.OPEN, TxHead.Status.PARKED))
-                  ? " and " + dialect.unfinishedAfter(names, shard, from, rowLimit, parameters)
-                  : "";
-          parameters.add(rowLimit);
-          return "select %s from %s where shard = ? and tx > ? and %s%s order by tx %s"
-              .formatted(
-                  HeadRows.COLUMNS,
-                  table,
-                  Columns.statusIn(statuses),
-                  unfinished,
-                  dialect.limit("?"));
+          if (statuses.equals(Set.of(TxHead.Status.OPEN, TxHead.Status.PARKED))) {
+            return dialect.unfinishedAfter(
+                HeadRows.COLUMNS, names, shard, from, rowLimit, parameters);
+          }
+          Collections.addAll(parameters, shard, from, rowLimit);
+          return "select %s from %s where shard = ? and tx > ? and %s order by tx %s"
+              .formatted(HeadRows.COLUMNS, table, Columns.statusIn(statuses), dialect.limit("?"));
         });
   }
 

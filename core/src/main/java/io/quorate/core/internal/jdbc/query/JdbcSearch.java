@@ -210,16 +210,12 @@ public final class JdbcSearch implements LogSearch {
   }
 
   private List<VersionedHeads.Row> unfinished(String after) {
-    List<Object> values = new ArrayList<>();
-    String condition =
-        dialect.unfinishedAfter(names, shard, after, COUNTED_MAX, values)
-            + " order by tx "
-            + dialect.limit(COUNTED_MAX);
+
     return database.submit(
         "inventory",
         connection -> {
           dialect.beginIndexScan(connection);
-          return heads.query(connection, "primary", condition, values);
+          return heads.unfinished(connection, after, COUNTED_MAX);
         });
   }
 

@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +28,6 @@ import org.jspecify.annotations.Nullable;
 public final class VersionedHeads {
   /** Smaller results are not cached, so that a small log needs no memory for the cache. */
   private static final int CACHED_ROWS_MIN = 64;
-
-  /** From 200 values on, MySQL estimates a list from statistics, and may scan the whole shard. */
-  private static final int IDS_MAX = 199;
 
   private static final int PROTOCOL_BYTES_MAX = 2 * ProtocolId.NAME_BYTES_MAX + 6;
 
@@ -77,8 +75,20 @@ public final class VersionedHeads {
       throws SQLException {
     String sql =
         "select %s from %s where shard = ? and %s"
-            .formatted(
-                HeadRows.COLUMNS, names.dialect().indexed(names.head() + " h", index), condition);
+            .formatted(HeadRows.COLUMNS, names.dialect().indexed(names.head(), index), condition);
+    return read(connection, sql, Stream.concat(Stream.of(shard), values.stream()).toArray());
+  }
+
+  /** Returns the next unfinished transactions by ID. */
+  List<Row> unfinished(Connection connection, String after, int limit) throws SQLException {
+    List<Object> parameters = new ArrayList<>();
+    String sql =
+        names.dialect().unfinishedAfter(HeadRows.COLUMNS, names, shard, after, limit, parameters);
+    return read(connection, sql, parameters.toArray());
+  }
+
+  private List<Row> read(Connection connection, String sql, Object[] parameters)
+      throws SQLException {
     Map<String, Long> uncached = new LinkedHashMap<>();
     Statements.RowMapper<Row> head =
         row -> {
@@ -97,18 +107,11 @@ public final class VersionedHeads {
               row.getBigDecimal("started"),
               known);
         };
-    List<Row> rows =
-        Statements.query(
-            connection, sql, head, Stream.concat(Stream.of(shard), values.stream()).toArray());
+    List<Row> rows = Statements.query(connection, sql, head, parameters);
     if (uncached.isEmpty()) {
       return rows;
     }
-    Map<String, ProtocolId> read = new HashMap<>();
-    List<String> ids = List.copyOf(uncached.keySet());
-    for (int from = 0; from < ids.size(); from += IDS_MAX) {
-      read.putAll(
-          readDefinitions(connection, ids.subList(from, Math.min(ids.size(), from + IDS_MAX))));
-    }
+    Map<String, ProtocolId> read = readDefinitions(connection, uncached.keySet());
     if (rows.size() >= CACHED_ROWS_MIN) {
       read.forEach((tx, definition) -> cache.put(requireNonNull(uncached.get(tx)), definition));
     }
@@ -118,7 +121,7 @@ public final class VersionedHeads {
   }
 
   /** Reads first records and migrations. It omits the transactions in which they are damaged. */
-  private Map<String, ProtocolId> readDefinitions(Connection connection, List<String> ids)
+  private Map<String, ProtocolId> readDefinitions(Connection connection, Set<String> ids)
       throws SQLException {
     List<Object> parameters = new ArrayList<>(List.of(shard, new byte[] {CurrentVersion.TAG}));
     String sql =

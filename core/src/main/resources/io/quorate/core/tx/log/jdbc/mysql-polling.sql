@@ -1,3 +1,5 @@
+-- liquibase formatted sql
+-- changeset quorate:log-polling
 -- The optional index with which a poll reads only the transactions that are due, and not those that
 -- are running or have run, on MySQL and MariaDB. Earlier releases ignore it.
 --
