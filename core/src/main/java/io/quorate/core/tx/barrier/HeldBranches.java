@@ -28,6 +28,9 @@ public final class HeldBranches {
   private static final long MICROS = 1_000_000;
   private static final String COLUMNS = "select tx, branch, epoch, started, try_result from ";
 
+  /** The predicate of the optional index, which PostgreSQL uses only if a query implies it. */
+  private static final String HELD = " where state = 1 and started < " + Long.MAX_VALUE;
+
   private final BarrierDialect dialect;
   private final String table;
 
@@ -64,8 +67,9 @@ public final class HeldBranches {
 
   /**
    * Returns the held branches of transactions that began more than {@code lease} ago by the
-   * database clock, oldest first. The query also scans finished branches of that age, so run {@link
-   * BarrierGc} regularly to keep it fast.
+   * database clock, oldest first. The query also scans finished branches of that age, unless the
+   * table has the optional index of the resource {@code postgresql-held.sql} or {@code
+   * mysql-held.sql} in this package.
    *
    * @param after the last branch of the previous page, or {@code null} for the first page
    * @param limit the page size; at least 1
@@ -81,7 +85,8 @@ public final class HeldBranches {
     String sql =
         COLUMNS
             + table
-            + " where state = 1 and try_result is not null and started < ?"
+            + HELD
+            + " and try_result is not null and started < ?"
             + (after == null ? "" : " and started >= ? and (started, tx, branch) > (?, ?, ?)")
             + " order by started, tx, branch limit ?";
     try (PreparedStatement statement = connection.prepareStatement(sql)) {

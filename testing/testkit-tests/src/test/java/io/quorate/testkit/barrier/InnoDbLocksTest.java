@@ -11,6 +11,7 @@ import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.barrier.Barrier;
 import io.quorate.core.tx.barrier.BarrierGc;
 import io.quorate.core.tx.barrier.SqlChanges;
+import io.quorate.core.tx.internal.SqlScript;
 import io.quorate.harness.MySql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AutoClose;
@@ -87,6 +89,28 @@ final class InnoDbLocksTest {
   void an_open_call_without_a_row_blocks_no_neighbour(Phase phase) throws Exception {
     try (Connection open = uncommitted(5, phase)) {
       assertThat(List.of(call(4, Phase.TRY), call(6, Phase.TRY)))
+          .hasOnlyElementsOfType(Verdict.Ok.class);
+      open.commit();
+    }
+  }
+
+  /** An update that found its row through that index would lock a range of held branches. */
+  @ParameterizedTest
+  @EnumSource(Phase.class)
+  void the_index_of_held_branches_blocks_no_neighbour(Phase phase) throws Exception {
+    try (Connection connection = pool.getConnection()) {
+      SqlScript.of(Barrier.class, "mysql-held.sql", Map.of("table", "tx_barrier")).run(connection);
+    }
+    if (phase != Phase.TRY) {
+      assertThat(call(5, Phase.TRY)).isInstanceOf(Verdict.Ok.class);
+    }
+    try (Connection open = uncommitted(5, phase)) {
+      assertThat(
+              List.of(
+                  call(4, Phase.TRY),
+                  call(6, Phase.TRY),
+                  call(4, Phase.CONFIRM),
+                  call(6, Phase.CANCEL)))
           .hasOnlyElementsOfType(Verdict.Ok.class);
       open.commit();
     }
