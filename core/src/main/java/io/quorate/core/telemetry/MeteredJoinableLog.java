@@ -15,10 +15,14 @@ import javax.sql.DataSource;
 /** A {@link MeteredLog} that also delegates the methods of {@link JoinableLog}. */
 final class MeteredJoinableLog extends MeteredLog implements JoinableLog {
   private final JoinableLog log;
+  private final TxMetrics metrics;
+  private final Ticker ticker;
 
   MeteredJoinableLog(JoinableLog log, TxMetrics metrics, Ticker ticker) {
     super(log, metrics, ticker);
     this.log = log;
+    this.metrics = metrics;
+    this.ticker = ticker;
   }
 
   @Override
@@ -35,7 +39,16 @@ final class MeteredJoinableLog extends MeteredLog implements JoinableLog {
 
   @Override
   public void submit(LogRecord begin) throws SequenceConflictException {
-    log.submit(begin);
+    long start = ticker.nanos();
+    Throwable failure = null;
+    try {
+      log.submit(begin);
+    } catch (Throwable thrown) {
+      failure = thrown;
+      throw thrown;
+    } finally {
+      metrics.appended(true, ticker.nanos() - start, failure);
+    }
   }
 
   @Override
