@@ -1,0 +1,320 @@
+package io.quorate.spring;
+
+import static io.quorate.testsupport.Await.await;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.quorate.core.retry.Retry;
+import io.quorate.core.time.Ticker;
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.Refusal;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.IndeterminateException;
+import io.quorate.core.tx.log.JoinableLog;
+import io.quorate.core.tx.log.LogUnavailableException;
+import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
+import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
+import io.quorate.core.tx.runtime.RuntimeConfig;
+import io.quorate.harness.Installed;
+import io.quorate.harness.Postgres;
+import io.quorate.saga.SagaCoordinator;
+import io.quorate.saga.SagaDefinition;
+import io.quorate.saga.Step;
+import io.quorate.saga.Steps;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.postgresql.ds.PGSimpleDataSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/**
+ * Causes the condition of each transaction alert on replicas that share a PostgreSQL log, and has
+ * promtool evaluate the shipped rules on the metrics that they export.
+ */
+@Tag("integration")
+@Timeout(300)
+final class TransactionAlertsTest {
+  private static final Path RULES =
+      Path.of(System.getProperty("quorate.root"), "docs/operations/services-alerts.yaml");
+  private static final Pattern SAMPLE = Pattern.compile("(?m)^(quorate_\\w+)(?:\\{(.*)})? (\\S+)$");
+  private static final Steps<String> STEPS = Step.on(String.class);
+  private static final TxId ID = new TxId("order/1");
+  private static final Step.Work<String> FAIL =
+      (call, input) -> {
+        throw new IOException("warehouse closed");
+      };
+
+  private final PGSimpleDataSource database;
+  private final List<Replica> replicas = new ArrayList<>();
+  private final Path directory;
+
+  TransactionAlertsTest(@TempDir Path directory) throws SQLException {
+    this.directory = directory;
+    database = Postgres.shared().newDatabase();
+  }
+
+  @AfterEach
+  void close() throws SQLException {
+    allowConnections(true);
+    List.copyOf(replicas).forEach(Replica::stop);
+  }
+
+  /** Returns the alerts that are in the group for transactions, or use a transaction metric. */
+  static List<String> alerts() throws IOException {
+    return Stream.of(Files.readString(RULES).split("- name: "))
+        .flatMap(
+            group ->
+                Stream.of(group.split("- alert: "))
+                    .skip(1)
+                    .filter(
+                        rule ->
+                            group.startsWith("quorate-transactions")
+                                || rule.contains("quorate_tx_")))
+        .map(rule -> rule.lines().findFirst().orElseThrow())
+        .toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("alerts")
+  void each_alert_fires_on_its_condition(String alert) throws Exception {
+    switch (alert) {
+      case "TransactionsParked" -> assertFiring(parkedSaga(), alert);
+      case "TransactionBranchStuck" -> assertFiring(failingCompensation(), alert);
+      case "TransactionRecoveryLagging" ->
+          assertFiring(droppedVersion(Duration.ofHours(2)), alert, "SagaVersionNotRunnable");
+      case "SagaVersionNotRunnable" -> assertFiring(droppedVersion(Duration.ZERO), alert);
+      case "TransactionLogFailing" -> assertFiring(outage(), alert);
+      default -> throw new AssertionError("no test causes the condition of " + alert);
+    }
+  }
+
+  /** A replica that stands by or was fenced writes new sagas without an epoch. */
+  @Test
+  void an_outage_is_reported_by_a_replica_outside_its_group() throws Exception {
+    new Replica().log.acquire("single", Duration.ofMinutes(5));
+    SagaCoordinator sagas = new Replica().share(reminder(1));
+    assertThat(sagas.holdsLog()).isFalse();
+    disconnect();
+
+    assertFiring(failingStarts(sagas), "TransactionLogFailing");
+  }
+
+  @Test
+  void no_alert_fires_for_a_waiting_saga_during_a_rolling_deployment() throws Exception {
+    startWaitingSaga();
+    new Replica().share(reminder(2));
+
+    assertFiring(scrape());
+  }
+
+  /** Such a saga is not released: its row still names the replica that has left. */
+  @Test
+  void the_lag_includes_a_saga_that_a_closed_replica_was_running() throws Exception {
+    failingCompensation();
+    replicas.getFirst().stop();
+    new JdbcTemplate(database).update("update tx_head set due = due - 3600");
+    new Replica().share(reminder(2));
+
+    assertFiring(scrape(), "TransactionRecoveryLagging", "SagaVersionNotRunnable");
+  }
+
+  // Each scenario returns a scrape from which its condition has continued until now.
+
+  private Map<String, Double> parkedSaga() throws Exception {
+    var saga =
+        SagaDefinition.named("order", 1, String.class)
+            .then(STEPS.retriable("ship", FAIL).retry(Retry.never()))
+            .build();
+    assertThat(new Replica().share(saga).run(saga, ID, "")).isInstanceOf(Outcome.Parked.class);
+    new Replica().share(saga);
+    return scrape();
+  }
+
+  private Map<String, Double> failingCompensation() throws Exception {
+    Retry quickly = Retry.exponential(Duration.ofMillis(1), Duration.ofMillis(20));
+    Step.Work<String> decline =
+        (call, input) -> {
+          throw new Refusal("declined");
+        };
+    var saga =
+        SagaDefinition.named("order", 1, String.class)
+            .then(
+                STEPS
+                    .compensatable("hold", (call, input) -> {}, FAIL)
+                    .undoRetry(quickly.attempts(Integer.MAX_VALUE)))
+            .then(STEPS.pivot("pay", decline))
+            .build();
+    Replica first = new Replica();
+    first.share(saga).start(saga, ID, "");
+    await().until(() -> first.stuckRetries() > 0);
+    Replica successor = new Replica();
+    successor.share(saga);
+    first.stop();
+
+    Map<String, Double> earlier = scrape();
+    double retries = successor.stuckRetries();
+    await().until(() -> successor.stuckRetries() > retries);
+    return earlier;
+  }
+
+  /** Replaces the only replica that can run a saga whose one-hour timer began {@code ago}. */
+  private Map<String, Double> droppedVersion(Duration ago) throws Exception {
+    startWaitingSaga().stop();
+    new JdbcTemplate(database).update("update tx_head set due = due - ?", ago.toSeconds());
+    new Replica().share(reminder(2));
+    return scrape();
+  }
+
+  private Map<String, Double> outage() throws Exception {
+    SagaCoordinator sagas = new Replica().share(reminder(1));
+    disconnect();
+    return failingStarts(sagas);
+  }
+
+  private Map<String, Double> failingStarts(SagaCoordinator sagas) {
+    Map<String, Double> earlier = Map.of();
+    for (String id : List.of("order/1", "order/2", "order/3")) {
+      earlier = scrape();
+      assertThatThrownBy(() -> sagas.start(reminder(1), new TxId(id), ""))
+          .isInstanceOfAny(LogUnavailableException.class, IndeterminateException.class);
+    }
+    return earlier;
+  }
+
+  private Replica startWaitingSaga() throws Exception {
+    Replica replica = new Replica();
+    var saga = reminder(1);
+    replica.share(saga).start(saga, ID, "");
+    var sql = new JdbcTemplate(database);
+    await("the release of the saga")
+        .until(() -> !sql.queryForList("select tx from tx_head where held <= 0").isEmpty());
+    return replica;
+  }
+
+  private static SagaDefinition<String> reminder(int version) {
+    return SagaDefinition.named("order", version, String.class)
+        .then(STEPS.sleep("wait", Duration.ofHours(1)))
+        .build();
+  }
+
+  private void disconnect() throws SQLException {
+    allowConnections(false);
+    Postgres.shared()
+        .execute(
+            "select pg_terminate_backend(pid, 60000) from pg_stat_activity where datname = '%s'"
+                .formatted(database.getDatabaseName()));
+  }
+
+  private void allowConnections(boolean isAllowed) throws SQLException {
+    Postgres.shared()
+        .execute(
+            "alter database %s allow_connections %b"
+                .formatted(database.getDatabaseName(), isAllowed));
+  }
+
+  /** Returns the samples of all replicas by series, with the labels that Prometheus would add. */
+  private Map<String, Double> scrape() {
+    Map<String, Double> samples = new TreeMap<>();
+    for (int instance = 0; instance < replicas.size(); instance++) {
+      for (var sample = SAMPLE.matcher(replicas.get(instance).registry.scrape()); sample.find(); ) {
+        String labels = sample.group(2) == null ? "" : "," + sample.group(2);
+        samples.put(
+            "%s{job=\"shop\",instance=\"%d\"%s}".formatted(sample.group(1), instance, labels),
+            Double.valueOf(sample.group(3)));
+      }
+    }
+    return samples;
+  }
+
+  /**
+   * Asserts that exactly these alerts fire if the present condition lasts for half an hour: every
+   * minute, each series changes by as much as it has since the {@code earlier} scrape.
+   */
+  private void assertFiring(Map<String, Double> earlier, String... alerts) throws IOException {
+    List<String> series = new ArrayList<>();
+    scrape()
+        .forEach(
+            (name, value) ->
+                series.add(
+                    "{series: '%s', values: '%s+%sx30'}"
+                        .formatted(
+                            name, value, Math.max(0, value - earlier.getOrDefault(name, 0.0)))));
+    String test =
+        """
+        rule_files: ['%s']
+        tests:
+          - interval: 1m
+            input_series: %s
+            promql_expr_test:
+              - expr: count by (alertname) (ALERTS{alertstate="firing"})
+                eval_time: 30m
+                exp_samples: [%s]
+        """
+            .formatted(
+                RULES,
+                series,
+                Stream.of(alerts)
+                    .map(alert -> "{labels: '{alertname=\"%s\"}', value: 1}".formatted(alert))
+                    .collect(joining(", ")));
+    Path file = Files.writeString(directory.resolve("test.yaml"), test);
+    var result = Installed.command("promtool", "test", "rules", file).run();
+
+    assertThat(result.exitCode()).as(result.output()).isZero();
+  }
+
+  /**
+   * A coordinator with the starter's meters. It reads its gauges when it starts, so a scenario
+   * starts a replica last instead of waiting for their next update.
+   */
+  private final class Replica {
+    final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final TxMeters meters = new TxMeters(new MicrometerTelemetry(registry));
+    final JoinableLog log;
+    private Runnable closeCoordinator = () -> {};
+
+    Replica() {
+      var config = JdbcLogConfig.builder(database).createTables(true);
+      log = meters.watch(JdbcTransactionLog.open(config.unavailableAfter(Duration.ZERO).build()));
+      replicas.add(this);
+      await().until(() -> registry.find("quorate.tx.recovery.lag").gauge() != null);
+    }
+
+    SagaCoordinator share(SagaDefinition<?> saga) {
+      var config = RuntimeConfig.defaults().withLease(Duration.ofMinutes(5)).withObserver(meters);
+      SagaCoordinator sagas = SagaCoordinator.share(log, config, saga);
+      closeCoordinator = sagas::close;
+      new InventoryGauge(sagas, List.of(saga.id()), registry, Ticker.system()).refresh();
+      return sagas;
+    }
+
+    double stuckRetries() {
+      var counter = registry.find("quorate.tx.stuck.retries").counter();
+      return counter == null ? 0 : counter.count();
+    }
+
+    void stop() {
+      replicas.remove(this);
+      meters.stop();
+      closeCoordinator.run();
+      log.close();
+    }
+  }
+}
