@@ -292,8 +292,9 @@ public final class SagaCoordinator implements AutoCloseable {
     }
     byte[] encoded = encode(saga, id, input);
     try {
-      joinable.append(callersTransaction, firstRecord(saga, id, encoded, log.now()));
-      runtime.onEnlisted(id, saga.id());
+      LogRecord begin = firstRecord(saga, id, encoded, log.now());
+      joinable.append(callersTransaction, begin);
+      runtime.onEnlisted(begin);
     } catch (SequenceConflictException exists) {
       TransactionReader.requireSame(
           saga.protocol(), id, joinable.readWithin(callersTransaction, id), encoded);

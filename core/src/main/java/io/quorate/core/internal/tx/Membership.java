@@ -59,6 +59,14 @@ public interface Membership {
   /** Takes over those of the candidates whose owner and token have not changed since the poll. */
   List<Claim> claim(Collection<Candidate> candidates);
 
+  /**
+   * Claims a transaction that this process has added within a local transaction. A log may require
+   * that it has this first record, which saves reading its history.
+   */
+  default List<Claim> claimStart(LogRecord begin) {
+    return claim(List.of(Candidate.ofStart(begin)));
+  }
+
   /** Waits until all {@code LAZY} records appended so far are durable. */
   void flush();
 
@@ -111,6 +119,11 @@ public interface Membership {
    */
   record Candidate(
       TxId tx, @Nullable ProtocolId protocol, long holder, long token, boolean hasEnded) {
+    /** Returns a transaction as a local transaction stores it. */
+    public static Candidate ofStart(LogRecord begin) {
+      return new Candidate(begin.tx(), ProtocolId.of(begin), 0, 0, false);
+    }
+
     /** Returns whether no coordinator has claimed or continued it since an application added it. */
     public boolean isNew() {
       return token == 0;

@@ -78,8 +78,8 @@ public sealed interface RuntimeHandle extends AutoCloseable
   }
 
   /** Reports that the calling thread has added a transaction within an open local transaction. */
-  default void onEnlisted(TxId tx, ProtocolId protocol) {
-    active().ifPresent(runtime -> runtime.engine().ownership().onEnlisted(tx, protocol));
+  default void onEnlisted(LogRecord begin) {
+    active().ifPresent(runtime -> runtime.engine().ownership().onEnlisted(begin));
   }
 
   /** See {@link TransactionRuntime#outcome}. */

@@ -4,6 +4,7 @@ import io.quorate.core.internal.jdbc.batch.Member;
 import io.quorate.core.internal.jdbc.sql.Statements;
 import io.quorate.core.internal.tx.Membership;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.LogRecord;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -91,6 +92,20 @@ public interface ReplicaTables {
   List<Claimed> claim(
       Connection connection, Member member, Collection<Membership.Candidate> candidates)
       throws SQLException;
+
+  /** Returns whether {@link #claimStart} is implemented. */
+  default boolean claimsStarts() {
+    return false;
+  }
+
+  /**
+   * Claims a transaction that has never had a token and has exactly this record. Returns its token,
+   * or empty if the claim has failed.
+   */
+  default Optional<Long> claimStart(Connection connection, Member member, LogRecord begin)
+      throws SQLException {
+    return Optional.empty();
+  }
 
   /** Gives up those transactions that the member still owns with these tokens. */
   int release(Connection connection, Member member, Collection<Membership.Held> all)

@@ -67,6 +67,16 @@ final class ClaimQueries {
     return claims;
   }
 
+  List<Membership.Claim> claimStart(Connection connection, String owner, LogRecord begin)
+      throws SQLException {
+    return tables.claimStart(connection, member, begin).stream()
+        .map(
+            token ->
+                new Membership.Claim(
+                    begin.tx(), new Epoch(owner, token), List.of(begin), true, false))
+        .toList();
+  }
+
   List<Membership.Held> held(Connection connection, Instant dueBy) throws SQLException {
     return held(connection, dueBy, "head_due", "status = 0", List.of());
   }

@@ -14,6 +14,7 @@ import io.quorate.core.internal.jdbc.dialect.TableNames;
 import io.quorate.core.internal.jdbc.query.JdbcDueScan;
 import io.quorate.core.internal.jdbc.query.UnownedHeads;
 import io.quorate.core.internal.jdbc.query.VersionedHeads;
+import io.quorate.core.internal.jdbc.sql.DatabaseWork;
 import io.quorate.core.internal.jdbc.sql.Statements;
 import io.quorate.core.internal.jdbc.write.AppendQueue;
 import io.quorate.core.internal.tx.DueScan;
@@ -21,6 +22,7 @@ import io.quorate.core.internal.tx.Membership;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.FencedException;
+import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.sql.SqlFailures;
 import java.sql.SQLException;
@@ -142,9 +144,19 @@ final class JdbcMembership implements Membership {
 
   @Override
   public List<Claim> claim(Collection<Candidate> candidates) {
+    return claimBy(on -> claims.claim(on, epoch.owner(), candidates));
+  }
+
+  @Override
+  public List<Claim> claimStart(LogRecord begin) {
+    return tables.claimsStarts()
+        ? claimBy(on -> claims.claimStart(on, epoch.owner(), begin))
+        : Membership.super.claimStart(begin);
+  }
+
+  private List<Claim> claimBy(DatabaseWork<List<Claim>> statement) {
     try {
-      List<Claim> won =
-          database.attempt("claim", on -> claims.claim(on, epoch.owner(), candidates));
+      List<Claim> won = database.attempt("claim", statement);
       for (Claim claim : won) {
         observe(claim.epoch());
         if (claim.history().size() == 1) {

@@ -1,5 +1,7 @@
 package io.quorate.core.internal.jdbc.postgres;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.core.internal.jdbc.batch.Member;
 import io.quorate.core.internal.jdbc.dialect.DueSelection;
 import io.quorate.core.internal.jdbc.dialect.LogTables;
@@ -10,6 +12,7 @@ import io.quorate.core.internal.jdbc.sql.Columns;
 import io.quorate.core.internal.jdbc.sql.Statements;
 import io.quorate.core.internal.tx.Membership;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.LogRecord;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -41,13 +44,16 @@ final class PostgresReplicas implements ReplicaTables {
   private final TableNames names;
   private final Map<DueSelection, String> polls = new ConcurrentHashMap<>();
   private final PipelinedTransaction claim;
+  private final PipelinedTransaction claimStart;
   private final String release;
 
   PostgresReplicas(String shard, TableNames names) {
     this.shard = shard;
     this.names = names;
 
-    claim = new PipelinedTransaction(SETTINGS + " || " + PostgresTables.PLANS, claimSql(names));
+    String cachingPlans = SETTINGS + " || " + PostgresTables.PLANS;
+    claim = new PipelinedTransaction(cachingPlans, claimSql(names));
+    claimStart = new PipelinedTransaction(cachingPlans, claimStartSql(names));
     release =
         """
         update %s h set held = given.held from unnest(?, ?, ?) as given (tx, epoch, held)
@@ -64,7 +70,7 @@ final class PostgresReplicas implements ReplicaTables {
    */
   static String fence(TableNames names) {
     return """
-    select 1 from %s e, %s m
+    select e.number from %s e, %s m
     where e.shard = ? and e.owner = ? and m.shard = e.shard and m.number = ? and m.owner = ?
     for key share
     """
@@ -228,6 +234,42 @@ final class PostgresReplicas implements ReplicaTables {
                     row.getLong(3),
                     row.getBoolean(4))));
     return claimed;
+  }
+
+  private static String claimStartSql(TableNames names) {
+    return """
+    update %s h set held = ?, epoch = fence.number from (%s) fence
+    where shard = ? and tx = ? and held = 0 and epoch = 0 and seq = 0 and (
+      select due = ?::numeric and body = ? from %s where shard = h.shard and tx = h.tx and seq = 0)
+    returning epoch
+    """
+        .formatted(names.head(), fence(names), names.log());
+  }
+
+  @Override
+  public boolean claimsStarts() {
+    return true;
+  }
+
+  @Override
+  public Optional<Long> claimStart(Connection connection, Member member, LogRecord begin)
+      throws SQLException {
+    List<Long> token = new ArrayList<>();
+    String due = Columns.seconds(requireNonNull(begin.due())).toPlainString();
+    claimStart.run(
+        connection,
+        List.of(
+            member.number(),
+            shard,
+            member.groupName(),
+            member.number(),
+            member.identity(),
+            shard,
+            begin.tx().value(),
+            due,
+            begin.body()),
+        row -> token.add(row.getLong(1)));
+    return token.stream().findAny();
   }
 
   @Override

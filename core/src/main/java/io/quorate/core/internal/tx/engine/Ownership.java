@@ -2,6 +2,7 @@ package io.quorate.core.internal.tx.engine;
 
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.machine.Input;
 import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.core.tx.machine.Standing;
@@ -26,7 +27,7 @@ public interface Ownership {
   void nudge();
 
   /** Reports that the calling thread has added a transaction within an open local transaction. */
-  default void onEnlisted(TxId tx, ProtocolId protocol) {}
+  default void onEnlisted(LogRecord begin) {}
 
   /** Stops looking for due transactions. Idempotent. */
   void stop();

@@ -15,6 +15,7 @@ import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.FencedException;
+import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.TxHead;
 import io.quorate.core.tx.machine.Input;
@@ -131,7 +132,7 @@ final class ClaimLoop implements Ownership {
   }
 
   private Duration runOnce() {
-    Collection<Membership.Candidate> committed = starts.take();
+    Collection<LogRecord> committed = starts.take();
     if (!committed.isEmpty() && !claims.claimStarts(committed)) {
       claims.expectStarts();
       isTurnRequested.set(true);
@@ -198,8 +199,8 @@ final class ClaimLoop implements Ownership {
   }
 
   @Override
-  public void onEnlisted(TxId tx, ProtocolId protocol) {
-    starts.onEnlisted(tx, protocol);
+  public void onEnlisted(LogRecord begin) {
+    starts.onEnlisted(begin);
   }
 
   @Override

@@ -248,14 +248,18 @@ final class Claims {
    * Claims new transactions without a poll, unless they have to take turns with a backlog. Returns
    * whether it has claimed them all.
    */
-  boolean claimStarts(Collection<Candidate> starts) {
+  boolean claimStarts(Collection<LogRecord> begins) {
+    List<Candidate> starts = begins.stream().map(Candidate::ofStart).toList();
     if (hasBacklog
         || starts.size() > capacity()
         || !engine.lifecycle().isRunning()
         || !starts.stream().allMatch(this::isLoadable)) {
       return false;
     }
-    List<Claim> won = membership.claim(starts);
+    List<Claim> won =
+        begins.size() == 1
+            ? membership.claimStart(begins.iterator().next())
+            : membership.claim(starts);
     won.forEach(claim -> resume(claim, List.of()));
     return won.size() == starts.size();
   }

@@ -1,8 +1,7 @@
 package io.quorate.core.internal.tx.ownership;
 
-import io.quorate.core.internal.tx.Membership.Candidate;
 import io.quorate.core.tx.TxId;
-import io.quorate.core.tx.machine.ProtocolId;
+import io.quorate.core.tx.log.LogRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -24,32 +23,35 @@ import java.util.concurrent.ConcurrentHashMap;
 final class LocalStarts {
   private static final int THREADS_MAX = 1_024;
 
-  /** The start of each thread since its last nudge; empty if there were several. */
-  private final Map<Long, Optional<Candidate>> byThread = new ConcurrentHashMap<>();
+  /** Limits the memory to 10 MiB. Larger starts are left to a poll. */
+  private static final int BODY_BYTES_MAX = 8 << 10;
 
-  private final BlockingQueue<Candidate> committed = new ArrayBlockingQueue<>(Claims.BATCH_MAX);
+  /** The start of each thread since its last nudge; empty if it needs a poll. */
+  private final Map<Long, Optional<LogRecord>> byThread = new ConcurrentHashMap<>();
 
-  void onEnlisted(TxId tx, ProtocolId protocol) {
+  private final BlockingQueue<LogRecord> committed = new ArrayBlockingQueue<>(Claims.BATCH_MAX);
+
+  void onEnlisted(LogRecord begin) {
     if (byThread.size() >= THREADS_MAX) {
       byThread.clear(); // Threads need not nudge.
     }
     byThread.merge(
         Thread.currentThread().threadId(),
-        Optional.of(new Candidate(tx, protocol, 0, 0, false)),
+        begin.body().length > BODY_BYTES_MAX ? Optional.empty() : Optional.of(begin),
         (first, second) -> Optional.empty());
   }
 
   /** Queues the calling thread's start, or returns false if its nudge needs a poll. */
   boolean onNudge() {
-    Optional<Candidate> start = byThread.remove(Thread.currentThread().threadId());
+    Optional<LogRecord> start = byThread.remove(Thread.currentThread().threadId());
     return start != null && start.isPresent() && committed.offer(start.get());
   }
 
   /** Removes and returns the queued starts, each ID once. */
-  Collection<Candidate> take() {
-    List<Candidate> all = new ArrayList<>();
+  Collection<LogRecord> take() {
+    List<LogRecord> all = new ArrayList<>();
     committed.drainTo(all);
-    Map<TxId, Candidate> byId = new LinkedHashMap<>();
+    Map<TxId, LogRecord> byId = new LinkedHashMap<>();
     all.forEach(start -> byId.put(start.tx(), start));
     return byId.values();
   }
