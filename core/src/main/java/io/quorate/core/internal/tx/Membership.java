@@ -6,6 +6,7 @@ import io.quorate.core.tx.log.FencedException;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.machine.ProtocolId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +52,12 @@ public interface Membership {
   List<Candidate> claimable(Collection<TxId> transactions);
 
   /** Returns the due transactions that the log attributes to this member. */
-  List<Held> held();
+  default List<Held> held() {
+    return heldFrom(Instant.MIN);
+  }
+
+  /** Works like {@link #held()}, but omits those that were due before this time. */
+  List<Held> heldFrom(Instant due);
 
   /** Works like {@link #held()}, but reads only these transactions. */
   List<Held> held(Collection<TxId> among);

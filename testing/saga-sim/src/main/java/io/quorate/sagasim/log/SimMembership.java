@@ -154,13 +154,13 @@ final class SimMembership implements Membership {
   }
 
   @Override
-  public List<Held> held() {
+  public List<Held> heldFrom(Instant due) {
     return session.query(
         "held",
         tables ->
             tables
                 .due(session.now())
-                .filter(row -> row.holder() == number)
+                .filter(row -> row.holder() == number && !row.dueAt().isBefore(due))
                 .map(row -> new Held(row.tx(), row.token(), false))
                 .toList());
   }

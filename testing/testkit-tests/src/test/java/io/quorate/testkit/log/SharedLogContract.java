@@ -37,6 +37,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -172,6 +173,24 @@ abstract class SharedLogContract<L extends JoinableLog & SharedLog> {
     log.append(brief.epoch(), List.of(begin(ID)));
     log.release(brief.epoch());
     assertThat(claim(second).tx()).isEqualTo(ID);
+  }
+
+  @Test
+  void a_start_is_claimed_by_id_only_once_and_as_it_was_committed() throws Exception {
+    LogRecord stored = TestRecords.body(due(begin(ID), log.now()), order(1).encode());
+    LogRecord rolledBack = TestRecords.body(stored, order(2).encode());
+    try (Connection local = beginLocal()) {
+      log.append(local, stored);
+      assertThat(first.claimStart(stored)).isEmpty();
+      local.commit();
+    }
+    removeFirst();
+    assertThat(first.claimStart(stored)).isEmpty();
+    assertThat(
+            Stream.of(rolledBack, stored, stored).flatMap(hint -> second.claimStart(hint).stream()))
+        .singleElement()
+        .satisfies(won -> assertThat(won.history()).containsExactly(stored))
+        .returns(second.epoch(), Claim::epoch);
   }
 
   @Test

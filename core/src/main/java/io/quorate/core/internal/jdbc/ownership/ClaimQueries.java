@@ -77,8 +77,14 @@ final class ClaimQueries {
         .toList();
   }
 
-  List<Membership.Held> held(Connection connection, Instant dueBy) throws SQLException {
-    return held(connection, dueBy, "head_due", "status = 0", List.of());
+  List<Membership.Held> held(Connection connection, Instant dueFrom, Instant dueBy)
+      throws SQLException {
+    return held(
+        connection,
+        dueBy,
+        "head_due",
+        "status = 0 and due >= ?",
+        List.of(Columns.seconds(dueFrom)));
   }
 
   List<Membership.Held> held(Connection connection, Instant dueBy, Collection<TxId> among)

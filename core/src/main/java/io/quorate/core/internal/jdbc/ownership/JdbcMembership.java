@@ -131,9 +131,9 @@ final class JdbcMembership implements Membership {
   }
 
   @Override
-  public List<Held> held() {
+  public List<Held> heldFrom(Instant due) {
     Instant now = clock.now(database::update);
-    return database.attempt("poll", on -> claims.held(on, now));
+    return database.attempt("poll", on -> claims.held(on, due, now));
   }
 
   @Override

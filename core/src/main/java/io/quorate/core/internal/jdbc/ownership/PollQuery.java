@@ -74,7 +74,7 @@ final class PollQuery {
     RewindGuard.Observed<Result> observed = runOnce(connection, filter, now);
     while (!observed.result().isFenced() && hasLostPeer(observed.result().poll())) {
       // The poll may have missed that peer's transactions.
-      unowned.onOwnerGone();
+      unowned.invalidate();
       observed = runOnce(connection, filter, now);
     }
     return observed;
@@ -97,11 +97,16 @@ final class PollQuery {
     byte[][] unknown =
         filter.unknownProtocols().stream().map(ProtocolId::encode).toArray(byte[][]::new);
     Rows rows = new Rows();
-    tables.poll(
-        connection,
-        new ReplicaTables.Wanted(
-            member, selection, skipped, unknown, Columns.seconds(now), filter.limit()),
-        rows);
+    try {
+      tables.poll(
+          connection,
+          new ReplicaTables.Wanted(
+              member, selection, skipped, unknown, Columns.seconds(now), filter.limit()),
+          rows);
+    } catch (SQLException failure) {
+      unowned.invalidate(); // The next poll may reach a restored log, or one without the index.
+      throw failure;
+    }
     RewindGuard.Row group = rows.group;
     if (group == null) {
       tables.requirePrimary(connection);

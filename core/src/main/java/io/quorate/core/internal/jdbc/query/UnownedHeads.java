@@ -21,16 +21,31 @@ import org.jspecify.annotations.Nullable;
  * <p>The <em>complete</em> selection reads the head of every running transaction, and under a long
  * snapshot each of its old versions. The polling index avoids both, but lacks the <em>orphans</em>,
  * whose head still names an owner that has gone. An orphan's due time does not change, so one query
- * can show that the index will be sufficient for some time. That holds until another owner goes.
+ * can show that the index will be sufficient for some time. Until another owner goes, each check
+ * continues where the previous one ended.
  */
 public final class UnownedHeads {
   /** How far a check looks ahead, and thus how often it is repeated. */
   public static final Duration CHECK_INTERVAL = Duration.ofSeconds(15);
 
+  /**
+   * After this many checks, the next starts from the beginning, in case an owner has gone
+   * unnoticed.
+   */
+  private static final int CONTINUED_MAX = 8;
+
   /** Until {@code expiry}, {@code cheapest} finds the same due transactions as {@code complete}. */
-  private record Check(DueSelection complete, DueSelection cheapest, Instant expiry) {
+  private record Check(
+      DueSelection complete, DueSelection cheapest, Instant expiry, int continued) {
     boolean holds(DueSelection wanted, Instant now) {
       return complete.equals(wanted) && now.isBefore(expiry);
+    }
+
+    /** Returns whether it found no orphan, and polls have followed it without a long gap. */
+    boolean canContinue(DueSelection wanted, Instant now) {
+      return holds(wanted, now.minus(CHECK_INTERVAL))
+          && !cheapest.equals(complete)
+          && continued < CONTINUED_MAX;
     }
   }
 
@@ -50,21 +65,24 @@ public final class UnownedHeads {
     if (known != null && known.holds(complete, now)) {
       return known.cheapest();
     }
+    Check previous = known != null && known.canContinue(complete, now) ? known : null;
+    Instant from = previous == null ? Instant.MIN : previous.expiry();
+    Instant expiry = now.plus(CHECK_INTERVAL);
     // Stored first, so that a check that times out is not repeated by every poll.
-    Check begun = new Check(complete, complete, now.plus(CHECK_INTERVAL));
-    latest.set(begun);
-    if (!names.dialect().hasIndex(connection, names, DueSelection.POLLING_INDEX)
-        || hasOrphan(connection, complete, begun.expiry())) {
+    Check begun = new Check(complete, complete, expiry, 0);
+    if (!latest.compareAndSet(known, begun)
+        || !names.dialect().hasIndex(connection, names, DueSelection.POLLING_INDEX)
+        || hasOrphan(connection, complete, from, expiry)) {
       return complete;
     }
     DueSelection indexed = names.dialect().pollingIndex();
-    return latest.compareAndSet(begun, new Check(complete, indexed, begun.expiry()))
-        ? indexed
-        : complete;
+    Check passed =
+        new Check(complete, indexed, expiry, previous == null ? 0 : previous.continued() + 1);
+    return latest.compareAndSet(begun, passed) ? indexed : complete;
   }
 
-  /** Makes the next selection check for orphans again. */
-  public void onOwnerGone() {
+  /** Makes the next selection check for all orphans again, as it must when an owner has gone. */
+  public void invalidate() {
     latest.set(null);
   }
 
@@ -76,16 +94,18 @@ public final class UnownedHeads {
         : DueSelection.RELEASED;
   }
 
-  private boolean hasOrphan(Connection connection, DueSelection complete, Instant dueBy)
+  private boolean hasOrphan(
+      Connection connection, DueSelection complete, Instant dueFrom, Instant dueBy)
       throws SQLException {
     Dialect dialect = names.dialect();
     String sql =
-        "select 1 from %s where shard = ? and due <= ? and held > 0 and %s order by due %s"
+        "select 1 from %s where shard = ? and due between ? and ? and held > 0 and %s order by due %s"
             .formatted(
                 dialect.indexed(names.head(), complete.index()),
                 complete.condition(),
                 dialect.limit(1));
-    List<Object> parameters = new ArrayList<>(List.of(shard, Columns.seconds(dueBy)));
+    List<Object> parameters =
+        new ArrayList<>(List.of(shard, Columns.seconds(dueFrom), Columns.seconds(dueBy)));
     parameters.addAll(complete.values());
     return Statements.exists(connection, sql, parameters.toArray());
   }

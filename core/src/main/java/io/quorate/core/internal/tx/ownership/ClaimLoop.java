@@ -57,8 +57,9 @@ final class ClaimLoop implements Ownership {
   private final Lifecycle lifecycle;
   private final Quarantine quarantine;
   private final Logger logger;
-  private final Duration lease;
+
   private final Membership membership;
+  private final Predicate<TxId> isPinned;
   private final Duration interval;
   private final Claims claims;
   private final RequestSender sender;
@@ -74,12 +75,7 @@ final class ClaimLoop implements Ownership {
   private final Queue<Map.Entry<TxId, CompletableFuture<TxId>>> tasks =
       new ConcurrentLinkedQueue<>();
 
-  /**
-   * When to look next for stranded transactions, which this replica owns in the log but does not
-   * have in memory. The check runs after each failure, and also once per lease, because a write
-   * that seemed to fail can still commit later.
-   */
-  private volatile long auditAtNanos;
+  private final AuditSchedule audits;
 
   private final LocalStarts starts = new LocalStarts();
 
@@ -95,6 +91,7 @@ final class ClaimLoop implements Ownership {
       Membership membership,
       Predicate<TxId> isPinned) {
     this.membership = membership;
+    this.isPinned = isPinned;
     RuntimeConfig config = setup.config();
     log = setup.log();
     protocols = setup.protocols();
@@ -103,9 +100,9 @@ final class ClaimLoop implements Ownership {
     lifecycle = engine.lifecycle();
     quarantine = engine.quarantine();
     logger = Loggers.of(port);
-    lease = config.lease();
+    Duration lease = config.lease();
     ticker = scheduler.ticker();
-    auditAtNanos = ticker.nanos();
+    audits = new AuditSchedule(ticker, log::now, lease);
     interval =
         Collections.min(List.of(config.pollInterval(), lease.dividedBy(POLLS_PER_LEASE_MIN)));
     loop =
@@ -154,18 +151,13 @@ final class ClaimLoop implements Ownership {
   private void onFailure(Throwable failure, boolean isFirst) {
     detector.reset();
     failTasks(failure);
-    auditAtNanos = ticker.nanos();
+    audits.onFailure();
     health.onFailure(HealthReporter.Part.RECOVERY, failure);
     logger.debug("replica poll failed", failure);
   }
 
   private void turn() throws FencedException {
-    if (ticker.nanos() - auditAtNanos >= 0) {
-      auditAtNanos = ticker.nanos() + lease.toNanos();
-      claims.findStranded();
-    } else {
-      claims.confirmStranded();
-    }
+    audits.next().ifPresentOrElse(claims::findStranded, claims::confirmStranded);
     // Select the requests before releasing. A transaction that was evicted before its request
     // arrived is then released first, and can be claimed again for that request.
     RequestSender.Batch requests = sender.nextBatch();
@@ -285,13 +277,17 @@ final class ClaimLoop implements Ownership {
   public void retryLater(TxId tx) {
     if (quarantine.contains(tx)) {
       claims.retry(tx);
+      audits.expectStranded();
     } else {
-      auditAtNanos = ticker.nanos();
+      audits.onFailure();
     }
   }
 
   @Override
   public void onEvicted(LiveTransaction<?> transaction) {
     claims.onEvicted(transaction);
+    if (transaction.isUnfinished() && isPinned.test(transaction.tx())) {
+      audits.expectStranded(); // It is not released.
+    }
   }
 }

@@ -27,6 +27,7 @@ import io.quorate.core.tx.machine.UnreadableHistoryException;
 import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.core.tx.runtime.RuntimePort;
 import io.quorate.core.tx.runtime.SetAsideTransaction;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -147,8 +148,8 @@ final class Claims {
    * Finds transactions that are owned but not in memory, for example because the response to their
    * claim was lost. One must be missing twice, since a healthy one may be about to enter memory.
    */
-  void findStranded() {
-    recoverStranded(membership.held());
+  void findStranded(Instant dueFrom) {
+    recoverStranded(membership.heldFrom(dueFrom));
   }
 
   /** Looks again at only those transactions that the previous search has left in doubt. */
