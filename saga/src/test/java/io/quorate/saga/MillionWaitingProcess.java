@@ -15,7 +15,6 @@ import io.quorate.core.tx.search.TxQuery;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -60,7 +59,7 @@ final class MillionWaitingProcess {
 
   public static void main(String[] arguments) throws Exception {
     String phase = arguments[1];
-    long before = System.nanoTime();
+
     try (HikariDataSource pool = new HikariDataSource()) {
       pool.setJdbcUrl(arguments[0]);
       try (var log = JdbcTransactionLog.open(JdbcLogConfig.builder(pool).build())) {
@@ -73,9 +72,7 @@ final class MillionWaitingProcess {
             phase.equals("share")
                 ? SagaCoordinator.share(log, ORDER, REFUND, STUCK)
                 : SagaCoordinator.open(log, ORDER, REFUND, STUCK)) {
-          System.out.printf(
-              "%s: pool, log and coordinator ready in %d ms%n",
-              phase, (System.nanoTime() - before) / 1_000_000);
+
           assertThat(sagas.holdsLog()).isTrue();
           if (phase.equals("find")) {
             findById(sagas);
@@ -127,36 +124,36 @@ final class MillionWaitingProcess {
   private static void findById(SagaCoordinator sagas) {
     TxQuery all = TxQuery.all();
     TxQuery common = all.tag("region", "eu");
-    time("parked list", 20, () -> sagas.operator().parked(PAGE));
-    time("rare tag, open", 20, () -> sagas.find("customer", "c-7", Set.of(OPEN), null, PAGE));
-    time(
+    check("parked list", 20, () -> sagas.operator().parked(PAGE));
+    check("rare tag, open", 20, () -> sagas.find("customer", "c-7", Set.of(OPEN), null, PAGE));
+    check(
         "common tag, open, late page",
         PAGE,
         () -> sagas.find("region", "eu", Set.of(OPEN), id(190_000), PAGE));
-    time("no filter", PAGE, sagas, all);
-    time("unknown tag", 0, sagas, all.tag("customer", "none"));
-    time("common tag", PAGE, sagas, common);
-    time("rare and common tag", 20, sagas, common.tag("customer", "c-7"));
-    time("two common tags", PAGE, sagas, common.tag("currency", "EUR"));
-    time("two common tags, disjoint (a scan)", 0, sagas, common.tag("currency", "USD"));
-    time("open", PAGE, sagas, all.statuses(Set.of(OPEN)));
-    time("parked or ended", 22, sagas, all.statuses(Set.of(PARKED, ENDED)));
-    time("common definition", PAGE, sagas, all.definition("refund"));
-    time("rare definition", 20, sagas, all.definition("stuck"));
-    time("common tag, parked", 5, sagas, common.statuses(Set.of(PARKED)));
-    time("common tag, ended", 0, sagas, common.statuses(Set.of(ENDED)));
-    time("common tag, rare definition", 5, sagas, common.definition("stuck"));
-    time(
+    check("no filter", PAGE, sagas, all);
+    check("unknown tag", 0, sagas, all.tag("customer", "none"));
+    check("common tag", PAGE, sagas, common);
+    check("rare and common tag", 20, sagas, common.tag("customer", "c-7"));
+    check("two common tags", PAGE, sagas, common.tag("currency", "EUR"));
+    check("two common tags, disjoint (a scan)", 0, sagas, common.tag("currency", "USD"));
+    check("open", PAGE, sagas, all.statuses(Set.of(OPEN)));
+    check("parked or ended", 22, sagas, all.statuses(Set.of(PARKED, ENDED)));
+    check("common definition", PAGE, sagas, all.definition("refund"));
+    check("rare definition", 20, sagas, all.definition("stuck"));
+    check("common tag, parked", 5, sagas, common.statuses(Set.of(PARKED)));
+    check("common tag, ended", 0, sagas, common.statuses(Set.of(ENDED)));
+    check("common tag, rare definition", 5, sagas, common.definition("stuck"));
+    check(
         "common tag and definition, open",
         PAGE,
         sagas,
         common.definition("refund").statuses(Set.of(OPEN)));
-    time(
+    check(
         "common tag and definition, disjoint",
         0,
         sagas,
         all.tag("region", "us").definition("refund"));
-    time(
+    check(
         "counts by status",
         3,
         () -> List.copyOf(sagas.operator().search().countByStatus().values()));
@@ -166,41 +163,31 @@ final class MillionWaitingProcess {
   private static void findByAge(SagaCoordinator sagas, TransactionLog log) {
     Instant middle = log.head(id(STARTED / 2)).orElseThrow().startedAt();
     TxQuery newer = TxQuery.all().startedFrom(middle);
-    time("older half", PAGE, sagas, TxQuery.all().startedBefore(middle));
-    time("newer half", PAGE, sagas, newer);
-    time(
+    check("older half", PAGE, sagas, TxQuery.all().startedBefore(middle));
+    check("newer half", PAGE, sagas, newer);
+    check(
         "newest", 5, sagas, newer.startedFrom(log.head(id(STARTED + 3)).orElseThrow().startedAt()));
-    time("newer half, parked", 20, sagas, newer.statuses(Set.of(PARKED)));
-    time("newer half, rare tag", 10, sagas, newer.tag("customer", "c-7000"));
-    time("newer half, tag of 1%", PAGE, sagas, newer.tag("region", "nz"));
-    time("newer half, common tag", PAGE, sagas, newer.tag("region", "eu"));
-    time(
+    check("newer half, parked", 20, sagas, newer.statuses(Set.of(PARKED)));
+    check("newer half, rare tag", 10, sagas, newer.tag("customer", "c-7000"));
+    check("newer half, tag of 1%", PAGE, sagas, newer.tag("region", "nz"));
+    check("newer half, common tag", PAGE, sagas, newer.tag("region", "eu"));
+    check(
         "newer half, all filters common",
         PAGE,
         sagas,
         newer.tag("region", "eu").definition("refund").statuses(Set.of(OPEN)));
-    time(
+    check(
         "newer half, disjoint common filters",
         0,
         sagas,
         newer.tag("region", "us").definition("refund"));
   }
 
-  private static void time(String name, int expected, SagaCoordinator sagas, TxQuery query) {
-    time(name, expected, () -> sagas.find(query, PAGE));
+  private static void check(String name, int expected, SagaCoordinator sagas, TxQuery query) {
+    check(name, expected, () -> sagas.find(query, PAGE));
   }
 
-  private static void time(String name, int expected, Supplier<List<?>> search) {
-    double[] millis = new double[7];
-    for (int i = 0; i < millis.length; i++) {
-      long before = System.nanoTime();
-      int size = search.get().size();
-      millis[i] = (System.nanoTime() - before) / 1e6;
-      assertThat(size).as(name).isEqualTo(expected);
-    }
-    Arrays.sort(millis);
-    System.out.printf(
-        "%-40s median %6.1f ms, max %6.1f ms%n",
-        name, millis[millis.length / 2], millis[millis.length - 1]);
+  private static void check(String name, int expected, Supplier<List<?>> search) {
+    assertThat(search.get()).as(name).hasSize(expected);
   }
 }

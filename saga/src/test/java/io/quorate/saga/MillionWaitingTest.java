@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * One million sagas wait on PostgreSQL, and every coordinator has a heap of 128 MiB. A coordinator
- * starts 200,000 of them, and SQL copies each four times. Timings are printed, not asserted.
+ * starts 200,000 of them, and SQL copies each four times.
  */
 @Tag("long")
 @Timeout(3600)

@@ -148,8 +148,15 @@ class ReplicasTest extends ReplicaScenarios {
       lock.setString(1, replicas.logOn(database).build().shard());
       lock.executeUpdate();
 
-      only.log()
-          .submit(order.protocol().enlist(id, order.input().encode("lamp"), only.log().now()));
+      // Only the claim of a transaction that has had a token updates the shard's row.
+      try (Connection local = database.getConnection();
+          var resumed = local.prepareStatement("update tx_head set epoch = 1 where tx = ?")) {
+        local.setAutoCommit(false);
+        only.sagas().startWithin(order, id, "lamp", local);
+        resumed.setString(1, id.value());
+        resumed.executeUpdate();
+        local.commit();
+      }
 
       await().until(() -> replicas.effects(id).equals(ALL_STEPS));
       assertThat(silent.isValid(0)).isFalse();

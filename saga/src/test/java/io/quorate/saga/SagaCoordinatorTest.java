@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.IndeterminateException;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.TxHead;
 import io.quorate.core.tx.log.file.FileTransactionLog;
@@ -293,14 +294,14 @@ class SagaCoordinatorTest {
     try (var log = FileTransactionLog.open(directory)) {
       var first = SagaCoordinator.open(log, QUICK.withOwner("first"), saga);
       try (var second = SagaCoordinator.open(log, QUICK.withOwner("second"), saga)) {
-        Outcome<SagaResults> zombie;
-        try {
-          zombie = first.run(saga, ID, ORDER);
-        } catch (CoordinatorStoppedException noticed) {
-          assertThat(noticed).hasMessageContaining("superseded");
-          zombie = new Outcome.Pending<>(ID, Outcome.Direction.UNDECIDED, List.of());
-        }
-        assertThat(zombie).isInstanceOf(Outcome.Pending.class);
+        // The start is indeterminate if the coordinator notices its successor during the call.
+        assertThatThrownBy(() -> first.run(saga, ID, ORDER))
+            .satisfiesAnyOf(
+                failure ->
+                    assertThat(failure)
+                        .isInstanceOf(CoordinatorStoppedException.class)
+                        .hasMessageContaining("superseded"),
+                failure -> assertThat(failure).isInstanceOf(IndeterminateException.class));
         assertThat(shop.effects).as("the fenced coordinator ran no step").isEmpty();
         assertThat(second.run(saga, ID, ORDER)).isInstanceOf(Outcome.Done.class);
       }

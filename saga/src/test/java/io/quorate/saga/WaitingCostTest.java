@@ -1,7 +1,6 @@
 package io.quorate.saga;
 
 import static io.quorate.testsupport.Await.await;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.time.Ticker;
@@ -11,70 +10,136 @@ import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
+import io.quorate.core.tx.runtime.RuntimeConfig;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.concurrent.Executors;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Prints the cost of backlogs and replies on PostgreSQL, with default settings. The runs of
- * compared configurations are interleaved.
- */
-@Tag("long")
-@Timeout(900)
+/** Counts the statements and the waiting that starts, replies and backlogs cause on PostgreSQL. */
 class WaitingCostTest extends LongRunning {
-  private static final int BACKLOG = 50_000;
-  private static final int TURNS = 9;
+  private static final int BACKLOG = 3_000;
   private static final Verdict OK = new Verdict.Ok(new byte[0]);
-  private final Step<String, Void> request =
-      steps.request("ask", Void.class, (c, input) -> {}, (c, input, done) -> {});
-  private final SagaDefinition<String> reminder =
-      SagaDefinition.named("reminder", 1, String.class)
-          .then(steps.sleep("pause", Duration.ofSeconds(3)))
-          .then(
-              steps.pivot(
-                  "mail",
-                  (c, input) -> {
-                    calls.add("mail");
-                    LockSupport.parkNanos(600_000_000);
-                  }))
-          .build();
-  private final AtomicInteger ids = new AtomicInteger();
 
-  private JdbcTransactionLog log(String shard) throws SQLException {
-    return opened(JdbcTransactionLog.open(JdbcLogConfig.builder(server()).shard(shard).build()));
+  /** Periodic polls depend on the elapsed time, not on the work. */
+  private static final RuntimeConfig QUIET =
+      RuntimeConfig.defaults()
+          .withLease(Duration.ofHours(1))
+          .withPollInterval(Duration.ofMinutes(1));
+
+  private final String shard = UUID.randomUUID().toString();
+  private final Queue<String> statements = new ConcurrentLinkedQueue<>();
+  private JdbcTransactionLog log;
+
+  @BeforeEach
+  void openLog() throws SQLException {
+    DatabaseLink link = new DatabaseLink(server());
+    link.hook =
+        (sql, isResponse) -> {
+          if (isResponse) {
+            statements.add(sql);
+          }
+        };
+    log = opened(JdbcTransactionLog.open(JdbcLogConfig.builder(link.source).shard(shard).build()));
   }
 
-  private TxId nextId() {
-    return new TxId("new/" + ids.incrementAndGet());
-  }
-
-  private static double millisSince(long nanos) {
-    return (Ticker.system().nanos() - nanos) / 1e6;
-  }
-
-  /** Returns a log in which copies of one reminder are due. */
-  private JdbcTransactionLog backlog(String shard) throws Exception {
-    JdbcTransactionLog log = log(shard);
-    try (var sagas = SagaCoordinator.share(log, reminder)) {
-      sagas.start(reminder, ID, "");
+  private void commitStart(SagaCoordinator sagas, SagaDefinition<String> saga, String id)
+      throws SQLException {
+    try (Connection connection = server().getConnection()) {
+      connection.setAutoCommit(false);
+      sagas.startWithin(saga, new TxId(id), id, connection);
+      connection.commit();
     }
-    Instant due = requireNonNull(log.read(ID).getLast().due());
+  }
+
+  @Test
+  void a_nudge_after_a_start_needs_no_poll() throws Exception {
+    Semaphore paid = new Semaphore(0);
+    var order = saga(1, steps.pivot("pay", (c, input) -> paid.release()));
+    SagaCoordinator sagas = opened(SagaCoordinator.share(log, QUIET, order));
+    for (int i = 0; i < 30; i++) {
+      commitStart(sagas, order, "new/" + i);
+      sagas.nudge();
+      paid.acquire();
+    }
+
+    // The polls of the start-up may have found the first saga.
+    assertThat(statements).filteredOn(DatabaseLink::isPoll).hasSizeLessThan(15);
+  }
+
+  @Test
+  void a_nudge_finds_several_starts_and_those_of_other_coordinators() throws Exception {
+    var order = saga(1, pay);
+    SagaCoordinator sagas = opened(SagaCoordinator.share(log, QUIET, order));
+    SagaCoordinator other = opened(SagaCoordinator.share(log, QUIET, order));
+    commitStart(sagas, order, "a");
+    commitStart(sagas, order, "b");
+    sagas.nudge();
+    await().until(() -> calls.size() == 2);
+
+    try (Connection connection = server().getConnection()) {
+      connection.setAutoCommit(false);
+      sagas.startWithin(order, new TxId("c"), "rolled back", connection);
+      connection.rollback();
+    }
+    commitStart(other, order, "c");
+    sagas.nudge();
+    await().until(() -> calls.size() == 3);
+
+    assertThat(sagas.run(order, new TxId("c"), "c")).isInstanceOf(Outcome.Done.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_new_order_does_not_wait_behind_the_reminders_of_its_definition(boolean isReplica)
+      throws Exception {
+    CompletableFuture<Integer> remindedBefore = new CompletableFuture<>();
+    var order =
+        SagaDefinition.named("order", 1, String.class)
+            .then(
+                steps.pivot(
+                    "pay",
+                    (c, input) -> {
+                      if (input.equals("new")) {
+                        remindedBefore.complete(calls.size());
+                      }
+                    }))
+            .then(steps.sleep("pause", FORTNIGHT))
+            .then(steps.retriable("remind", (c, input) -> calls.add("remind")))
+            .build();
+    try (var sagas = SagaCoordinator.share(log, QUIET, order)) {
+      sagas.start(order, ID, "old");
+      await().until(() -> log.read(ID).getLast().due() != null && log.read(ID).size() > 1);
+    }
+    copyFirstSaga();
+    var later =
+        opened(
+            JdbcTransactionLog.open(
+                JdbcLogConfig.builder(server())
+                    .shard(shard)
+                    .ticker(() -> Ticker.system().nanos() + offsetNanos[0].get())
+                    .build()));
+    advance(FORTNIGHT);
+    later.submit(
+        order.protocol().enlist(new TxId("new"), order.input().encode("new"), later.now()));
+
+    opened(isReplica ? SagaCoordinator.share(later, order) : SagaCoordinator.open(later, order));
+
+    assertThat(remindedBefore.get()).isLessThan(BACKLOG / 2);
+    await().until(() -> !calls.isEmpty());
+  }
+
+  private void copyFirstSaga() throws SQLException {
     try (Connection connection = server().getConnection();
         var statement = connection.createStatement()) {
       String copies = ", generate_series(2, " + BACKLOG + ") n where shard = '" + shard + "'";
@@ -87,140 +152,29 @@ class WaitingCostTest extends LongRunning {
               + " from tx_log"
               + copies);
     }
-    await().until(() -> log.now().isAfter(due));
-    return log;
   }
 
-  /** Discards the first turns as a warm-up. */
-  private static void compare(String title, Callable<Double> subject, Callable<Double> baseline)
-      throws Exception {
-    List<double[]> pairs = new ArrayList<>();
-    for (int turn = -3; turn < TURNS; turn++) {
-      double[] pair = {subject.call(), baseline.call()};
-      if (turn >= 0) {
-        pairs.add(pair);
-      }
-    }
-    pairs.sort(Comparator.comparingDouble(pair -> pair[0] / pair[1]));
-    double[] median = pairs.get(TURNS / 2);
-    System.out.printf(
-        "cost: %s: %.1f / %.1f = %.2f%n", title, median[0], median[1], median[0] / median[1]);
-  }
-
-  @Test
-  void new_orders_start_behind_a_backlog_of_timers() throws Exception {
-    Semaphore started = new Semaphore(0);
-    var order = saga(1, steps.pivot("pay", (c, input) -> started.release()));
-    SagaCoordinator sagas = opened(SagaCoordinator.share(backlog("slow"), reminder, order));
-    double longest = 0;
-    for (int i = 0; i < 20; i++) {
-      long start = Ticker.system().nanos();
-      try (Connection connection = server().getConnection()) {
-        connection.setAutoCommit(false);
-        sagas.startWithin(order, nextId(), "lamp", connection);
-        connection.commit();
-      }
-      started.acquire();
-      longest = Math.max(longest, millisSince(start));
-    }
-    System.out.printf("cost: longest wait for a first step: %.0f ms%n", longest);
-    assertThat(calls).hasSizeBetween(1, BACKLOG / 2);
-  }
-
-  @Test
-  void signals_arrive_beside_sagas_of_an_unknown_definition() throws Exception {
-    JdbcTransactionLog with = backlog("unknown");
-    JdbcTransactionLog without = log("empty");
-    compare(
-        "ms per signal with and without the backlog",
-        () -> signalMillis(with),
-        () -> signalMillis(without));
-  }
-
-  private double signalMillis(JdbcTransactionLog log) throws Exception {
-    var order = saga(1, approval);
-    List<TxId> all = Stream.generate(this::nextId).limit(500).toList();
-    try (var sagas = SagaCoordinator.share(log, order)) {
-      for (TxId id : all) {
-        sagas.start(order, id, "lamp");
-      }
-      assertThat(sagas.operator().inventory())
-          .isNotEmpty(); // Takes as long as the scan at start-up.
-      long start = Ticker.system().nanos();
-      all.forEach(id -> sagas.signal(id, approval, "yes"));
-      assertThat(sagas.outcome(all.getLast())).containsInstanceOf(Outcome.Done.class);
-      return millisSince(start) / all.size();
-    }
-  }
-
-  @Test
-  void replies_arrive_through_a_replica_and_a_single_coordinator() throws Exception {
-    var order = saga(1, request);
-    var shared = opened(SagaCoordinator.share(log("shared"), order));
-    var single = opened(SagaCoordinator.open(log("single"), order));
-    compare(
-        "replies per second, share and open",
-        () -> replyRate(shared, order),
-        () -> replyRate(single, order));
-  }
-
-  private double replyRate(SagaCoordinator sagas, SagaDefinition<String> order) throws Exception {
-    List<TxId> all = Stream.generate(this::nextId).limit(2_000).toList();
-    try (var callers = Executors.newFixedThreadPool(64)) {
-      callers.invokeAll(
-          all.stream()
-              .<Callable<TxId>>map(
-                  id ->
-                      () -> {
-                        sagas.start(order, id, "");
-                        return id;
-                      })
-              .toList());
-      await()
-          .until(
-              () ->
-                  sagas.operator().unfinished(all.size()).stream()
-                      .allMatch(head -> head.due() != null));
-      long start = Ticker.system().nanos();
-      callers.invokeAll(
-          all.stream()
-              .<Callable<Boolean>>map(id -> () -> sagas.reply(id + "#ask/" + Phase.TRY, OK))
-              .toList());
-      double rate = all.size() * 1e3 / millisSince(start);
-      assertThat(sagas.operator().unfinished(1)).isEmpty();
-      return rate;
-    }
-  }
-
-  @Test
-  void every_item_of_a_long_list_gets_its_reply() throws Exception {
+  @Tag("long")
+  @ParameterizedTest
+  @ValueSource(ints = {30, 900})
+  void the_statements_per_reply_do_not_grow_with_a_list(int items) throws Exception {
+    var request = steps.request("ask", Void.class, (c, input) -> {}, (c, input, done) -> {});
     var order =
         SagaDefinition.named("order", 1, String.class)
-            .forEach("line", input -> Collections.nCopies(Integer.parseInt(input), "lamp"), request)
+            .forEach("line", input -> Collections.nCopies(items, "lamp"), request)
             .build();
-    JdbcTransactionLog log = log("list");
-    var sagas = opened(SagaCoordinator.share(log, order));
-    Map<Integer, Double> millis = new HashMap<>();
-    for (int items : new int[] {900, 90, 900, 90, 900, 90}) {
-      Duration before = cpu();
-      for (int saga = 0; saga < 900 / items; saga++) {
-        TxId id = nextId();
-        sagas.start(order, id, "" + items);
-        for (int item = 0; item < items; item++) {
-          // Once its wait is recorded the saga has left memory, so every reply loads it.
-          do {
-            LockSupport.parkNanos(3_000_000);
-          } while (log.head(id).orElseThrow().seq() <= 2 * item);
-          sagas.reply(id + "#line/" + item + "/" + Phase.TRY, OK);
-        }
-        assertThat(sagas.outcome(id)).containsInstanceOf(Outcome.Done.class);
-      }
-      millis.put(items, cpu().minus(before).toMillis() / 900.0);
+    var sagas = opened(SagaCoordinator.share(log, QUIET, order));
+    var uncounted =
+        opened(JdbcTransactionLog.open(JdbcLogConfig.builder(server()).shard(shard).build()));
+    sagas.start(order, ID, "");
+    for (int item = 0; item < items; item++) {
+      // Once its wait is recorded the saga has left memory, so every reply loads it.
+      int waiting = 2 * item + 1;
+      await().until(() -> uncounted.head(ID).orElseThrow().seq() >= waiting);
+      sagas.reply(ID + "#line/" + item + "/" + Phase.TRY, OK);
     }
-    System.out.println("cost: ms of CPU per reply, by items: " + millis);
-  }
 
-  private static Duration cpu() {
-    return ProcessHandle.current().info().totalCpuDuration().orElseThrow();
+    assertThat(sagas.outcome(ID)).containsInstanceOf(Outcome.Done.class);
+    assertThat(statements.size() / items).isLessThan(30);
   }
 }

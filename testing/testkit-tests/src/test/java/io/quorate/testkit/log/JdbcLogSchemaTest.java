@@ -143,12 +143,13 @@ final class JdbcLogSchemaTest {
     try (Connection writer = on(schema).getConnection();
         Statement statement = writer.createStatement()) {
       // Sparse pages make the table large with few rows.
-      statement.execute("drop index tx_head_parked; alter table tx_head set (fillfactor = 10)");
+      statement.execute(
+          "drop index tx_head_parked, tx_head_unowned; alter table tx_head set (fillfactor = 10)");
       statement.execute(
           "insert into tx_head select 's', n, 0, 0, 0, 0, 0, 0, 0 from generate_series(1, 15000)"
               + " n");
       createTables(on(schema));
-      assertThat(relations(schema)).doesNotContain("tx_head_parked");
+      assertThat(relations(schema)).doesNotContain("tx_head_parked", "tx_head_unowned");
 
       writer.setAutoCommit(false);
       statement.execute("delete from tx_head where tx = '1'");
@@ -156,13 +157,19 @@ final class JdbcLogSchemaTest {
       impatient.setOptions("-c lock_timeout=10");
       assertThatThrownBy(() -> JdbcTransactionLog.createSearchIndexes(impatient, "tx_"))
           .hasMessageContaining("lock timeout");
+      assertThatThrownBy(() -> JdbcTransactionLog.createPollingIndex(impatient, "tx_"))
+          .hasMessageContaining("lock timeout");
+      assertThat(relations(schema))
+          .as("only a concurrent build begins beside a writer")
+          .contains("tx_head_unowned");
       writer.setAutoCommit(true);
       JdbcTransactionLog.createSearchIndexes(on(schema), "tx_");
+      JdbcTransactionLog.createPollingIndex(on(schema), "tx_");
 
       try (ResultSet valid =
           statement.executeQuery(
-              "select from pg_index where indexrelid = 'tx_head_parked'::regclass and"
-                  + " indisvalid")) {
+              "select from pg_index where indexrelid in ('tx_head_parked'::regclass, 'tx_head_unowned'::regclass)"
+                  + " and indisvalid having count(*) = 2")) {
         assertThat(valid.next()).isTrue();
       }
     }

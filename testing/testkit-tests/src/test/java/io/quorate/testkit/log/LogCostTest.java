@@ -274,8 +274,8 @@ class LogCostTest {
                 .map(VersionUsage::unfinished)
                 .containsExactly((long) waiting);
     assertThat(database.cost("first inventory", inventory))
-        .isLessThan((database.isPostgres ? 7 : 9) * waiting);
+        .isLessThan((database.isPostgres ? 7L : 9L) * waiting);
     assertThat(database.cost("next inventory", inventory))
-        .isLessThan((database.isPostgres ? 2 : 6) * waiting);
+        .isLessThan((database.isPostgres ? 2L : 6L) * waiting);
   }
 }
