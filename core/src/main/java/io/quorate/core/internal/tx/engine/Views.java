@@ -116,6 +116,10 @@ public final class Views {
    * it, the status has no branches and its outcome reports the reason.
    */
   public Standing standing(TxId tx, List<LogRecord> history) {
+    if (history.isEmpty()) {
+      // It was purged, or lost in a failover, since the caller has seen it.
+      return new Standing(Outcome.Direction.UNDECIDED, List.of(), unknown(tx));
+    }
     try {
       return reader(history).standing(new Recovery(history, epoch, log.now(), true));
     } catch (UnreadableHistoryException unreadable) {
