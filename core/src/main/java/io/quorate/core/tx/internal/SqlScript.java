@@ -97,10 +97,15 @@ public final class SqlScript {
    * Runs the script like {@link #run(Connection)}, and sends {@code preamble} with each statement.
    */
   public void run(Connection connection, String preamble) throws SQLException {
+    run(connection, preamble, CLASHES_MAX);
+  }
+
+  /** Works like {@link #run(Connection, String)}, with at most this many attempts per statement. */
+  public void run(Connection connection, String preamble, int attemptsMax) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       for (String sql : statements) {
         if (!isDone(connection, statement, sql)) {
-          run(connection, statement, preamble + sql);
+          run(connection, statement, preamble + sql, attemptsMax);
         }
       }
     }
@@ -165,7 +170,7 @@ public final class SqlScript {
     }
   }
 
-  private static void run(Connection connection, Statement statement, String sql)
+  private static void run(Connection connection, Statement statement, String sql, int attemptsMax)
       throws SQLException {
     for (int attempt = 1; ; attempt++) {
       try {
@@ -173,7 +178,7 @@ public final class SqlScript {
         return;
       } catch (SQLException clash) {
         // "if not exists" does not cover another session that creates the same name right now.
-        if (attempt == CLASHES_MAX || !connection.getAutoCommit() || !isClash(clash)) {
+        if (attempt == attemptsMax || !connection.getAutoCommit() || !isClash(clash)) {
           throw clash;
         }
       }

@@ -48,6 +48,11 @@ class LogCostTest {
   /** Enough executions for the driver and PostgreSQL to switch to a cached plan. */
   private static final int REPEATS = 12;
 
+  /**
+   * A search by age first looks at the 4,000 oldest heads, which InnoDB counts up to four times.
+   */
+  private static final int WINDOW_ROWS = 16_000;
+
   /** The log's clock moves only with this, so that no periodic check falls into a measurement. */
   private final AtomicLong nanos = new AtomicLong();
 
@@ -174,6 +179,16 @@ class LogCostTest {
   }
 
   @Test
+  void a_poll_finds_what_an_unseen_replica_of_an_earlier_release_has_left() throws Exception {
+    Membership poller = join();
+    assertThat(poller.poll(ALL).due()).isEmpty();
+    Epoch brief = join().epoch();
+    log.append(brief, List.of(begin(ID)));
+    database.execute("delete from tx_member where number = " + brief.number());
+    assertThat(poller.poll(ALL).due()).map(Membership.Candidate::tx).containsExactly(ID);
+  }
+
+  @Test
   void claims_of_starts_and_most_renewals_leave_the_epoch_row_alone() throws Exception {
     String updates = "select renewals from tx_epoch";
     Membership member = log.joinGroup("orders", Duration.ofHours(4)).orElseThrow();
@@ -248,10 +263,18 @@ class LogCostTest {
                         assertThat(search.find(query, 100))
                             .map(each -> each.head().startedAt().getEpochSecond())
                             .isEqualTo(oldest)))
-            .isLessThan(database.isPostgres ? searchBuffersMax : 6 * waiting);
+            .isLessThan(database.isPostgres ? searchBuffersMax : 6 * waiting + WINDOW_ROWS);
       }
       JdbcTransactionLog.createSearchIndexes(database.unpooled, "tx_");
     }
+    TxQuery narrow =
+        TxQuery.all()
+            .statuses(UNFINISHED)
+            .startedFrom(Instant.ofEpochSecond(7L * waiting))
+            .startedBefore(Instant.ofEpochSecond(7L * waiting + 100));
+    assertThat(
+            database.cost("narrow period", () -> assertThat(search.find(narrow, 50)).hasSize(20)))
+        .isLessThan(1_000);
     assertThat(
             database.cost(
                 "lag gauge",

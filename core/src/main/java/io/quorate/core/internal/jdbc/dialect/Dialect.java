@@ -26,8 +26,7 @@ public interface Dialect {
   }
 
   /** Runs the script of a feature on a log that may be in use. */
-  default void createFeature(Connection connection, TableNames names, SqlScript script)
-      throws SQLException {
+  default void createFeature(Connection connection, SqlScript script) throws SQLException {
     script.run(connection);
   }
 
@@ -35,6 +34,10 @@ public interface Dialect {
   default void createIndexes(Connection connection, SqlScript script) throws SQLException {
     script.run(connection);
   }
+
+  /** Builds the polling index if that hardly delays the log's writers. */
+  default void createPollingIndexIfCheap(Connection connection, TableNames names, SqlScript script)
+      throws SQLException {}
 
   /** Builds the polling index on a log that may be large and in use, if the database has one. */
   default void createPollingIndex(Connection connection, Supplier<SqlScript> script)

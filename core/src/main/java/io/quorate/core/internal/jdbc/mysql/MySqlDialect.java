@@ -6,7 +6,6 @@ import io.quorate.core.internal.jdbc.dialect.LogTables;
 import io.quorate.core.internal.jdbc.dialect.ReplicaTables;
 import io.quorate.core.internal.jdbc.dialect.SessionTimeouts;
 import io.quorate.core.internal.jdbc.dialect.TableNames;
-import io.quorate.core.internal.jdbc.sql.JdbcLoggers;
 import io.quorate.core.internal.jdbc.sql.Statements;
 import io.quorate.core.internal.tx.MySqlServer;
 import io.quorate.core.tx.internal.SqlScript;
@@ -108,16 +107,10 @@ public record MySqlDialect(boolean isMariaDb, long packetBytes, boolean checksSn
    * table.
    */
   @Override
-  public void createFeature(Connection connection, TableNames names, SqlScript script)
+  public void createPollingIndexIfCheap(Connection connection, TableNames names, SqlScript script)
       throws SQLException {
-    try {
-      if (!Statements.exists(connection, "select 1 from " + names.epoch() + " limit 1")) {
-        createPollingIndex(connection, () -> script);
-      }
-    } catch (SQLException failure) {
-      // The index is optional: another process may be building it, or the user may not alter
-      // tables.
-      JdbcLoggers.log().info("polling index not created: cause={}", failure.getMessage());
+    if (!Statements.exists(connection, "select 1 from " + names.epoch() + " limit 1")) {
+      createPollingIndex(connection, () -> script);
     }
   }
 

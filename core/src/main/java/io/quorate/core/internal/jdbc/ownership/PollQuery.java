@@ -34,6 +34,7 @@ import org.slf4j.Logger;
 /** The one statement with which a member polls its group, the due transactions and the inbox. */
 final class PollQuery {
   private static final Logger LOG = JdbcLoggers.log();
+  private static final Duration COUNTER_INTERVAL = Duration.ofSeconds(10);
 
   /**
    * The result of a poll.
@@ -54,6 +55,9 @@ final class PollQuery {
   /** The numbers of the other members in the previous poll; {@code null} before the first. */
   private volatile @Nullable Set<Long> peers;
 
+  private volatile long checkedCounter;
+  private volatile Instant counterIgnoredUntil = Instant.MIN;
+
   PollQuery(
       String shard,
       ReplicaTables tables,
@@ -72,7 +76,7 @@ final class PollQuery {
   RewindGuard.Observed<Result> run(Connection connection, Membership.Filter filter, Instant now)
       throws SQLException {
     RewindGuard.Observed<Result> observed = runOnce(connection, filter, now);
-    while (!observed.result().isFenced() && hasLostPeer(observed.result().poll())) {
+    while (!observed.result().isFenced() && mayHaveLostPeer(observed.result(), now)) {
       // The poll may have missed that peer's transactions.
       unowned.invalidate();
       observed = runOnce(connection, filter, now);
@@ -80,12 +84,24 @@ final class PollQuery {
     return observed;
   }
 
-  private boolean hasLostPeer(Membership.Poll poll) {
+  /**
+   * Compares the group with that of the previous poll. A peer can also come and go between two
+   * polls, which shows only in the counter. Claims raise that too, so it is heeded at a limited
+   * rate.
+   */
+  private boolean mayHaveLostPeer(Result result, Instant now) {
     Set<Long> before = peers;
     Set<Long> current =
-        poll.peers().stream().map(Membership.Peer::number).collect(Collectors.toSet());
+        result.poll().peers().stream().map(Membership.Peer::number).collect(Collectors.toSet());
     peers = current;
-    return before == null || !current.containsAll(before);
+    if (before != null && current.containsAll(before)) {
+      if (result.newest() == checkedCounter || now.isBefore(counterIgnoredUntil)) {
+        return false;
+      }
+      counterIgnoredUntil = now.plus(COUNTER_INTERVAL);
+    }
+    checkedCounter = result.newest();
+    return true;
   }
 
   private RewindGuard.Observed<Result> runOnce(

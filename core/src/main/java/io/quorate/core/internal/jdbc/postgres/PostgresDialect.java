@@ -65,14 +65,19 @@ public final class PostgresDialect implements Dialect {
   }
 
   @Override
-  public void createFeature(Connection connection, TableNames names, SqlScript script)
-      throws SQLException {
+  public void createFeature(Connection connection, SqlScript script) throws SQLException {
     script.run(connection, LOCK_TIMEOUT);
   }
 
   @Override
   public void createIndexes(Connection connection, SqlScript script) throws SQLException {
     script.createIndexesConcurrently(connection);
+  }
+
+  @Override
+  public void createPollingIndexIfCheap(Connection connection, TableNames names, SqlScript script)
+      throws SQLException {
+    script.run(connection, LOCK_TIMEOUT, 1);
   }
 
   @Override

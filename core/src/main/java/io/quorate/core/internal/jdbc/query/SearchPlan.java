@@ -75,7 +75,7 @@ final class SearchPlan {
           "select tx from %s where true%s order by n %s"
               .formatted(
                   dialect.numbered("c", "tx", block.ids(), parameters),
-                  probes(block.filter(), parameters),
+                  probes(List.of(block.filter()), parameters),
                   dialect.limit("?"));
       parameters.add(limit - found.size());
       found.addAll(
@@ -153,11 +153,11 @@ final class SearchPlan {
    * sorted.
    */
   private List<Position> unfinishedByAge(@Nullable Position after, int limit) throws SQLException {
-    SearchFilter status = null;
+    List<SearchFilter> status = new ArrayList<>();
     for (SearchFilter filter : filters) {
       boolean isTag = filter.kind() == SearchFilter.Kind.TAG;
       if (filter.kind() == SearchFilter.Kind.STATUS) {
-        status = filter;
+        status.add(filter);
       } else if (isTag || dialect.hasIndex(connection, names, "log_definition")) {
         // Only the index of the tags can be read without its table.
         int size = isTag ? SORTED_MAX : BLOCK;
@@ -168,8 +168,24 @@ final class SearchPlan {
       }
     }
     if (dialect.hasIndex(connection, names, "head_started")) {
-      List<Position> found = oldest(wholeLog(), 2 * limit, after, limit);
-      if (found.size() == limit) {
+      Source all = wholeLog();
+      List<Position> window =
+          oldest(
+              new Source(all.rows(), all.values(), all.order(), filters),
+              SORTED_MAX,
+              after,
+              SORTED_MAX);
+      if (window.isEmpty()) {
+        return window;
+      }
+      Source within =
+          new Source(
+              all.rows() + " and started <= ? and " + Columns.statusIn(criteria.statuses()),
+              List.of(shard, Columns.seconds(window.getLast().startedAt())),
+              all.order(),
+              status);
+      List<Position> found = oldest(within, SORTED_MAX, after, limit);
+      if (found.size() == limit || window.size() < SORTED_MAX) {
         return found;
       }
     }
@@ -188,15 +204,15 @@ final class SearchPlan {
    * The transactions that a search by start time considers.
    *
    * @param rows a table with the columns {@code tx} and {@code started}, and a WHERE clause
-   * @param applied the filter that all of them match
+   * @param applied the filters that need no test
    */
   private record Source(
-      String rows, List<Object> values, String order, @Nullable SearchFilter applied) {}
+      String rows, List<Object> values, String order, List<SearchFilter> applied) {}
 
   private Source wholeLog() {
     String rows =
         dialect.indexed(names.head() + " c", "head_started") + " where shard = ? and started >= 0";
-    return new Source(rows, List.of(shard), dialect.indexOrder("shard", ORDER), null);
+    return new Source(rows, List.of(shard), dialect.indexOrder("shard", ORDER), List.of());
   }
 
   private Source rowsOf(Block block) {
@@ -208,7 +224,7 @@ final class SearchPlan {
                 names.head(),
                 dialect.numbered("u", "tx", block.ids(), values),
                 dialect.limit(SORTED_MAX));
-    return new Source(rows, values, ORDER, block.filter());
+    return new Source(rows, values, ORDER, List.of(block.filter()));
   }
 
   /** Tests at most the {@code window} oldest transactions of a source. */
@@ -247,10 +263,10 @@ final class SearchPlan {
   }
 
   /** Returns the conditions of the filters that are not yet applied, and adds their parameters. */
-  private String probes(@Nullable SearchFilter applied, List<Object> parameters) {
+  private String probes(List<SearchFilter> applied, List<Object> parameters) {
     StringBuilder sql = new StringBuilder();
     for (SearchFilter filter : filters) {
-      if (!filter.equals(applied)) {
+      if (!applied.contains(filter)) {
         sql.append(" and ").append(filter.probe());
         parameters.addAll(filter.values());
         parameters.add(shard);

@@ -2,6 +2,7 @@ package io.quorate.core.tx.log.jdbc;
 
 import io.quorate.core.internal.DataSources;
 import io.quorate.core.internal.jdbc.dialect.Dialect;
+import io.quorate.core.internal.jdbc.dialect.DueSelection;
 import io.quorate.core.internal.jdbc.dialect.TableNames;
 import io.quorate.core.internal.jdbc.dialect.TableVersion;
 import io.quorate.core.internal.jdbc.h2.H2Dialect;
@@ -24,6 +25,8 @@ final class Schema {
 
   /** The SQL states of PostgreSQL and H2. */
   private static final Set<String> INSUFFICIENT_PRIVILEGE = Set.of("42501", "90096");
+
+  private static final String POLLING = "polling";
 
   private Schema() {}
 
@@ -92,7 +95,11 @@ final class Schema {
     }
     try {
       for (String feature : dialect.features()) {
-        runIfPossible(connection, dialect, feature, tablePrefix);
+        if (feature.equals(POLLING)) {
+          tryPollingIndex(connection, new TableNames(dialect, tablePrefix));
+        } else {
+          runIfPossible(connection, dialect, feature, tablePrefix);
+        }
       }
     } finally {
       restore(connection, autoCommit);
@@ -107,10 +114,7 @@ final class Schema {
       Connection connection, Dialect dialect, String feature, String tablePrefix)
       throws SQLException {
     try {
-      dialect.createFeature(
-          connection,
-          new TableNames(dialect, tablePrefix),
-          script(dialect.script(feature), tablePrefix));
+      dialect.createFeature(connection, script(dialect.script(feature), tablePrefix));
     } catch (SQLException failure) {
       if (SqlFailures.of(failure) == SqlFailures.BLOCKED) {
         LOG.warn(
@@ -119,6 +123,21 @@ final class Schema {
       } else if (!INSUFFICIENT_PRIVILEGE.contains(String.valueOf(failure.getSQLState()))) {
         throw failure;
       }
+    }
+  }
+
+  private static void tryPollingIndex(Connection connection, TableNames names) throws SQLException {
+    Dialect dialect = names.dialect();
+    try {
+      dialect.createPollingIndexIfCheap(
+          connection, names, script(dialect.script(POLLING), names.prefix()));
+    } catch (SQLException failure) {
+      // The table may be busy, another process may be building it, or the user may lack privileges.
+      LOG.debug("polling index not created", failure);
+    }
+    if (!dialect.hasIndex(connection, names, DueSelection.POLLING_INDEX)) {
+      LOG.info(
+          "optional polling index is missing: table={}; call createPollingIndex", names.head());
     }
   }
 
@@ -139,7 +158,7 @@ final class Schema {
         tablePrefix,
         () ->
             dialect.createPollingIndex(
-                connection, () -> script(dialect.script("polling"), tablePrefix)));
+                connection, () -> script(dialect.script(POLLING), tablePrefix)));
   }
 
   private interface Change {
