@@ -64,10 +64,14 @@ final class CommitHistory {
 
   void onFailover(SimDatabase.Loss loss) {
     if (loss.records().contains(tx)) {
-      sim.events.note("database", Occurrence.RECORDS_LOST, tx.value());
-      hasLostRecords = true;
-      read();
+      onRecordsLost();
     }
+  }
+
+  void onRecordsLost() {
+    sim.events.note("database", Occurrence.RECORDS_LOST, tx.value());
+    hasLostRecords = true;
+    read();
   }
 
   private void read() {

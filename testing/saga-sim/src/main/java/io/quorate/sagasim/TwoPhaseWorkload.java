@@ -31,6 +31,9 @@ final class TwoPhaseWorkload implements Workload {
   /** The databases in which a transaction has written. */
   private record Transfer(CommitHistory history, List<SimPostgres> writers) {}
 
+  /** Leaves the coordinators ample time to repair a lossy failover by themselves. */
+  private static final Duration OPERATOR_DELAY = Duration.ofMinutes(5);
+
   private final Simulation sim;
   private final EventLoop events;
   private final List<SimPostgres> servers;
@@ -220,11 +223,22 @@ final class TwoPhaseWorkload implements Workload {
 
   @Override
   public void onFailover(SimDatabase.Loss loss) {
-    transfers.values().forEach(transfer -> transfer.history().onFailover(loss));
+    for (Transfer transfer : transfers.values()) {
+      CommitHistory history = transfer.history();
+      history.onFailover(loss);
+      // Under presumed abort, removing its owner was the decision to roll it back.
+      long owner = Long.parseLong(history.tx.value().split("\\.", -1)[1], Character.MAX_RADIX);
+      if (loss.revived().contains(owner) && history.timeline().events().isEmpty()) {
+        history.onRecordsLost();
+      }
+    }
   }
 
   @Override
   public boolean settle(Instant healthySince) {
+    if (events.world.now().isAfter(healthySince.plus(OPERATOR_DELAY))) {
+      sim.database.raiseCounterIfBehind();
+    }
     return pools.stream().allMatch(pool -> pool.borrowed() == 0)
         && transfers.values().stream()
             .allMatch(transfer -> !transfer.history().isOpen() && lockedBy(transfer).isEmpty());

@@ -67,4 +67,9 @@ final class SagaSimulationTest {
     assertThat(SimulateTransactions.run(Kind.SAGA, List.of("--seeds", "0"), out, out)).isEqualTo(2);
     assertThat(printed.toString(UTF_8)).startsWith("quorate sim saga: --seeds: 0 (expected:");
   }
+
+  @Test
+  void a_saga_may_be_purged_before_the_response_to_a_request_is_read() {
+    assertThat(Simulation.run(Kind.SAGA, 26296997, SimTrace.hashed()).violation()).isNull();
+  }
 }

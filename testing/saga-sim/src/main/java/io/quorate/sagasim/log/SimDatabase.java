@@ -28,8 +28,9 @@ public final class SimDatabase {
    *
    * @param records those that lost records or signals
    * @param claims those that lost a fencing token
+   * @param revived the numbers of the members whose removal was lost
    */
-  public record Loss(Set<TxId> records, Set<TxId> claims) {}
+  public record Loss(Set<TxId> records, Set<TxId> claims, Set<Long> revived) {}
 
   final ReentrantLock lock = new ReentrantLock();
   final InstantSource clock;
@@ -40,6 +41,7 @@ public final class SimDatabase {
   private @Nullable Tables standby;
   private int failovers;
   private long identities;
+  private long highestLost;
   private boolean isRewound;
 
   /**
@@ -98,7 +100,9 @@ public final class SimDatabase {
     failovers++;
     isRewound = true;
     uncommitted.clear();
-    Loss loss = new Loss(new TreeSet<>(), new TreeSet<>());
+    Loss loss = new Loss(new TreeSet<>(), new TreeSet<>(), new TreeSet<>(tables.members.keySet()));
+    loss.revived().removeAll(primary.members.keySet());
+    highestLost = Math.max(highestLost, primary.counter);
     for (TxRow row : primary.transactions.values()) {
       TxRow kept = tables.transactions.get(row.tx());
       if (kept == null || kept.records().size() < row.records().size()) {
@@ -112,6 +116,11 @@ public final class SimDatabase {
         .filter(key -> !tables.slots.containsKey(key))
         .forEach(key -> loss.records().add(key.tx()));
     return loss;
+  }
+
+  /** Follows the runbook for a loss that no coordinator has survived to detect. */
+  public void raiseCounterIfBehind() {
+    tables.counter = Math.max(tables.counter, highestLost);
   }
 
   /** Returns whether no replica has repaired the log since the last failover. */
