@@ -108,6 +108,22 @@ class LogCostTest {
       database.execute("update tx_head set status = 2");
       database.analyze();
       assertThat(idlePollCost(poll)).isLessThan(30);
+
+      if (database.isPostgres) {
+        // Depending on what was running during a vacuum, the wrong index can look the smallest.
+        database.execute(
+            "update pg_class set reltuples = case relname when 'tx_head_live' then 0 else 50 end"
+                + " where relname in ('tx_head_live', 'tx_head_due', 'tx_head_unowned'); discard plans");
+      }
+      nanos.addAndGet(Duration.ofSeconds(20).toNanos());
+      MeteredDatabase.Work periodic =
+          () -> {
+            assertThat(poll.call()).isEmpty();
+            if (member != null) {
+              assertThat(member.heldFrom(log.now().minus(LEASE))).isEmpty();
+            }
+          };
+      assertThat(database.cost("poll, check and audit", periodic)).isLessThan(100);
     }
   }
 

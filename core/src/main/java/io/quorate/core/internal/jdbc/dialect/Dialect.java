@@ -216,11 +216,10 @@ public interface Dialect {
     return bodyStart(bytes);
   }
 
-  /**
-   * Makes the current transaction read pages in the order of an index, even if statistics are
-   * outdated.
-   */
-  default void beginIndexScan(Connection connection) throws SQLException {}
+  /** Runs queries on the indexes that have their order, even if statistics are outdated. */
+  default <T> T readInIndexOrder(Connection connection, DatabaseWork<T> read) throws SQLException {
+    return read.on(connection);
+  }
 
   /** Returns the condition that a head is at or after a position, and adds its parameters. */
   default String dueFrom(String due, DueScan.Position first, List<Object> parameters) {

@@ -79,12 +79,12 @@ final class ClaimQueries {
 
   List<Membership.Held> held(Connection connection, Instant dueFrom, Instant dueBy)
       throws SQLException {
-    return held(
-        connection,
-        dueBy,
-        "head_due",
-        "status = 0 and due >= ?",
-        List.of(Columns.seconds(dueFrom)));
+    String range = "status = 0 and due >= ? order by due";
+    return names
+        .dialect()
+        .readInIndexOrder(
+            connection,
+            on -> held(on, dueBy, "head_due", range, List.of(Columns.seconds(dueFrom))));
   }
 
   List<Membership.Held> held(Connection connection, Instant dueBy, Collection<TxId> among)

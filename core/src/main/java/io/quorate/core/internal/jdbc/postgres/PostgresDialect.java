@@ -96,12 +96,13 @@ public final class PostgresDialect implements Dialect {
   }
 
   /**
-   * With {@code status = 0}, the planner could choose {@code head_due}, which looks just as cheap.
+   * With {@code status = 0}, the planner could choose another partial index. Their statistics omit
+   * the versions that a snapshot retains, so they can look empty.
    */
   @Override
   public DueSelection pollingIndex() {
     return new DueSelection(
-        DueSelection.POLLING_INDEX, "due", "status between 0 and 0 and held <= 0", List.of());
+        DueSelection.POLLING_INDEX, "due", "status + 0 = 0 and held <= 0", List.of());
   }
 
   @Override
@@ -211,11 +212,17 @@ public final class PostgresDialect implements Dialect {
   }
 
   @Override
-  public void beginIndexScan(Connection connection) throws SQLException {
+  public <T> T readInIndexOrder(Connection connection, DatabaseWork<T> read) throws SQLException {
+    // The settings need a transaction. After a failure, returning the connection rolls it back.
+    boolean autoCommit = connection.getAutoCommit();
+    connection.setAutoCommit(false);
     Statements.exists(
         connection,
         "select set_config('enable_sort', 'off', true), set_config('enable_seqscan', 'off', true),"
             + " set_config('jit', 'off', true)");
+    T result = read.on(connection);
+    connection.setAutoCommit(autoCommit);
+    return result;
   }
 
   @Override

@@ -37,7 +37,6 @@ public record JdbcDueScan(
         database.submit(
             "due",
             connection -> {
-              dialect.beginIndexScan(connection);
               DueSelection selection = unowned.select(connection, complete, now);
               String due = selection.due();
               List<Object> values = new ArrayList<>(selection.values());
@@ -50,7 +49,8 @@ public record JdbcDueScan(
               String condition =
                   "%s and %s <= ? %s %s"
                       .formatted(selection.condition(), due, range, dialect.limit(limit));
-              return heads.query(connection, selection.index(), condition, values);
+              return dialect.readInIndexOrder(
+                  connection, on -> heads.query(on, selection.index(), condition, values));
             });
     TreeMap<Position, Membership.Candidate> due = new TreeMap<>();
     rows.forEach(row -> row.candidate().ifPresent(candidate -> due.put(position(row), candidate)));

@@ -213,10 +213,8 @@ public final class JdbcSearch implements LogSearch {
 
     return database.submit(
         "inventory",
-        connection -> {
-          dialect.beginIndexScan(connection);
-          return heads.unfinished(connection, after, COUNTED_MAX);
-        });
+        connection ->
+            dialect.readInIndexOrder(connection, on -> heads.unfinished(on, after, COUNTED_MAX)));
   }
 
   private <T> T run(DatabaseWork<T> work) {

@@ -107,6 +107,7 @@ public final class UnownedHeads {
     List<Object> parameters =
         new ArrayList<>(List.of(shard, Columns.seconds(dueFrom), Columns.seconds(dueBy)));
     parameters.addAll(complete.values());
-    return Statements.exists(connection, sql, parameters.toArray());
+    return dialect.readInIndexOrder(
+        connection, on -> Statements.exists(on, sql, parameters.toArray()));
   }
 }

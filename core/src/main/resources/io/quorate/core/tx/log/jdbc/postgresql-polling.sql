@@ -4,10 +4,10 @@
 -- Building an index blocks writers, so above 8 MiB this script only warns. In that case, call
 -- JdbcTransactionLog.createPollingIndex, or run the statement below with "create index concurrently".
 
--- Unlike "status = 0", the range lets a query match this index without also matching head_due.
+-- The addition lets a query match this index without also matching head_due or head_live.
 do 'begin if exists (select from pg_index join pg_class on oid = indexrelid
     where indrelid = ''${prefix}head''::regclass and relname = ''${prefix}head_unowned'') then
   return; elsif pg_relation_size(''${prefix}head'') > 8388608 then
   raise warning ''${prefix}head_unowned not created on a large log: call JdbcTransactionLog.createPollingIndex''; else
   create index if not exists ${prefix}head_unowned on ${prefix}head (shard, due, tx)
-    where status between 0 and 0 and held <= 0; end if; end';
+    where status + 0 = 0 and held <= 0; end if; end';
