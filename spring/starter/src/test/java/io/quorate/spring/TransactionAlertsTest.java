@@ -125,7 +125,6 @@ final class TransactionAlertsTest {
     assertFiring(scrape());
   }
 
-  /** Such a saga is not released: its row still names the replica that has left. */
   @Test
   void the_lag_includes_a_saga_that_a_closed_replica_was_running() throws Exception {
     failingCompensation();

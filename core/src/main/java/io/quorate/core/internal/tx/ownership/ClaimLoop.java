@@ -57,7 +57,6 @@ final class ClaimLoop implements Ownership {
   private final Lifecycle lifecycle;
   private final Quarantine quarantine;
   private final Logger logger;
-
   private final Membership membership;
   private final Predicate<TxId> isPinned;
   private final Duration interval;
@@ -80,7 +79,7 @@ final class ClaimLoop implements Ownership {
   private final LocalStarts starts = new LocalStarts();
 
   /** Whether the loop was woken for anything but {@link #starts}, which need no whole turn. */
-  private final AtomicBoolean isTurnRequested = new AtomicBoolean(true);
+  private final AtomicBoolean isTurnRequested = new AtomicBoolean();
 
   private long turnAtNanos;
 
@@ -102,6 +101,7 @@ final class ClaimLoop implements Ownership {
     logger = Loggers.of(port);
     Duration lease = config.lease();
     ticker = scheduler.ticker();
+    turnAtNanos = ticker.nanos();
     audits = new AuditSchedule(ticker, log::now, lease);
     interval =
         Collections.min(List.of(config.pollInterval(), lease.dividedBy(POLLS_PER_LEASE_MIN)));
