@@ -168,8 +168,8 @@ final class JdbcLogSchemaTest {
 
       try (ResultSet valid =
           statement.executeQuery(
-              "select from pg_index where indexrelid in ('tx_head_parked'::regclass, 'tx_head_unowned'::regclass)"
-                  + " and indisvalid having count(*) = 2")) {
+              "select from pg_index where indexrelid in ('tx_head_parked'::regclass,"
+                  + " 'tx_head_unowned'::regclass) and indisvalid having count(*) = 2")) {
         assertThat(valid.next()).isTrue();
       }
     }

@@ -113,7 +113,8 @@ class LogCostTest {
         // Depending on what was running during a vacuum, the wrong index can look the smallest.
         database.execute(
             "update pg_class set reltuples = case relname when 'tx_head_live' then 0 else 50 end"
-                + " where relname in ('tx_head_live', 'tx_head_due', 'tx_head_unowned'); discard plans");
+                + " where relname in ('tx_head_live', 'tx_head_due', 'tx_head_unowned'); discard"
+                + " plans");
       }
       nanos.addAndGet(Duration.ofSeconds(20).toNanos());
       MeteredDatabase.Work periodic =

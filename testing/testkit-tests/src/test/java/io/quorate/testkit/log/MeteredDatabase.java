@@ -68,7 +68,9 @@ final class MeteredDatabase implements AutoCloseable {
    */
   void insertSagas(int thousands, String columns) throws SQLException {
     String numbers =
-        "with recursive d (n) as (select 0 union all select n + 1 from d where n < 999), s (n) as (select a.n * 1000 + b.n from (select n from d union all select n + 1000 from d) a, d b where a.n < "
+        "with recursive d (n) as (select 0 union all select n + 1 from d where n < 999), s (n) as"
+            + " (select a.n * 1000 + b.n from (select n from d union all select n + 1000 from d) a,"
+            + " d b where a.n < "
             + thousands
             + ")";
     execute(
@@ -79,7 +81,8 @@ final class MeteredDatabase implements AutoCloseable {
             + ", 1, n, n from s order by n");
     String hex = HexFormat.of().formatHex(new ProtocolId("saga", "order", 1).encode());
     execute(
-        "insert into tx_log (shard, tx, seq, kind, forced, epoch, body) select shard, tx, r.seq, r.seq, true, 1, "
+        "insert into tx_log (shard, tx, seq, kind, forced, epoch, body) select shard, tx, r.seq,"
+            + " r.seq, true, 1, "
             + (isPostgres ? "decode('" + hex + "', 'hex')" : "x'" + hex + "'")
             + " from tx_head, (select 0 as seq union all select 1) r");
     analyze();
@@ -109,7 +112,8 @@ final class MeteredDatabase implements AutoCloseable {
     }
     execute("select pg_stat_force_next_flush()");
     return sum(
-        "select heap_blks_read + heap_blks_hit + idx_blks_read + idx_blks_hit from pg_statio_user_tables");
+        "select heap_blks_read + heap_blks_hit + idx_blks_read + idx_blks_hit from"
+            + " pg_statio_user_tables");
   }
 
   /** Adds up the last column of a query. */
