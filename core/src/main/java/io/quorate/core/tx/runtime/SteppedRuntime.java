@@ -58,6 +58,7 @@ public final class SteppedRuntime {
   /** Returns a future for the next outcome that the callers of a transaction receive. */
   public CompletableFuture<Outcome<byte[]>> nextOutcome(TxId tx) {
     OutcomeFuture caller = new OutcomeFuture();
+    caller.onStarted();
     engine.events().addCaller(tx, caller);
     return caller;
   }

@@ -4,6 +4,7 @@ import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.runtime.RuntimePort;
 import io.quorate.core.tx.runtime.RuntimePort.Context;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -111,6 +112,18 @@ public final class OutcomeWaiters {
           });
     }
     return copy;
+  }
+
+  /** Returns the callers of a transaction whose start is known to be durable. */
+  List<OutcomeFuture> confirmed(TxId tx) {
+    List<OutcomeFuture> found = new ArrayList<>();
+    waiting.computeIfPresent(
+        tx,
+        (id, entry) -> {
+          entry.callers.stream().filter(caller -> caller.started.isDone()).forEach(found::add);
+          return entry;
+        });
+    return found;
   }
 
   /** Completes callers from a {@link #snapshot}. */

@@ -126,22 +126,32 @@ public final class TransactionEvents {
   }
 
   /** Quarantines a transaction after a failure that an immediate retry does not solve. */
-  public void onFailure(TxId tx, Throwable cause) {
+  void onFailure(TxId tx, Throwable cause) {
+    waiters.complete(tx, skip(tx, cause), null);
+  }
+
+  /**
+   * Quarantines a transaction that could not be loaded. A caller whose start has not been compared
+   * with the log yet gets its result from that start.
+   */
+  public void onLoadFailure(TxId tx, Throwable cause) {
+    waiters.completeEach(skip(tx, cause), waiters.confirmed(tx));
+  }
+
+  /** Returns the outcome for the callers. */
+  private Outcome<byte[]> skip(TxId tx, Throwable cause) {
     if (lifecycle.isStopped()) {
       // The log may have been closed meanwhile: the next engine continues this transaction.
-      waiters.release(tx);
-      return;
+      return waiters.lastKnown(tx);
     }
     boolean expected = cause instanceof UnreadableHistoryException;
     String reason = expected ? String.valueOf(cause.getMessage()) : cause.toString();
     if (quarantine.put(tx, reason, false)) {
       logger.error("transaction skipped tx={} cause={}", tx, reason, expected ? null : cause);
     }
-    Outcome<byte[]> outcome =
-        cause instanceof UnreadableHistoryException unreadable
-            ? views.outcomeOf(tx, unreadable)
-            : new Outcome.Parked<>(tx, "", reason, 0);
-    waiters.complete(tx, outcome, null);
+    return cause instanceof UnreadableHistoryException unreadable
+        ? views.outcomeOf(tx, unreadable)
+        : new Outcome.Parked<>(tx, "", reason, 0);
   }
 
   /** Lets observers drop their state for a transaction that this process may never continue. */

@@ -387,7 +387,7 @@ final class Claims {
       admit(engine.resuming(protocol, point, onIdle), onLoaded);
     } catch (Throwable unreadable) {
       onIdle.run();
-      events.onFailure(tx, unreadable);
+      events.onLoadFailure(tx, unreadable);
       releases.put(tx, new Held(tx, claim.epoch().number(), !claim.afterCrash()));
     }
   }

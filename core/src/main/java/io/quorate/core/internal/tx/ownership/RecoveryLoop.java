@@ -316,7 +316,7 @@ public final class RecoveryLoop implements Ownership {
       // the query throws and ends this poll.
       log.due(epoch, 1);
     } catch (Throwable broken) {
-      engine.events().onFailure(tx, broken);
+      engine.events().onLoadFailure(tx, broken);
     } finally {
       if (!isSlotHandedOver) {
         release.run();

@@ -124,7 +124,7 @@ final class TransactionLoader {
         // protocol family may be about to open. The error is logged if the next attempt fails too.
         quarantine.put(tx, unreadable.getMessage() + " yet", false);
       } else {
-        engine.events().onFailure(tx, unreadable);
+        engine.events().onLoadFailure(tx, unreadable);
       }
       return null;
     }
