@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,11 @@ public final class SimDisk implements Disk {
   @FunctionalInterface
   private interface NameChange {
     void apply(Map<String, SimFile> names);
+
+    /** Returns the same change for a copy of the disk. */
+    default NameChange twin(Map<SimFile, SimFile> twins) {
+      return this;
+    }
   }
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -180,23 +186,35 @@ public final class SimDisk implements Disk {
     durableNames.forEach(
         (name, file) -> copy.durableNames.put(name, twins.computeIfAbsent(file, SimFile::copy)));
     for (NameChange change : unsynced) {
-      copy.unsynced.add(change instanceof Created made ? made.twin(twins) : change);
+      copy.unsynced.add(change.twin(twins));
     }
     copy.capacityBytes = capacityBytes;
     return copy;
   }
 
-  /**
-   * A file creation. It is the only change that references a file, so copying the disk has to remap
-   * it.
-   */
+  /** A rename moves one file, and not an earlier one that had the same name. */
+  private record Renamed(String from, String to, SimFile file) implements NameChange {
+    @Override
+    public void apply(Map<String, SimFile> names) {
+      if (names.remove(from, file)) {
+        names.put(to, file);
+      }
+    }
+
+    @Override
+    public NameChange twin(Map<SimFile, SimFile> twins) {
+      return new Renamed(from, to, twins.computeIfAbsent(file, SimFile::copy));
+    }
+  }
+
   private record Created(String name, SimFile file) implements NameChange {
     @Override
     public void apply(Map<String, SimFile> names) {
       names.put(name, file);
     }
 
-    Created twin(Map<SimFile, SimFile> twins) {
+    @Override
+    public NameChange twin(Map<SimFile, SimFile> twins) {
       return new Created(name, twins.computeIfAbsent(file, SimFile::copy));
     }
   }
@@ -259,25 +277,20 @@ public final class SimDisk implements Disk {
 
   @Override
   public void rename(String from, String to) throws IOException {
-    NameChange change =
-        left -> {
-          SimFile file = left.remove(from);
-          if (file != null) {
-            left.put(to, file);
-          }
-        };
-    perform(Kind.RENAME, from, () -> change(from, change));
+    perform(Kind.RENAME, from, () -> change(from, file -> new Renamed(from, to, file)));
   }
 
   @Override
   public void delete(String name) throws IOException {
-    perform(Kind.DELETE, name, () -> change(name, left -> left.remove(name)));
+    perform(Kind.DELETE, name, () -> change(name, file -> left -> left.remove(name)));
   }
 
-  private void change(String name, NameChange change) throws NoSuchFileException {
-    if (!names.containsKey(name)) {
+  private void change(String name, Function<SimFile, NameChange> of) throws NoSuchFileException {
+    SimFile file = names.get(name);
+    if (file == null) {
       throw new NoSuchFileException(name);
     }
+    NameChange change = of.apply(file);
     change.apply(names);
     unsynced.add(change);
   }
@@ -417,7 +430,7 @@ public final class SimDisk implements Disk {
 
   /** An open file. */
   private final class Handle implements DiskFile {
-    private final String opened;
+    private String opened;
     private final SimFile file;
 
     Handle(String opened, SimFile file) {
@@ -425,17 +438,19 @@ public final class SimDisk implements Disk {
       this.file = file;
     }
 
-    /**
-     * Returns the file's current name or, if it was deleted, the name under which it was opened.
-     */
+    /** Returns the file's current name or, if it was deleted, its last known one. */
     private String name() {
       lock.lock();
       try {
-        return names.entrySet().stream()
-            .filter(entry -> entry.getValue() == file)
-            .map(Map.Entry::getKey)
-            .findFirst()
-            .orElse(opened);
+        if (names.get(opened) != file) {
+          opened =
+              names.entrySet().stream()
+                  .filter(entry -> entry.getValue() == file)
+                  .map(Map.Entry::getKey)
+                  .findFirst()
+                  .orElse(opened);
+        }
+        return opened;
       } finally {
         lock.unlock();
       }
@@ -469,7 +484,7 @@ public final class SimDisk implements Disk {
       lock.lock();
       try {
         long growth = Math.max(0, offset + kept - file.size());
-        long room = Math.max(0, capacityBytes - usedBytes());
+        long room = growth == 0 ? 0 : Math.max(0, capacityBytes - usedBytes());
         int fits = growth <= room ? kept : (int) Math.max(0, kept - (growth - room));
         file.write(source, offset, fits);
         if (fits < kept) {

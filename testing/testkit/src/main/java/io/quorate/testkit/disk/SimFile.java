@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -22,20 +23,23 @@ final class SimFile {
     boolean awaitsFsync;
   }
 
+  /** The bytes in the page cache, followed by zeros from {@link #size} on. */
   private byte[] cached = new byte[0];
+
+  private int size;
   private byte[] durable = new byte[0];
   private final TreeMap<Integer, DirtySector> dirty = new TreeMap<>();
 
   int size() {
-    return cached.length;
+    return size;
   }
 
   byte[] contents() {
-    return cached.clone();
+    return Arrays.copyOf(cached, size);
   }
 
   int read(ByteBuffer target, long offset) {
-    int length = Math.clamp(cached.length - offset, 0, target.remaining());
+    int length = Math.clamp(size - offset, 0, target.remaining());
     if (length > 0) {
       target.put(cached, (int) offset, length);
     }
@@ -48,8 +52,9 @@ final class SimFile {
     }
     int start = (int) offset;
     if (start + length > cached.length) {
-      cached = Arrays.copyOf(cached, start + length);
+      cached = Arrays.copyOf(cached, Math.max(start + length, 2 * size));
     }
+    size = Math.max(size, start + length);
     source.get(cached, start, length);
     int last = (start + length - 1) / SECTOR_BYTES;
     for (int sector = start / SECTOR_BYTES; sector <= last; sector++) {
@@ -61,11 +66,14 @@ final class SimFile {
 
   /** The sectors written since the last fsync become durable as they are now. */
   void force() {
-    durable = Arrays.copyOf(durable, cached.length);
+    if (durable.length != size) {
+      durable = Arrays.copyOf(durable, size);
+    }
     dirty.forEach(
         (sector, state) -> {
           if (state.awaitsFsync) {
-            put(durable, sector, sector(cached, sector));
+            int from = sector * SECTOR_BYTES;
+            System.arraycopy(cached, from, durable, from, Math.min(SECTOR_BYTES, size - from));
           }
         });
     dirty.values().removeIf(state -> state.awaitsFsync);
@@ -81,11 +89,8 @@ final class SimFile {
   /** The file as a power loss may leave it. */
   SimFile survivor(Choices choices) {
     SimFile survivor = new SimFile();
-    int size = durable.length;
-    if (cached.length != size) {
-      size = choices.pick(2) == 0 ? size : cached.length;
-    }
-    byte[] bytes = Arrays.copyOf(durable, size);
+    survivor.size = size != durable.length && choices.pick(2) == 0 ? durable.length : size;
+    byte[] bytes = Arrays.copyOf(durable, survivor.size);
     dirty.forEach(
         (sector, state) -> {
           List<byte[]> options = distinct(sector(durable, sector), state.versions);
@@ -100,7 +105,8 @@ final class SimFile {
   /** Returns an independent copy, with the same dirty sectors. */
   SimFile copy() {
     SimFile copy = new SimFile();
-    copy.cached = cached.clone();
+    copy.cached = contents();
+    copy.size = size;
     copy.durable = durable.clone();
     dirty.forEach(
         (sector, state) -> {
@@ -113,7 +119,7 @@ final class SimFile {
   }
 
   void flip(long offset, int bit) {
-    cached[(int) offset] ^= (byte) (1 << bit);
+    cached[Objects.checkIndex((int) offset, size)] ^= (byte) (1 << bit);
     if (offset < durable.length) {
       durable[(int) offset] ^= (byte) (1 << bit);
     }
@@ -132,8 +138,7 @@ final class SimFile {
   /** Returns a sector's bytes, padded with zeros beyond the end of the file. */
   private static byte[] sector(byte[] bytes, int sector) {
     int from = Math.min(bytes.length, sector * SECTOR_BYTES);
-    int to = Math.min(bytes.length, from + SECTOR_BYTES);
-    return Arrays.copyOf(Arrays.copyOfRange(bytes, from, to), SECTOR_BYTES);
+    return Arrays.copyOfRange(bytes, from, from + SECTOR_BYTES);
   }
 
   private static void put(byte[] bytes, int sector, byte[] content) {
