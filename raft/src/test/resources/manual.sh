@@ -11,6 +11,7 @@ cat >quorate <<'EOF'
 shift
 tool=operator.OperatorTool
 [ "$1" != recover ] || { tool=RecoverTool && shift; }
+[ "$1" != restore ] || { tool=RestoreTool && shift; }
 exec "$JAVA" $QUICK "io.quorate.raft.$tool" "$@"
 EOF
 chmod +x quorate

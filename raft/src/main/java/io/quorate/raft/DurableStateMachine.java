@@ -19,8 +19,8 @@ import java.util.Map;
  * {@link #restore} need not be atomic if it leaves the records alone: the node repeats it after a
  * crash. A restore that replaces the whole store, records included, must be atomic.
  *
- * <p><b>Threads and errors</b> are as for any {@link StateMachine}; an exception stops the node.
- * Close the store after the {@link RaftServer}.
+ * <p><b>Threads and errors</b> are as for any {@link StateMachine}; an exception stops the node,
+ * unless it comes from taking or writing a snapshot. Close the store after the {@link RaftServer}.
  */
 public interface DurableStateMachine extends StateMachine {
   /**

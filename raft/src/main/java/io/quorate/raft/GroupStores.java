@@ -5,6 +5,7 @@ import io.quorate.core.wal.FileSystemDisk;
 import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raft.storage.RaftStore;
+import io.quorate.raft.storage.SnapshotDamagedException;
 import io.quorate.raft.storage.StoredReplica;
 import io.quorate.raft.storage.VoteLostException;
 import java.io.IOException;
@@ -100,6 +101,8 @@ final class GroupStores {
           .restored()
           .log()
           .bytes();
+    } catch (SnapshotDamagedException refused) {
+      return 0; // Joining the group reports it.
     } catch (VoteLostException lost) {
       preopened.put(
           group,

@@ -29,7 +29,9 @@ record JoinedGroup(
       apply.interrupt();
     }
     boolean isWritten = snapshots.await(nanosLeft.getAsLong());
-    stored.closeSnapshots();
+    if (!isWritten) {
+      replica.abandonStateMachine();
+    }
     snapshots.abandon();
     return isApplied && isWritten;
   }

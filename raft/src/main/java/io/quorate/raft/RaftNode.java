@@ -99,7 +99,7 @@ public final class RaftNode {
    */
   public void onRoleChange(Consumer<RoleChange> listener) {
     requireNonNull(listener, "listener");
-    runner.listen(change -> runner.machine().execute(() -> notifyListener(listener, change)));
+    runner.listen(change -> runner.execute(() -> notifyListener(listener, change)));
   }
 
   /**
@@ -115,7 +115,7 @@ public final class RaftNode {
     runner.run(
         replica ->
             replica.onLeaderReady(
-                term -> runner.machine().execute(() -> notifyListener(listener::accept, term))));
+                term -> runner.execute(() -> notifyListener(listener::accept, term))));
   }
 
   private <T> void notifyListener(Consumer<T> listener, T change) {
@@ -271,7 +271,7 @@ public final class RaftNode {
    */
   public void execute(Runnable task) {
     requireNonNull(task, "task");
-    runner.machine().execute(task);
+    runner.execute(task);
   }
 
   /**
@@ -280,6 +280,14 @@ public final class RaftNode {
    */
   public void snapshot() {
     runner.run(Replica::snapshotNow);
+  }
+
+  /**
+   * Requests a snapshot like {@link #snapshot}, but also replaces an existing one of the same
+   * state, for example because its file is damaged.
+   */
+  public void rewriteSnapshot() {
+    runner.run(Replica::rewriteSnapshot);
   }
 
   /**

@@ -63,8 +63,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Shutdown.</b> {@link #close} transfers the leadership of every group that this node leads,
  * waits up to {@link ServerConfig#transferTimeout} for the transfers, and then makes the log
- * durable. State machines and snapshot writes have 5 s to finish. After that they are interrupted
- * and abandoned, and cannot modify any file.
+ * durable. The streams of snapshots that are being written or restored fail at once, and state
+ * machines then have 5 s to finish. After that they are interrupted and abandoned: no further call
+ * to them starts.
  */
 public final class RaftServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftServer.class);
@@ -217,6 +218,8 @@ public final class RaftServer implements AutoCloseable {
    * @throws StateMismatchException if a durable state machine does not fit this node's log
    * @throws IllegalStateException if the group is already joined or the server is closed
    * @throws io.quorate.raft.storage.VoteLostException if the node's term and vote cannot be read
+   * @throws io.quorate.raft.storage.SnapshotDamagedException if a snapshot belongs to another
+   *     group, or is damaged and no peer can replace it
    */
   public RaftNode join(ReplicaConfig replica, Membership members, StateMachine machine) {
     requireNonNull(machine, "machine");
@@ -464,6 +467,7 @@ public final class RaftServer implements AutoCloseable {
   }
 
   private void release(List<JoinedGroup> stopped) {
+    stopped.forEach(joined -> joined.stored().closeSnapshots());
     long deadline = ticker.nanos() + SHUTDOWN_TIMEOUT.toNanos();
     for (JoinedGroup joined : stopped) {
       if (!joined.release(() -> deadline - ticker.nanos())) {

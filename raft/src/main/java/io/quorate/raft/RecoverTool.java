@@ -3,17 +3,15 @@ package io.quorate.raft;
 import io.quorate.core.internal.Internal;
 import io.quorate.core.internal.cli.Arguments;
 import io.quorate.core.internal.cli.Usage;
-import io.quorate.raft.core.HardState;
 import io.quorate.raft.core.Restored;
 import io.quorate.raft.internal.NodeIdText;
-import io.quorate.raft.log.EntryBatch;
-import io.quorate.raft.log.Payload;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raft.quorum.NodeIds;
 import io.quorate.raft.replica.ReplicaConfig;
 import io.quorate.raft.storage.StoredReplica;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
 
@@ -26,9 +24,9 @@ import java.util.List;
  * }</pre>
  *
  * <p><b>Unsafe</b>, and a last resort. Entries that were committed but are not in this node's log
- * are lost, even if they were acknowledged to clients. If the lost nodes come back, there are two
- * groups (split brain). Stop all nodes, run the tool on the one with the most complete log, and
- * start every other named node with an empty directory.
+ * are lost, even if they were acknowledged to clients. The group gets a new identity, so it refuses
+ * every other node that has the old data. Stop all nodes, run the tool on the one with the most
+ * complete log, and start every other named node with an empty directory.
  *
  * <p>The tool appends a configuration with the named voters to this node's log, in a new term. From
  * then on it is a configuration like any other. The node becomes leader without the votes of the
@@ -94,11 +92,7 @@ public final class RecoverTool {
       Membership members = Membership.of(voters, NodeIds.none());
       long term = restored.hardState().term() + 1;
       long index = restored.log().lastIndex() + 1;
-      replica.hardState(1, new HardState(term, 0));
-      replica.append(2, new EntryBatch(term, index, new Payload.Configuration(members)));
-      // lost(true) resets the non-voter index (Starts.since), which could keep this node from
-      // campaigning.
-      replica.starts(3, restored.starts().lost(true).lost(false).alone(true));
+      long last = replica.fork(voters, new SecureRandom().nextLong());
       done =
           "group %d: membership changed from %s to %s (index %d, term %d)%s"
               .formatted(
@@ -110,8 +104,8 @@ public final class RecoverTool {
                   restored.inDoubt()
                       ? "; this log is corrupt, so the node cannot vote: run the tool on another"
                           + " node"
-                      : "");
-      return 3;
+                      : StoppedNode.afterFork(replica));
+      return last;
     }
 
     @Override

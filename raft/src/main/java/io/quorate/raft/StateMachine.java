@@ -51,7 +51,8 @@ public interface StateMachine {
   /**
    * Returns a point-in-time view of the state, such as a copy-on-write view, an immutable tree or a
    * copy. The view is written to disk while further commands are applied. This method must return
-   * quickly, because no command is applied while it runs.
+   * quickly, because no command is applied while it runs. It must not change the state; if it
+   * throws, the node tries again later.
    */
   View snapshot();
 

@@ -1,6 +1,7 @@
 package io.quorate.raft;
 
 import io.quorate.core.wal.WalException;
+import io.quorate.raft.internal.IdentityStamp;
 import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raft.storage.RaftStore;
@@ -43,22 +44,36 @@ final class StoppedNode {
               group,
               SnapshotMark.beginning(Membership.NONE),
               GroupStores.snapshots(directory, group));
-      Semaphore changes = new Semaphore(0);
-      replica.listen(changes::release);
-      long last = change.write(replica);
-      replica.flush();
-      while (replica.persistedUpTo() < last && !replica.hasFailed()) {
-        changes.acquireUninterruptibly();
-      }
-      if (replica.hasFailed()) {
-        throw new IllegalArgumentException(
-            directory + ": the disk failed; the group may or may not have been changed");
-      }
+      awaitDurable(directory, replica, change.write(replica));
       out.println(change.done());
       return 0;
     } catch (WalException | StorageException | IllegalArgumentException e) {
       err.println(e.getMessage());
       return 1;
     }
+  }
+
+  static void awaitDurable(Path directory, StoredReplica replica, long write) {
+    Semaphore changes = new Semaphore(0);
+    replica.listen(changes::release);
+    replica.flush();
+    while (replica.persistedUpTo() < write && !replica.hasFailed()) {
+      changes.acquireUninterruptibly();
+    }
+    if (replica.hasFailed()) {
+      throw new IllegalArgumentException(
+          directory + ": the disk failed; the group may or may not have been changed");
+    }
+  }
+
+  /** Returns the lines that tell the operator how to continue after a fork. */
+  static String afterFork(StoredReplica replica) {
+    return """
+
+      The group's new identity is %s; it refuses nodes with the old data.
+      Run this command on no other node. Start this one, start the others with empty directories
+      and Membership.NONE, and add those that are not members with 'quorate raft add'.\
+      """
+        .formatted(IdentityStamp.text(replica.identity()));
   }
 }

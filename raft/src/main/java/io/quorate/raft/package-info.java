@@ -14,7 +14,8 @@
  * </ol>
  *
  * <p>{@link io.quorate.raft.MemoryCeiling} computes the maximum memory use of a configuration. The
- * command {@code quorate raft recover} recovers a group that has lost its quorum.
+ * command {@code quorate raft recover} recovers a group that has lost its quorum, and {@code
+ * quorate raft restore} creates one from a backup.
  *
  * <p>For terminology, see {@link io.quorate.raft.core} and {@link io.quorate.raft.transport}.
  */

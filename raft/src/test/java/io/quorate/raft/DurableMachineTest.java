@@ -51,6 +51,7 @@ class DurableMachineTest {
     volatile Map<String, byte[]> synced;
     volatile int applied;
     volatile int snapshots;
+    volatile boolean failsFirstSnapshot;
     private final Map<String, byte[]> committed;
     private long count;
 
@@ -90,7 +91,9 @@ class DurableMachineTest {
 
     @Override
     public synchronized View snapshot() {
-      snapshots++;
+      if (snapshots++ == 0 && failsFirstSnapshot) {
+        throw new IllegalStateException("no space for a view");
+      }
       byte[] state = bytes();
       return out -> out.write(state);
     }
@@ -267,7 +270,7 @@ class DurableMachineTest {
     get(first.read(() -> 0));
     get(first.changeMembership(List.of(new MembershipChange.AddLearner(2))));
     countToThree(first);
-    flipBit(snapshotOf(first), -1);
+    flipBit(snapshotOf(first), -20);
 
     assertThat(get(start(2, "b", Membership.NONE, Map.of()).read(() -> store(2).count)))
         .isEqualTo(3);
@@ -285,5 +288,16 @@ class DurableMachineTest {
     assertThatThrownBy(() -> learner.propose(SessionMachine.plain(new byte[1])).join())
         .hasCauseInstanceOf(RaftException.Refused.class);
     assertThat(store(1).applied).isEqualTo(3);
+  }
+
+  @Test
+  void failed_view_is_retried() {
+    RaftNode first = start(1, "a", Membership.of(1), Map.of());
+    store(1).failsFirstSnapshot = true;
+    countToThree(first);
+    get(first.changeMembership(List.of(new MembershipChange.AddLearner(2))));
+    assertThat(get(start(2, "b", Membership.NONE, Map.of()).read(() -> store(2).count)))
+        .isEqualTo(3);
+    assertThat(store(1).snapshots).isGreaterThan(1);
   }
 }

@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Log compaction: decides which entries to discard once a snapshot covers them. */
 final class Compaction {
+  /** For how many election timeouts a silent follower can still resume its transfer. */
+  private static final int RESUME_TIMEOUTS = 30;
+
   private Compaction() {}
 
   /**
@@ -49,9 +52,12 @@ final class Compaction {
       if (each.match() >= state.snapshot.index()) {
         each.caughtUp();
       }
+      boolean mayResume =
+          each.match() < each.catchUpIndex()
+              && (state.now - each.lastActiveNanos()) / RESUME_TIMEOUTS < state.electionNanos();
       boolean isProgressing =
           each.state() == Progress.State.SNAPSHOT
-              || (followers.isActive(each.node()) && !followers.isFull(each.node()));
+              || ((mayResume || followers.isActive(each.node())) && !followers.isFull(each.node()));
       if (isProgressing && each.catchUpIndex() >= oldest) {
         compactIndex = Math.min(compactIndex, each.catchUpIndex());
       }

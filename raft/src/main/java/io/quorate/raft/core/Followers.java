@@ -105,7 +105,7 @@ final class Followers {
 
   /** The voters that have lost data. */
   NodeIds lostVoters() {
-    return lost.filter(state.log.membership().quorum().voters()::contains);
+    return lost.isEmpty() ? lost : lost.filter(state.log.membership().quorum().voters()::contains);
   }
 
   /** Returns the current quorum, adjusted for lost voters; see {@link JointQuorum#without}. */

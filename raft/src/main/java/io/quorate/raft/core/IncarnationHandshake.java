@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -419,5 +420,10 @@ final class IncarnationHandshake {
   /** Ends a forced recovery, after which this node needs a regular quorum to be elected. */
   void endForcedRecovery() {
     store(starts.alone(false));
+  }
+
+  /** Forgets the starts of all other nodes, as if this node had never met them. */
+  void forgetPeers() {
+    store(new Starts(starts.node(), starts.lost(), 0, starts.own(), new TreeMap<>(), false));
   }
 }

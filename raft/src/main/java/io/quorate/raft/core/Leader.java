@@ -7,7 +7,6 @@ import static io.quorate.raft.core.Refusal.TRANSFERRING;
 
 import io.quorate.raft.log.EntryBatch;
 import io.quorate.raft.log.Payload;
-import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.progress.Progress;
 
 /**
@@ -389,9 +388,11 @@ final class Leader {
    */
   private void sendSnapshot(Progress to) {
     if (followers.isActive(to.node()) && handshake.maySendTo(to.node(), null)) {
-      SnapshotMark mark = state.snapshot;
-      to.snapshot(mark.index());
-      state.out.sendSnapshot(to.node(), state.term, mark.index(), to.boot());
+      // An interrupted transfer can resume for as long as the entries after it are retained.
+      long index =
+          to.catchUpIndex() >= state.log.baseIndex() ? to.catchUpIndex() : state.snapshot.index();
+      to.snapshot(index);
+      state.out.sendSnapshot(to.node(), state.term, index, to.boot());
     }
   }
 

@@ -7,6 +7,7 @@ import io.quorate.raft.progress.Progress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -407,6 +408,41 @@ public final class RaftCore {
     if (index > state.commitIndex && state.log.matches(index, term)) {
       state.commitTo(index);
       end();
+    }
+  }
+
+  /** Returns whether nothing is committed, and the log holds only the empty entries of leaders. */
+  public boolean isBlank() {
+    if (state.commitIndex > 0 || state.log.membershipIndex() > 0) {
+      return false;
+    }
+    return LongStream.range(1, state.log.lastIndex())
+        .allMatch(index -> state.log.term(index) < state.log.term(index + 1));
+  }
+
+  /**
+   * Drops the entries of a {@linkplain #isBlank blank} log and the recorded starts of other nodes,
+   * because they may come from another group. Term and vote are kept.
+   *
+   * @return the number of the last write
+   */
+  public long forgetElections(long nowNanos, Effects out) {
+    begin(nowNanos, out);
+    Invariant.require(isBlank(), "a log with data is discarded", state.log.lastIndex(), 0);
+    becomeFollower(state.term, 0);
+    if (state.log.lastIndex() > 0) {
+      state.truncate(1);
+    }
+    handshake.forgetPeers();
+    end();
+    return state.writes.issued();
+  }
+
+  /** Reports the last entry of the snapshot that was opened for {@link Effects#sendSnapshot}. */
+  public void sendsSnapshot(long to, long index) {
+    Progress progress = leader == null ? null : leader.followers.of(to);
+    if (progress != null && progress.state() == Progress.State.SNAPSHOT) {
+      progress.snapshot(index);
     }
   }
 

@@ -34,6 +34,7 @@ public final class DurableStore implements StateMachine {
   private final long openedIndex;
   private final long openedTerm;
   private volatile long identity;
+  private volatile boolean isAbandoned;
 
   private DurableStore(DurableStateMachine machine, int group, byte @Nullable [] position) {
     this.machine = machine;
@@ -69,6 +70,9 @@ public final class DurableStore implements StateMachine {
       store = new DurableStore(durable, group, durable.records().get(POSITION));
     } catch (IOException e) {
       throw new UncheckedIOException("state machine: its records cannot be read: " + e, e);
+    }
+    if (vault.inherits(store.identity, store.openedIndex)) {
+      store.identity = IdentityStamp.ABSENT;
     }
     store.bindTo(vault.identity());
     if (store.openedIndex < log.snapshot().index()) {
@@ -155,12 +159,24 @@ public final class DurableStore implements StateMachine {
 
   /** Commits the current batch atomically with the position of its last entry. */
   public void commit(long index, long term) throws IOException {
-    machine.commit(Map.of(POSITION, encode(index, term)));
+    machine().commit(Map.of(POSITION, encode(index, term)));
+  }
+
+  /** Fails all later calls, because the application may close its store. Thread-safe. */
+  public void abandon() {
+    isAbandoned = true;
+  }
+
+  private DurableStateMachine machine() {
+    if (isAbandoned) {
+      throw new IllegalStateException("group: closed (expected: open)");
+    }
+    return machine;
   }
 
   /** Makes all batches durable. */
   public void sync() throws IOException {
-    machine.sync();
+    machine().sync();
   }
 
   @Override
@@ -175,7 +191,7 @@ public final class DurableStore implements StateMachine {
 
   @Override
   public View snapshot() {
-    return machine.snapshot();
+    return machine().snapshot();
   }
 
   /**
@@ -186,7 +202,7 @@ public final class DurableStore implements StateMachine {
   public void restore(InputStream in) throws IOException {
     commit(RESTORING, 0);
     sync();
-    machine.restore(in);
+    machine().restore(in);
     sync();
   }
 }

@@ -95,9 +95,16 @@ public final class GroupRunner {
             });
   }
 
-  /** The state machine's thread. */
-  public Executor machine() {
-    return machine;
+  /**
+   * Runs application code on the state machine's thread, unless that has been abandoned by then.
+   */
+  public void execute(Runnable task) {
+    machine.execute(
+        () -> {
+          if (!replica().isAbandoned()) {
+            task.run();
+          }
+        });
   }
 
   /**

@@ -8,9 +8,11 @@ import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raft.operator.OperatorException.Reason;
 import io.quorate.raft.storage.SnapshotStore;
+import io.quorate.raft.storage.StorageException;
 import io.quorate.raft.transport.grpc.GrpcTransport;
 import io.quorate.raft.transport.grpc.OperatorPort;
 import io.quorate.raft.transport.grpc.PeerAddress;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -204,8 +206,8 @@ public final class OperatorService implements AutoCloseable {
   }
 
   /**
-   * Takes a snapshot and returns its path. If there is a leader, a linearizable read comes first,
-   * so that the snapshot includes every acknowledged write.
+   * Takes a snapshot, verifies it and returns its path. If there is a leader, a linearizable read
+   * comes first, so that the snapshot includes every acknowledged write.
    */
   private String snapshot(int group, TimeLimit time) {
     RaftNode node = nodes.node(group);
@@ -226,12 +228,24 @@ public final class OperatorService implements AutoCloseable {
             + " raft.snapshot.failed";
     // The status also counts the checkpoints of a durable state machine, which have no such file.
     Path directory = nodes.server().snapshotDirectory(group).toAbsolutePath();
-    time.until(
-        () ->
-            nodes.own(group).snapshotIndex() >= own.appliedIndex()
-                && newestSnapshot(directory, own.appliedIndex()).isPresent(),
-        timeoutMessage);
-    return newestSnapshot(directory, own.appliedIndex()).orElseThrow().toString();
+    boolean isRewriting = false;
+    do {
+      Path file = newestSnapshot(directory, own.appliedIndex()).orElse(null);
+      try {
+        if (file != null && nodes.own(group).snapshotIndex() >= own.appliedIndex()) {
+          SnapshotStore.verifyFile(file);
+          return file.toString();
+        }
+      } catch (IOException | StorageException unusable) {
+        timeoutMessage = "the snapshot is damaged, and not replaced yet: " + unusable.getMessage();
+        if (!isRewriting) {
+          isRewriting = true;
+          LOG.warn("raft.snapshot.damaged file={} cause={}", file, unusable.getMessage());
+          node.rewriteSnapshot();
+        }
+      }
+    } while (time.pause());
+    throw new OperatorException(Reason.UNFINISHED, timeoutMessage);
   }
 
   private static Optional<Path> newestSnapshot(Path directory, long indexMin) {

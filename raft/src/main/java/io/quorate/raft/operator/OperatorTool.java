@@ -116,19 +116,8 @@ public final class OperatorTool {
     return arguments.isOn(option);
   }
 
-  /** Parses {@code --node} as an unsigned, nonzero id. */
   private long node() {
-    String value = arguments.required("--node");
-    try {
-      long node = NodeIdText.parse(value);
-      if (node != 0) {
-        return node;
-      }
-    } catch (NumberFormatException notANumber) {
-      // Reported below, like 0.
-    }
-    throw new IllegalArgumentException(
-        "--node: %s (expected: 1..%s)".formatted(value, Long.toUnsignedString(-1)));
+    return NodeIdText.option("--node", arguments.required("--node"));
   }
 
   /** Returns a TLS option, or else its environment variable. */

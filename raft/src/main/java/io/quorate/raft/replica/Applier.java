@@ -78,6 +78,8 @@ final class Applier {
   /** Whether the state machine has failed or was abandoned, and must not be called any more. */
   private volatile boolean failed;
 
+  private volatile boolean isAbandoned;
+  private volatile boolean isStopped;
   private volatile Executor snapshotWriter;
 
   /**
@@ -158,8 +160,21 @@ final class Applier {
     snapshotWriter = writer;
   }
 
+  /** Records that the replica has stopped, so that a snapshot is expected to fail. */
+  void stop() {
+    isStopped = true;
+  }
+
   void abandon() {
+    isAbandoned = true;
     failed = true;
+    if (durable != null) {
+      durable.abandon();
+    }
+  }
+
+  boolean isAbandoned() {
+    return isAbandoned;
   }
 
   void apply(List<Work> works, long bytes) {
@@ -247,6 +262,10 @@ final class Applier {
 
   private void run(ReadTask<?> task) {
     queuedReads.decrementAndGet();
+    if (failed) {
+      refuse(List.of(task));
+      return;
+    }
     task.run();
     progressed();
   }
@@ -296,21 +315,31 @@ final class Applier {
     afterSync(
         done,
         () -> {
-          StateMachine.View view = machine.snapshot();
-          write(
-              mark,
-              done,
-              () -> {
-                AtomicLong bytes = new AtomicLong();
-                try (view) {
-                  vault.save(mark, out -> view.writeTo(Counting.of(out, bytes::addAndGet)));
-                }
-                snapshotBytes.set(bytes.get());
-                if (durable != null) {
-                  vault.checkpoint(mark, keptIndex);
-                }
-              });
+          try {
+            StateMachine.View view = machine.snapshot();
+            snapshotWriter.execute(
+                () -> save(mark, done, () -> write(view, mark, keptIndex, vault)));
+          } catch (RuntimeException | Error e) {
+            // Taking a view does not change the state, so the node can go on.
+            notSaved(mark, done, e);
+          }
         });
+  }
+
+  private void write(StateMachine.View view, SnapshotMark mark, long keptIndex, SnapshotVault vault)
+      throws IOException {
+    AtomicLong bytes = new AtomicLong();
+    try {
+      vault.save(mark, out -> view.writeTo(Counting.of(out, bytes::addAndGet)));
+    } finally {
+      if (!isAbandoned) {
+        view.close();
+      }
+    }
+    snapshotBytes.set(bytes.get());
+    if (durable != null) {
+      vault.checkpoint(mark, keptIndex);
+    }
   }
 
   /** Like {@link #snapshot}, but only records that the durable machine contains these entries. */
@@ -340,21 +369,21 @@ final class Applier {
     lanes.apply().execute(() -> guarded(task));
   }
 
-  private void write(SnapshotMark mark, Consumer<Boolean> done, Body writing) {
-    snapshotWriter.execute(() -> save(mark, done, writing));
-  }
-
   private void save(SnapshotMark mark, Consumer<Boolean> done, Body writing) {
-    boolean saved = false;
     try {
       writing.run();
-      saved = true;
+      lanes.loop().execute(() -> done.accept(true));
     } catch (IOException | RuntimeException | Error e) {
-      // The snapshots before are unchanged, and the next one is attempted as usual.
-      LOG.warn("raft.snapshot.failed index={} cause={}", mark.index(), e.toString(), e);
+      notSaved(mark, done, e);
     }
-    boolean succeeded = saved;
-    lanes.loop().execute(() -> done.accept(succeeded));
+  }
+
+  /** Earlier snapshots are unchanged, and the next one is attempted as usual. */
+  private void notSaved(SnapshotMark mark, Consumer<Boolean> done, Throwable why) {
+    if (!isStopped) {
+      LOG.warn("raft.snapshot.failed index={} cause={}", mark.index(), why.toString(), why);
+    }
+    lanes.loop().execute(() -> done.accept(false));
   }
 
   /**

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,40 +20,40 @@ import org.slf4j.LoggerFactory;
 /**
  * Establishes a random identity for the group, like a cluster id, and rejects messages from nodes
  * with a different one. The consistency check (paper §5.3) compares only terms and indexes, which
- * two unrelated groups can share, so their logs could otherwise be mixed undetected. Each message
- * carries its sender's identity as a {@linkplain IdentityStamp stamp}. Confined to the event loop.
+ * two unrelated groups can share. Each message carries its sender's identity as a {@linkplain
+ * IdentityStamp stamp}. Confined to the event loop.
  *
- * <p>The first leader creates the identity, and followers take it from their leader. It becomes
- * final when an entry that was sent with it is committed: every later leader has that entry (§5.4),
- * so it has either this identity or none. A leader that has entries but no identity, as after an
- * upgrade, waits for the stamps of all members, and reuses a final identity that it finds among
- * them. Two nodes of one group therefore never have different final identities.
+ * <p>Each initial member draws a provisional identity, and followers take their leader's. It
+ * becomes final when an entry that was sent with it is committed: every later leader has that entry
+ * (§5.4), and therefore this identity. Only then does the group accept commands, so <b>a node
+ * stores the final identity before its first command</b>.
+ *
+ * <p>Like a vote, a stamp takes effect only once it is durable, and a failed write stops the node.
  *
  * <p>A node upgraded from an older release has entries but no identity. A group that has had such a
- * member is flagged {@link IdentityStamp#MIXED}, and only such a group accepts one.
+ * member is flagged {@link IdentityStamp#MIXED}, and keeps serving without a final identity. Its
+ * leader waits for the stamps of all members, and reuses a final identity among them.
  */
 final class GroupIdentity {
   private static final Logger LOG = LoggerFactory.getLogger(GroupIdentity.class);
 
+  private final Replica replica;
   private final ReplicaConfig config;
   private final RaftCore core;
   private final SnapshotVault vault;
   private final UnverifiedLog log;
   private final Lanes lanes;
   private final long candidate;
-  private final LongConsumer onFinal;
   private final Set<Long> foreign = new HashSet<>();
 
   /** The nodes whose latest message as a leader was accepted. Read by the transport's threads. */
   private final Set<Long> snapshotSenders = ConcurrentHashMap.newKeySet();
 
+  /** The durable stamp. */
   private volatile long stamp;
-  private long stored;
-  private long adoptedTerm;
-  private boolean hasWarned;
 
-  /** The stamp that is being written, if any. */
-  private long storing = IdentityStamp.ABSENT;
+  private boolean isWriting;
+  private long adoptedTerm;
 
   /** The term that this node last led, and the stamps of its followers in that term. */
   private long ledTerm;
@@ -65,26 +64,45 @@ final class GroupIdentity {
   private boolean isStampedFromStart;
 
   GroupIdentity(
+      Replica replica,
       ReplicaConfig config,
       RaftCore core,
       SnapshotVault vault,
       UnverifiedLog log,
       Lanes lanes,
-      long random,
-      LongConsumer onFinal) {
+      long random) {
+    this.replica = replica;
     this.config = config;
     this.core = core;
     this.vault = vault;
     this.log = log;
     this.lanes = lanes;
-    this.onFinal = onFinal;
     candidate = IdentityStamp.create(random);
-    stored = vault.identity() == IdentityStamp.ABSENT ? IdentityStamp.NONE : vault.identity();
-    stamp = stored;
+    stamp = vault.identity() == IdentityStamp.ABSENT ? IdentityStamp.NONE : vault.identity();
+  }
+
+  /** Gives a new node its provisional identity, unless its vault has already drawn one. */
+  void start() {
+    if (!IdentityStamp.isPresent(stamp) && core.status().lastIndex() == 0) {
+      change(candidate);
+    }
   }
 
   long stamp() {
     return stamp;
+  }
+
+  /** Returns whether a new stamp is being written, for which all messages but heartbeats wait. */
+  boolean isWriting() {
+    return isWriting;
+  }
+
+  /** Returns whether commands may be proposed and applied. */
+  boolean isEstablished() {
+    return !isWriting
+        && (IdentityStamp.isFinal(stamp)
+            || IdentityStamp.isMixed(stamp)
+            || !IdentityStamp.isPresent(stamp));
   }
 
   /** Returns the members whose latest message came from another group. */
@@ -106,32 +124,19 @@ final class GroupIdentity {
 
   /** Returns whether the sender of any kind of message may belong to this group. */
   private boolean admits(long from, long theirs) {
-    boolean isNewIdentity =
-        !IdentityStamp.isFinal(stamp)
-            && IdentityStamp.isFinal(theirs)
-            && IdentityStamp.provisional(theirs) != IdentityStamp.provisional(stamp);
-    if (isNewIdentity && log.awaits(from)) {
-      return false;
+    UnverifiedLog.Verdict verdict = UnverifiedLog.Verdict.MEMBER;
+    if (IdentityStamp.areForeign(stamp, theirs)) {
+      verdict = UnverifiedLog.Verdict.FOREIGN;
+    } else if (IdentityStamp.isFinal(theirs)
+        && IdentityStamp.provisional(theirs) != IdentityStamp.provisional(stamp)) {
+      verdict = log.verdict(from, IdentityStamp.provisional(theirs), stamp);
     }
-    if (!IdentityStamp.areForeign(stamp, theirs) && !(isNewIdentity && log.isDisputedBy(from))) {
-      if (!foreign.isEmpty()) {
-        foreign.remove(from);
-      }
-      return true;
+    if (verdict == UnverifiedLog.Verdict.FOREIGN) {
+      refuse(from, theirs);
+    } else if (!foreign.isEmpty()) {
+      foreign.remove(from);
     }
-    snapshotSenders.remove(from);
-    if (foreign.add(from)) {
-      LOG.error(
-          "raft.peer.foreign node={} group={} identity={} peer={} peerIdentity={}: the two have"
-              + " unrelated histories. Decide which one to keep; on the nodes of the other, delete"
-              + " the group's data and join with Membership.NONE",
-          config.core().self(),
-          config.group(),
-          IdentityStamp.text(stamp),
-          Long.toUnsignedString(from),
-          IdentityStamp.text(theirs));
-    }
-    return false;
+    return verdict == UnverifiedLog.Verdict.MEMBER;
   }
 
   /** Returns whether a message of the start handshake may be passed to the core. */
@@ -152,70 +157,82 @@ final class GroupIdentity {
     }
     boolean isFromLeader =
         message instanceof Message.Append || message instanceof Message.Heartbeat;
-    boolean isHeartbeat =
-        message instanceof Message.Heartbeat || message instanceof Message.HeartbeatAck;
-    if (IdentityStamp.isPresent(stamp)
-        && isHeartbeat
-        && (theirs == IdentityStamp.ABSENT
-            || (IdentityStamp.isMixed(theirs) && IdentityStamp.isPresent(theirs)))) {
-      set(stamp | IdentityStamp.MIXED);
+    // A member with an outdated provisional identity cannot win an election, but its replies count.
+    if (IdentityStamp.isFinal(stamp)
+        && IdentityStamp.conflict(stamp, theirs)
+        && (isFromLeader
+            || message instanceof Message.PreVote
+            || message instanceof Message.RequestVote)) {
+      snapshotSenders.remove(from);
+      return false;
     }
-    if (IdentityStamp.isFinal(stamp)) {
-      // A member with an outdated provisional identity cannot win an election, but its replies
-      // count.
-      if (IdentityStamp.conflict(stamp, theirs)
-          && (isFromLeader
-              || message instanceof Message.PreVote
-              || message instanceof Message.RequestVote)) {
-        snapshotSenders.remove(from);
-        return false;
-      }
-    } else if (isFromLeader && message.term() >= core.term()) {
-      // A leader's first heartbeat can precede its identity, and be delivered after later ones.
-      if (IdentityStamp.isPresent(theirs) || message.term() != adoptedTerm) {
-        adoptedTerm = message.term();
-        set(IdentityStamp.isPresent(theirs) ? theirs : IdentityStamp.NONE);
-      }
-    } else if (message instanceof Message.HeartbeatAck && message.term() == ledTerm) {
-      followers.put(from, theirs);
+    if (!isWriting) {
+      learn(from, theirs, message, isFromLeader);
     }
-    // Reject entries until the new identity has replaced the old one on disk. Otherwise a crash
-    // could leave this leader's entries stored under the old identity.
-    if (isReplaced(stored) || isReplaced(storing)) {
-      snapshotSenders.clear();
-      return !(message instanceof Message.Append);
-    }
-    if (isFromLeader && !snapshotSenders.contains(from)) {
+    if (isFromLeader && isEstablished() && !snapshotSenders.contains(from)) {
       snapshotSenders.add(from);
     }
     return true;
   }
 
-  /** Lets a leader create the identity or make it final. Called after each step of the core. */
+  private void refuse(long from, long theirs) {
+    snapshotSenders.remove(from);
+    if (foreign.add(from)) {
+      LOG.error(
+          "raft.peer.foreign node={} group={} identity={} peer={} peerIdentity={}: the two have"
+              + " unrelated histories, or one was restored or recovered. Decide which one to keep;"
+              + " on the nodes of the other, delete the group's data and join with Membership.NONE",
+          config.core().self(),
+          config.group(),
+          IdentityStamp.text(stamp),
+          Long.toUnsignedString(from),
+          IdentityStamp.text(theirs));
+    }
+  }
+
+  static boolean isHeartbeat(Message message) {
+    return message instanceof Message.Heartbeat || message instanceof Message.HeartbeatAck;
+  }
+
+  private void learn(long from, long theirs, Message message, boolean isFromLeader) {
+    long next = stamp;
+    if (!IdentityStamp.isFinal(stamp)) {
+      // A leader's heartbeat can precede its identity, and be delivered after later ones.
+      boolean isCurrent = IdentityStamp.isPresent(theirs) || message.term() != adoptedTerm;
+      if (isFromLeader && message.term() >= core.term() && isCurrent) {
+        adoptedTerm = message.term();
+        next = IdentityStamp.isPresent(theirs) ? theirs : IdentityStamp.NONE;
+      } else if (message instanceof Message.HeartbeatAck && message.term() == ledTerm) {
+        followers.put(from, theirs);
+      }
+    }
+    boolean isMixed =
+        theirs == IdentityStamp.ABSENT
+            || (IdentityStamp.isMixed(theirs) && IdentityStamp.isPresent(theirs));
+    if (isMixed && IdentityStamp.isPresent(next) && isHeartbeat(message)) {
+      next |= IdentityStamp.MIXED;
+    }
+    change(next);
+  }
+
+  /** Lets a leader make its identity final. Called after each step of the core. */
   void afterStep() {
-    if (IdentityStamp.isFinal(stamp) || !core.isLeader()) {
+    if (IdentityStamp.isFinal(stamp) || isWriting || !core.isLeader()) {
       return;
     }
     if (ledTerm != core.term()) {
       ledTerm = core.term();
       followers.clear();
-      // If the leader's log holds only its own no-op entry, nothing has ever been committed.
-      if (!IdentityStamp.isPresent(stamp) && core.status().lastIndex() == 1) {
-        set(candidate);
-      }
       isStampedFromStart = IdentityStamp.isPresent(stamp);
     }
     if (isStampedFromStart && core.termAt(core.status().commitIndex()) == ledTerm) {
-      set(IdentityStamp.finalized(stamp));
+      change(IdentityStamp.finalized(stamp));
     }
   }
 
-  /**
-   * Gives an existing group an identity once all members support that, and repeats a failed write.
-   */
+  /** Gives an existing group an identity once all members support that. */
   void tick() {
-    store();
-    if (IdentityStamp.isFinal(stamp) || !core.isLeader() || isStampedFromStart) {
+    if (IdentityStamp.isFinal(stamp) || isWriting || !core.isLeader() || isStampedFromStart) {
       return;
     }
     Status status = core.status();
@@ -227,65 +244,41 @@ final class GroupIdentity {
       return;
     }
     if (!IdentityStamp.isPresent(stamp)) {
-      set(
+      change(
           stamps.stream()
               .filter(IdentityStamp::isFinal)
               .findFirst()
               .orElse(candidate | IdentityStamp.MIXED));
     } else if (stamps.stream()
         .allMatch(each -> IdentityStamp.provisional(each) == IdentityStamp.provisional(stamp))) {
-      set(IdentityStamp.finalized(stamp));
+      change(IdentityStamp.finalized(stamp));
     }
   }
 
-  private void set(long identity) {
+  private void change(long identity) {
     long next = identity | (stamp & IdentityStamp.MIXED);
     if (next != stamp) {
-      stamp = next;
-      store();
-      if (IdentityStamp.isFinal(next)) {
-        onFinal.accept(next);
-      }
+      isWriting = true;
+      snapshotSenders.clear();
+      lanes.slow().execute(() -> write(next));
     }
   }
 
-  private void store() {
-    if (storing != IdentityStamp.ABSENT || stored == stamp) {
-      return;
-    }
-    long written = stamp;
-    storing = written;
-    lanes
-        .slow()
-        .execute(
-            () -> {
-              try {
-                vault.saveIdentity(written);
-                lanes
-                    .loop()
-                    .execute(
-                        () -> {
-                          stored = written;
-                          storing = IdentityStamp.ABSENT;
-                          store();
-                        });
-              } catch (IOException e) {
-                lanes.loop().execute(() -> storeFailed(e));
-              }
-            });
-  }
-
-  /** Warns only once, because every tick repeats the write. */
-  private void storeFailed(IOException cause) {
-    storing = IdentityStamp.ABSENT;
-    if (!hasWarned) {
-      hasWarned = true;
-      LOG.warn("raft.identity.deferred group={} cause={}", config.group(), cause.toString());
+  private void write(long next) {
+    try {
+      vault.saveIdentity(next);
+      lanes.loop().execute(() -> written(next));
+    } catch (IOException | RuntimeException e) {
+      lanes
+          .loop()
+          .execute(
+              () -> replica.stop(new IOException("cannot store the group's identity: " + e, e)));
     }
   }
 
-  private boolean isReplaced(long onDisk) {
-    return IdentityStamp.isPresent(onDisk)
-        && IdentityStamp.provisional(onDisk) != IdentityStamp.provisional(stamp);
+  private void written(long next) {
+    stamp = next;
+    isWriting = false;
+    replica.identityChanged();
   }
 }

@@ -7,7 +7,7 @@ import io.quorate.raft.NodeHealth;
 import io.quorate.raft.RaftException;
 import io.quorate.raft.StateMachine;
 import io.quorate.raft.StateMismatchException;
-import io.quorate.raft.codec.CommandList;
+import io.quorate.raft.core.Effects;
 import io.quorate.raft.core.Input;
 import io.quorate.raft.core.Message;
 import io.quorate.raft.core.RaftCore;
@@ -26,12 +26,12 @@ import io.quorate.raft.membership.MembershipChange;
 import io.quorate.raft.trace.TraceSink;
 import io.quorate.raft.trace.Tracer;
 import io.quorate.raft.transport.Transport;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
@@ -55,6 +55,9 @@ import org.jspecify.annotations.Nullable;
  * stops the replica permanently: all pending calls fail, and it has no further effects.
  */
 public final class Replica {
+  /** The most messages that wait for a write of the identity; further ones count as lost. */
+  private static final int DEFERRED_MESSAGES_MAX = 256;
+
   private final ReplicaConfig config;
   private final ReplicaStore store;
   private final SnapshotVault vault;
@@ -72,6 +75,9 @@ public final class Replica {
 
   private final EntryFeed feed;
   private final GroupIdentity identity;
+  private final Deferred messages = new Deferred(DEFERRED_MESSAGES_MAX);
+  private final Requests requests;
+  private final Uploads uploads;
   private final MachineWatch watch;
   private final List<LongConsumer> readyListeners = new ArrayList<>();
 
@@ -120,8 +126,9 @@ public final class Replica {
     this.roles = requireNonNull(roles, "roles");
     this.onStop = requireNonNull(onStop, "onStop");
     core = new RaftCore(config.core(), restored, random, ticker.nanos());
-    UnverifiedLog log = new UnverifiedLog(restored, vault.identity());
-    effects = new ReplicaEffects(this, config.group(), core, store, vault, log, transport, lanes);
+    UnverifiedLog log = new UnverifiedLog(this, core, restored, vault.identity());
+    uploads = new Uploads(this, config.group(), core, vault, transport, lanes);
+    effects = new ReplicaEffects(this, config.group(), core, store, uploads, log, transport, lanes);
     applier =
         new Applier(
             DurableStore.open(machine, config.group(), restored, vault),
@@ -134,8 +141,8 @@ public final class Replica {
     reads = new ReadQueue(config.core().readsMax(), applier::queuedReads);
     removal = new RemovalWatch(core, config.core().electionTimeout(), ticker.nanos());
     feed = new EntryFeed(this, core, effects, applier, config.applyBytesMax());
-    identity =
-        new GroupIdentity(config, core, vault, log, lanes, random.nextLong(), this::identified);
+    identity = new GroupIdentity(this, config, core, vault, log, lanes, random.nextLong());
+    requests = new Requests(this, admission, feed, pending, operations);
     watch = new MachineWatch(config, core, applier, lanes.apply(), ticker.nanos());
     SnapshotMark covered = restored.snapshot();
     DurableStore durable = applier.durable();
@@ -146,17 +153,34 @@ public final class Replica {
       restoreFrom(covered);
     }
     store.listen(() -> lanes.loop().execute(this::storeChanged));
+    identity.start();
   }
 
-  private void identified(long stamp) {
+  /** Continues with everything that has waited for the new stamp to become durable. */
+  void identityChanged() {
     DurableStore durable = applier.durable();
     try {
       if (durable != null) {
-        durable.bindTo(stamp);
+        durable.bindTo(identity.stamp());
       }
     } catch (StateMismatchException e) {
       stop(e);
     }
+    messages.retry();
+    guarded(
+        () -> {
+          applyTo(core.status().applyIndex());
+          runReads();
+        });
+    requests.resume();
+  }
+
+  boolean isEstablished() {
+    return identity.isEstablished();
+  }
+
+  boolean isDurable(long write) {
+    return persisted >= write;
   }
 
   private void storeChanged() {
@@ -178,7 +202,11 @@ public final class Replica {
 
   /** Handles a message, unless its {@link IdentityStamp} belongs to another group. */
   public void receive(long from, Message message, long stamp) {
-    if (!identity.admits(from, stamp, message)) {
+    if (stopped != null || !identity.admits(from, stamp, message)) {
+      return;
+    }
+    if (identity.isWriting() && !GroupIdentity.isHeartbeat(message)) {
+      messages.add(1, () -> receive(from, message, stamp));
       return;
     }
     removal.received(message, ticker.nanos());
@@ -195,13 +223,15 @@ public final class Replica {
 
   /** Fires the timers that are due. Call it every few milliseconds. */
   public void tick() {
-    core.room(store.hasRoom());
+    boolean hasRoom = store.hasRoom();
+    core.room(hasRoom);
     guarded(() -> feed.confirm(identity.stamp(), ticker.nanos()));
     if (stopped == null) {
       watch.tick(
           ticker.nanos(), feed.wantedIndex(), feed.backlogBytes() > 4 * config.applyBytesMax());
       identity.tick();
       snapshots.applied(0);
+      uploads.expire(hasRoom);
     }
     step(new Input.Tick());
     operations.tick(ticker.nanos());
@@ -225,7 +255,9 @@ public final class Replica {
 
   /** Handles a message of the start handshake with its sender's stamp. */
   public void receive(long from, StartMessage message, long stamp) {
-    if (identity.admits(from, stamp, message)) {
+    if (identity.isWriting()) {
+      messages.add(1, () -> receive(from, message, stamp));
+    } else if (identity.admits(from, stamp, message)) {
       guarded(() -> core.receive(from, message, ticker.nanos(), effects));
     }
   }
@@ -249,45 +281,7 @@ public final class Replica {
 
   /** Proposes commands, in as few batches as the message size limit allows. */
   public void propose(List<Proposal> proposals) {
-    if (isInactive()) {
-      proposals.forEach(proposal -> proposal.result().completeExceptionally(rejection()));
-      return;
-    }
-    Refusal local = admission.refusal(feed.backlogBytes());
-    if (local != null) {
-      refuse(proposals, local);
-      return;
-    }
-    List<Proposal> fitting = proposals;
-    if (proposals.stream().anyMatch(admission::isTooLarge)) {
-      refuse(proposals.stream().filter(admission::isTooLarge).toList(), Refusal.TOO_LARGE);
-      fitting = proposals.stream().filter(each -> !admission.isTooLarge(each)).toList();
-    }
-    Proposal.batches(fitting, config.core().messageBytesMax()).forEach(this::proposeBatch);
-  }
-
-  private void proposeBatch(List<Proposal> proposals) {
-    List<ByteBuffer> commands = new ArrayList<>(proposals.size());
-    proposals.forEach(proposal -> commands.add(proposal.command()));
-    operations.proposing(
-        batch -> pending.add(batch, List.copyOf(proposals)), why -> refuse(proposals, why));
-    step(new Input.Propose(CommandList.pack(commands)));
-    if (stopped != null) {
-      failIfStopped(proposals.stream().map(Proposal::result).toList());
-    }
-  }
-
-  /** Fails the calls of a step that stopped this node, which the core may have left pending. */
-  private void failIfStopped(List<? extends CompletableFuture<?>> calls) {
-    if (stopped != null) {
-      RaftException why = new RaftException.Unknown("this node stopped: " + stopped, stopped);
-      calls.forEach(each -> each.completeExceptionally(why));
-    }
-  }
-
-  private void refuse(List<Proposal> proposals, Refusal why) {
-    RaftException refused = new RaftException.Refused(why, core.leader());
-    proposals.forEach(proposal -> proposal.result().completeExceptionally(refused));
+    requests.propose(proposals);
   }
 
   /**
@@ -296,16 +290,7 @@ public final class Replica {
    */
   public void changeMembership(
       List<MembershipChange> changes, CompletableFuture<Membership> result) {
-    if (isInactive()) {
-      result.completeExceptionally(rejection());
-      return;
-    }
-    operations.changing(
-        changes,
-        result,
-        why -> result.completeExceptionally(new RaftException.Refused(why, core.leader())));
-    step(new Input.ChangeMembership(changes));
-    failIfStopped(List.of(result));
+    requests.changeMembership(changes, result);
   }
 
   /**
@@ -313,14 +298,7 @@ public final class Replica {
    * log.
    */
   public void transfer(long to, CompletableFuture<Void> result) {
-    if (isInactive()) {
-      result.completeExceptionally(rejection());
-      return;
-    }
-    operations.transferring(
-        result, why -> result.completeExceptionally(new RaftException.Refused(why, core.leader())));
-    step(new Input.Transfer(to));
-    failIfStopped(List.of(result));
+    requests.transfer(to, result);
   }
 
   /** Performs a linearizable read of the state machine. */
@@ -346,6 +324,7 @@ public final class Replica {
 
   /** Ends a turn: sends its messages, and starts an fsync if anything was written. */
   public void endTurn() {
+    requests.resume();
     long read = reads.closeBatch(ticker.nanos());
     if (read != 0) {
       step(new Input.Read(read));
@@ -375,6 +354,16 @@ public final class Replica {
     snapshots.compactSoon(index);
   }
 
+  /** Writes a snapshot even if there already is one of the current state. */
+  public void rewriteSnapshot() {
+    snapshots.provide(() -> {});
+  }
+
+  /** Calls the core with the current time and the effects, and stops the replica if that fails. */
+  void run(BiConsumer<Long, Effects> step) {
+    guarded(() -> step.accept(ticker.nanos(), effects));
+  }
+
   void compact(long index) {
     guarded(() -> core.compact(index, ticker.nanos(), effects));
   }
@@ -393,6 +382,13 @@ public final class Replica {
    */
   public void abandonStateMachine() {
     applier.abandon();
+  }
+
+  /**
+   * Returns whether {@link #abandonStateMachine} has been called. May be called from any thread.
+   */
+  public boolean isAbandoned() {
+    return applier.isAbandoned();
   }
 
   /**
@@ -465,6 +461,9 @@ public final class Replica {
     pending.failAll(proposal -> new RaftException.Unknown("this node stopped: " + why, why));
     reads.failAll(failure);
     operations.failAll(failure);
+    requests.resume();
+    uploads.close();
+    applier.stop();
     // Report the step-down, because the application may hold leases or locks as leader.
     if (role != null && role.role() != Role.FOLLOWER) {
       roleChanged(new RoleChange(Role.FOLLOWER, role.term(), 0));
@@ -472,11 +471,11 @@ public final class Replica {
     onStop.accept(why);
   }
 
-  private boolean isInactive() {
+  boolean isInactive() {
     return stopped != null || removal.isRemoved();
   }
 
-  private RaftException rejection() {
+  RaftException rejection() {
     return stopped == null
         ? RaftException.Refused.removed()
         : new RaftException.Stopped(String.valueOf(stopped), stopped);
@@ -544,8 +543,11 @@ public final class Replica {
 
   /** Applies entries immediately on a leader, where callers wait; otherwise when the turn ends. */
   void applyTo(long index) {
-    identity
-        .afterStep(); // A store of another group must be detected before anything is applied to it.
+    identity.afterStep();
+    // A store of another group must be detected before anything is applied to it.
+    if (!isEstablished() || index <= feed.wantedIndex()) {
+      return;
+    }
     feed.committed(index);
     if (core.isLeader()) {
       pump();
@@ -563,7 +565,7 @@ public final class Replica {
   }
 
   private void runReads() {
-    List<ReadTask<?>> due = reads.due(feed.handedIndex());
+    List<ReadTask<?>> due = isEstablished() ? reads.due(feed.handedIndex()) : List.of();
     if (!due.isEmpty()) {
       applier.read(due);
     }

@@ -22,7 +22,7 @@ final class ReplicaEffects implements Effects {
   private final int group;
   private final RaftCore core;
   private final ReplicaStore store;
-  private final SnapshotVault vault;
+  private final Uploads uploads;
   private final UnverifiedLog log;
   private final Transport transport;
   private final Lanes lanes;
@@ -32,7 +32,7 @@ final class ReplicaEffects implements Effects {
       int group,
       RaftCore core,
       ReplicaStore store,
-      SnapshotVault vault,
+      Uploads uploads,
       UnverifiedLog log,
       Transport transport,
       Lanes lanes) {
@@ -40,7 +40,7 @@ final class ReplicaEffects implements Effects {
     this.group = group;
     this.core = core;
     this.store = store;
-    this.vault = vault;
+    this.uploads = uploads;
     this.log = log;
     this.transport = transport;
     this.lanes = lanes;
@@ -134,40 +134,7 @@ final class ReplicaEffects implements Effects {
 
   @Override
   public void sendSnapshot(long to, long term, long minimumIndex, long boot) {
-    upload(
-        to,
-        term,
-        minimumIndex,
-        boot,
-        () ->
-            replica.provideSnapshot(
-                () -> upload(to, term, minimumIndex, boot, () -> snapshotSent(to, false))));
-  }
-
-  /** Sends the newest snapshot, or runs {@code ifMissing} on the loop. */
-  private void upload(long to, long term, long minimumIndex, long boot, Runnable ifMissing) {
-    lanes
-        .slow()
-        .execute(
-            () -> {
-              try {
-                SnapshotVault.Outgoing outgoing = vault.outgoing(minimumIndex);
-                var unused =
-                    transport
-                        .sendSnapshot(
-                            group,
-                            to,
-                            new Message.InstallSnapshot(term, outgoing.mark(), boot),
-                            outgoing.bytes())
-                        .thenAccept(delivered -> snapshotSent(to, delivered));
-              } catch (IOException e) {
-                lanes.loop().execute(ifMissing);
-              }
-            });
-  }
-
-  private void snapshotSent(long to, boolean delivered) {
-    lanes.loop().execute(() -> replica.step(new Input.SnapshotSent(to, delivered)));
+    uploads.start(to, term, minimumIndex, boot);
   }
 
   @Override

@@ -68,6 +68,14 @@ public interface SnapshotVault {
    */
   default void saveIdentity(long stamp) throws IOException {}
 
+  /**
+   * Returns whether this group was forked from the one with the given identity, and shares its
+   * history up to {@code index}.
+   */
+  default boolean inherits(long stamp, long index) {
+    return false;
+  }
+
   /** Returns the sink for a snapshot that another node sends. */
   SnapshotSink incoming(Message.InstallSnapshot install);
 

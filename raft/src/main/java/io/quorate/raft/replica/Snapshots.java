@@ -128,7 +128,9 @@ final class Snapshots {
     bytes += more;
     long index = replica.handedIndex();
     boolean isRequested = isRequestDue() || restoredIndex > 0;
-    if (isTaking || !(isRequested || (bytes >= thresholdBytes() && isWanted(index)))) {
+    if (isTaking
+        || !replica.isEstablished()
+        || !(isRequested || (bytes >= thresholdBytes() && isWanted(index)))) {
       return;
     }
     Status status = core.status();

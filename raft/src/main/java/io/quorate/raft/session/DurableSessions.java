@@ -45,6 +45,7 @@ final class DurableSessions implements DurableStateMachine {
 
   private final Map<String, byte[]> changes = new HashMap<>();
   private long uses;
+  private boolean isRestored;
 
   DurableSessions(DurableStateMachine inner, int sessionsMax) {
     this.inner = inner;
@@ -91,6 +92,12 @@ final class DurableSessions implements DurableStateMachine {
 
   @Override
   public void commit(Map<String, byte[]> records) throws IOException {
+    if (isRestored) {
+      isRestored = false;
+      inner.records().keySet().stream()
+          .filter(key -> key.startsWith(PREFIX))
+          .forEach(key -> changes.put(key, DELETED));
+    }
     used.forEach(this::record);
     used.clear();
     changes.putAll(records);
@@ -127,9 +134,7 @@ final class DurableSessions implements DurableStateMachine {
   @Override
   public void restore(InputStream in) throws IOException {
     machine.restore(in);
-    inner.records().keySet().stream()
-        .filter(key -> key.startsWith(PREFIX))
-        .forEach(key -> changes.put(key, DELETED));
+    isRestored = true;
     stored.clear();
     used.clear();
     used.putAll(machine.sessions);

@@ -7,8 +7,10 @@ import io.quorate.raft.core.Restored;
 import io.quorate.raft.core.Starts;
 import io.quorate.raft.log.LogIndex;
 import io.quorate.raft.log.SnapshotMark;
+import io.quorate.raft.quorum.NodeIds;
 import java.io.IOException;
 import java.util.List;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,10 +43,15 @@ final class GroupOpening {
     this.changed = changed;
   }
 
-  GroupStore open(GroupEvents log) {
+  /**
+   * Opens the group. Without an identity, only the log is recovered, and no snapshot is refused.
+   */
+  GroupStore open(GroupEvents log, @Nullable StoredIdentity identity) {
     HardStateSlots slots = new HardStateSlots(store.disk(), group);
+    Starts starts;
     try {
       slots.read();
+      starts = requireNonNullElse(slots.starts().read(), Starts.NONE);
     } catch (IOException e) {
       throw store.fail(e);
     }
@@ -58,6 +65,15 @@ final class GroupOpening {
     if (recovered.unrepaired().size() > Checkpoint.REPAIRED_RANGES_MAX) {
       recovered =
           new LogFold.RecoveredLog(snapshot.index(), snapshot.term(), List.of(), true, List.of());
+    }
+    boolean isNew = isNew(log, slots);
+    if (identity != null) {
+      requireRepairable(log, snapshot, starts, isNew);
+    }
+    if (identity != null && identity.open(isNew, recovered.lastIndex() > 0, store::random)) {
+      // The node may have been waiting to join a group; the backup replaces that.
+      before = before.logInDoubt(false);
+      starts = new Starts(0, false, 0, starts.own(), new TreeMap<>(), false);
     }
     boolean joins = !log.isKnown() && slots.isAbsent() && hasNoMembership(snapshot);
     GroupState state =
@@ -73,9 +89,45 @@ final class GroupOpening {
       warnIfInDoubt(state, recovered, snapshot);
     }
     GroupStore opened =
-        groupStore(slots, state, recovered, snapshot, starts(slots.starts(), before.boot(), state));
+        groupStore(slots, state, recovered, snapshot, started(starts, before.boot(), state));
     opened.begin(recovered.unrepaired());
+    snapshots.deleteObsolete();
     return opened;
+  }
+
+  /** Returns whether this node has never taken part in a term, and so has no history. */
+  static boolean isNew(GroupEvents log, HardStateSlots slots) {
+    HardStateSlots.@Nullable Slot newest = slots.newest();
+    return (newest == null || newest.state().term() == 0)
+        && (slots.isComplete() || log.state().term() == 0);
+  }
+
+  /**
+   * Refuses to start without a damaged snapshot if that is all the history there is: in a backup,
+   * in a directory that a tool has prepared, or on the only member. Peers repair any other node.
+   */
+  private void requireRepairable(
+      GroupEvents log, SnapshotMark usable, Starts starts, boolean isNew) {
+    SnapshotDamagedException damage = snapshots.scan().damage;
+    if (damage != null && (isNew || isOnlyCopy(log, usable, starts))) {
+      throw new SnapshotDamagedException(
+          damage, "the group cannot start without this snapshot: replace it with an intact copy");
+    }
+  }
+
+  private static boolean isOnlyCopy(GroupEvents log, SnapshotMark usable, Starts starts) {
+    SnapshotMark recorded = log.snapshot();
+    if (recorded == null) {
+      return false;
+    }
+    LogFold.RecoveredLog whole = new LogFold(log.events()).on(recorded);
+    LogIndex index = new LogIndex(whole.baseIndex(), whole.baseTerm(), recorded);
+    whole.batches().forEach(each -> index.append(each.batch()));
+    boolean isAlone =
+        starts.node() == 0
+            ? !starts.own().isEmpty()
+            : starts.alone() || index.membership().members().equals(NodeIds.of(starts.node()));
+    return isAlone && !whole.inDoubt() && whole.baseIndex() > usable.index();
   }
 
   /**
@@ -87,17 +139,9 @@ final class GroupOpening {
     return snapshot.index() == 0 && snapshot.membership().members().isEmpty();
   }
 
-  private Starts starts(StartsFile file, long before, GroupState state) {
-    try {
-      Starts found = file.read();
-      Starts starts = found == null ? Starts.NONE : found;
-      if (before > 0 && !starts.remembers(before)) {
-        starts = starts.started(before);
-      }
-      return starts.started(state.boot());
-    } catch (IOException e) {
-      throw store.fail(e);
-    }
+  private static Starts started(Starts found, long before, GroupState state) {
+    Starts starts = before > 0 && !found.remembers(before) ? found.started(before) : found;
+    return starts.started(state.boot());
   }
 
   /** Whether the log ends before a position that was durable, or is missing. */

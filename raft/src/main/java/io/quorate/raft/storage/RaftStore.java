@@ -182,6 +182,15 @@ public final class RaftStore implements AutoCloseable {
    */
   public GroupStore open(
       int group, SnapshotMark beginning, SnapshotStore snapshots, Runnable changed) {
+    return open(group, beginning, snapshots, null, changed);
+  }
+
+  GroupStore open(
+      int group,
+      SnapshotMark beginning,
+      SnapshotStore snapshots,
+      @Nullable StoredIdentity identity,
+      Runnable changed) {
     requireGroup(group);
     requireNonNull(snapshots, "snapshots");
     requireNonNull(changed, "changed");
@@ -199,7 +208,7 @@ public final class RaftStore implements AutoCloseable {
             "group: %d is being dropped (expected: the drop to finish first)".formatted(group));
       }
       GroupOpening opening = new GroupOpening(this, group, beginning, snapshots, changed);
-      GroupStore store = opening.open(replayed.group(group));
+      GroupStore store = opening.open(replayed.group(group), identity);
       replayed.remove(group);
       open.put(group, store);
       listeners.add(changed);
@@ -207,6 +216,13 @@ public final class RaftStore implements AutoCloseable {
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Returns whether a group that is not open has no term or entry in this store. */
+  boolean isNew(int group) throws IOException {
+    HardStateSlots slots = new HardStateSlots(disk, group);
+    slots.read();
+    return GroupOpening.isNew(replayed.group(group), slots);
   }
 
   /**

@@ -20,7 +20,10 @@ record SmallFile(Disk disk, String name) {
   private static final int BLOCK_BYTES = 4096;
   private static final int HEADER_BYTES = 1 + Integer.BYTES;
 
-  /** Returns the content; empty if the file is missing. Fails if both copies are corrupt. */
+  /**
+   * Returns the content; empty if the file is missing. Repairs a corrupt or outdated copy, and
+   * fails if both are corrupt.
+   */
   Optional<ByteBuffer> read() throws IOException {
     if (!disk.list().contains(name)) {
       return Optional.empty();
@@ -37,6 +40,9 @@ record SmallFile(Disk disk, String name) {
           throw new StoreFormatException(
               disk.describe(), name + ": version", copy.get(0), "<= " + VERSION);
         } else {
+          if (!all.slice(0, half).equals(all.slice(half, half))) {
+            writeCopies(copy);
+          }
           return Optional.of(copy.slice(HEADER_BYTES, copy.getInt(1)));
         }
       }
@@ -45,20 +51,42 @@ record SmallFile(Disk disk, String name) {
     }
   }
 
-  /** Replaces the content; durable on return. One thread at a time. */
+  private static ByteBuffer encode(ByteBuffer content) {
+    int blocks = Math.ceilDiv(HEADER_BYTES + content.remaining() + Integer.BYTES, BLOCK_BYTES);
+    ByteBuffer copy = ByteBuffer.allocate(blocks * BLOCK_BYTES);
+    int end = copy.capacity() - Integer.BYTES;
+    copy.put(VERSION).putInt(content.remaining()).put(content);
+    return copy.putInt(end, SnapshotFile.crc(copy.slice(0, end))).clear();
+  }
+
+  /**
+   * Replaces the content with one of the same length. Unlike {@link #write}, it needs no free
+   * space.
+   */
+  void overwrite(ByteBuffer content) throws IOException {
+    writeCopies(encode(content));
+  }
+
+  /** One copy is durable before the other is touched, so equal copies prove durability. */
+  private void writeCopies(ByteBuffer copy) throws IOException {
+    try (DiskFile file = disk.open(name)) {
+      for (int offset : new int[] {0, copy.remaining()}) {
+        file.write(copy.duplicate(), offset);
+        file.force();
+      }
+    }
+  }
+
+  /** Creates the file or replaces its content; durable on return. One thread at a time. */
   void write(ByteBuffer content) throws IOException {
-    int half =
-        Math.ceilDiv(HEADER_BYTES + content.remaining() + Integer.BYTES, BLOCK_BYTES) * BLOCK_BYTES;
-    int end = half - Integer.BYTES;
-    ByteBuffer all =
-        ByteBuffer.allocate(2 * half).put(VERSION).putInt(content.remaining()).put(content);
-    all.putInt(end, SnapshotFile.crc(all.slice(0, end))).put(half, all.array(), 0, half).clear();
+    ByteBuffer copy = encode(content);
     String temporary = name + ".tmp";
     if (disk.list().contains(temporary)) {
       disk.delete(temporary);
     }
     try (DiskFile file = disk.create(temporary)) {
-      file.write(all, 0);
+      file.write(copy.duplicate(), 0);
+      file.write(copy, copy.remaining());
       file.force();
     }
     disk.rename(temporary, name);

@@ -10,4 +10,8 @@ public final class SnapshotDamagedException extends StorageException {
   SnapshotDamagedException(String file, String field, Object value, String rule) {
     super("%s: %s: %s (expected: %s)".formatted(file, field, value, rule), null);
   }
+
+  SnapshotDamagedException(SnapshotDamagedException damage, String remedy) {
+    super(damage.getMessage() + "; " + remedy, damage);
+  }
 }

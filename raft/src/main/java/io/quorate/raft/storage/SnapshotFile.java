@@ -2,6 +2,7 @@ package io.quorate.raft.storage;
 
 import io.quorate.raft.codec.CodecException;
 import io.quorate.raft.codec.MembershipCodec;
+import io.quorate.raft.internal.IdentityStamp;
 import io.quorate.raft.log.SnapshotMark;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
@@ -16,10 +17,11 @@ import org.jspecify.annotations.Nullable;
  *   chunk    length 4, 1..chunk size | CRC32C 4 | bytes
  *   ...
  *   footer   zero 4 | length of all chunks' bytes 8 | their SHA-256 32 | CRC32C 4
+ *   trailer  magic 3 | version 1 | group identity 8 | CRC32C of the SHA-256 and these bytes 4
  * </pre>
  *
- * <p>Bytes after the footer do not belong to the snapshot; they are left if a shorter file was
- * received over a longer one.
+ * <p>The trailer is optional, and earlier releases ignore it. Other bytes after the footer do not
+ * belong to the snapshot; they are left if a shorter file was received over a longer one.
  */
 final class SnapshotFile {
   static final int VERSION = 1;
@@ -30,9 +32,11 @@ final class SnapshotFile {
 
   static final int CHUNK_HEADER_BYTES = 8;
   static final int FOOTER_BYTES = 4 + 8 + SHA_BYTES + 4;
+  static final int TRAILER_BYTES = 16;
   static final int CHUNK_BYTES_MAX = 64 << 20;
 
   private static final int MAGIC = 0x71736e70;
+  private static final int TRAILER_MAGIC = 0x71696401;
 
   /** The version in each of four bytes, so that a flipped bit is not taken for a newer version. */
   private static final int VERSIONS = VERSION * 0x01010101;
@@ -110,6 +114,12 @@ final class SnapshotFile {
   static void requireFooter(String file, ByteBuffer footer, long length, byte[] sha) {
     ByteBuffer expected = footer(length, sha);
     require(file, "footer", "mismatch", footer.equals(expected), "the contents' length and digest");
+  }
+
+  static ByteBuffer trailer(long identity, byte[] sha) {
+    ByteBuffer bytes = ByteBuffer.allocate(SHA_BYTES + TRAILER_BYTES);
+    bytes.put(sha).putInt(TRAILER_MAGIC).putLong(IdentityStamp.finalized(identity));
+    return bytes.putInt(crc(bytes.slice(0, bytes.position()))).slice(SHA_BYTES, TRAILER_BYTES);
   }
 
   /** The CRC32C of the remaining bytes; does not change the position. */

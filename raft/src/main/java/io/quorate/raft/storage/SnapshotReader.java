@@ -1,6 +1,8 @@
 package io.quorate.raft.storage;
 
+import io.quorate.core.wal.Disk;
 import io.quorate.core.wal.DiskFile;
+import io.quorate.raft.internal.IdentityStamp;
 import io.quorate.raft.log.SnapshotMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,6 +23,18 @@ public final class SnapshotReader implements AutoCloseable {
   private long position;
   private long length;
   private boolean ended;
+  private byte[] sha = new byte[0];
+
+  /** Opens a snapshot in any directory. */
+  static SnapshotReader open(Disk disk, String name) throws IOException {
+    DiskFile file = disk.openForReading(name);
+    try {
+      return new SnapshotReader(disk.describe() + "/" + name, file);
+    } catch (IOException | RuntimeException e) {
+      file.close();
+      throw e;
+    }
+  }
 
   /** Reads the header and takes ownership of the file. */
   SnapshotReader(String name, DiskFile file) throws IOException {
@@ -58,7 +72,8 @@ public final class SnapshotReader implements AutoCloseable {
     int bytes = head.getInt();
     if (bytes == 0) {
       ByteBuffer footer = readFully(SnapshotFile.FOOTER_BYTES, position);
-      SnapshotFile.requireFooter(name, footer, length, digest.digest());
+      sha = digest.digest();
+      SnapshotFile.requireFooter(name, footer, length, sha);
       position += SnapshotFile.FOOTER_BYTES;
       ended = true;
       return null;
@@ -85,6 +100,20 @@ public final class SnapshotReader implements AutoCloseable {
     while (piece != null) {
       piece = nextChunk();
     }
+  }
+
+  /** Verifies the snapshot, and returns the identity of the group that it names, or else 0. */
+  long identity() throws IOException {
+    verify();
+    ByteBuffer found = ByteBuffer.allocate(SnapshotFile.TRAILER_BYTES);
+    file.read(found, position);
+    long identity = found.getLong(Integer.BYTES);
+    return found.flip().equals(trailer(identity)) ? identity : IdentityStamp.ABSENT;
+  }
+
+  /** Returns the trailer with which this verified snapshot names a group. */
+  ByteBuffer trailer(long identity) {
+    return SnapshotFile.trailer(identity, sha);
   }
 
   /** The position up to which the checksums have been verified. */

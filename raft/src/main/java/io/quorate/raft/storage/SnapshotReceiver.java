@@ -44,10 +44,14 @@ public final class SnapshotReceiver implements AutoCloseable {
     requireOpen();
     if (offset == wanted) {
       int length = bytes.remaining();
+      store.receiving.lock();
       try {
+        store.requireLatest(this);
         file.write(bytes, offset);
       } catch (IOException e) {
         throw new SnapshotStorageException(name, "write at " + offset, e);
+      } finally {
+        store.receiving.unlock();
       }
       wanted += length;
     }
@@ -64,7 +68,9 @@ public final class SnapshotReceiver implements AutoCloseable {
    */
   public void finish() {
     requireOpen();
+    store.receiving.lock();
     try {
+      store.requireLatest(this);
       file.force();
       store.requireIntact(name, mark);
       ended = true;
@@ -76,6 +82,8 @@ public final class SnapshotReceiver implements AutoCloseable {
       throw damaged;
     } catch (IOException e) {
       throw new SnapshotStorageException(name, "finish", e);
+    } finally {
+      store.receiving.unlock();
     }
   }
 

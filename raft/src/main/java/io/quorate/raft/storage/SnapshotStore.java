@@ -32,11 +32,13 @@ import org.slf4j.LoggerFactory;
  * <p><b>Durability.</b> A snapshot is written under a temporary name, fsynced and renamed, and then
  * the directory is fsynced. After a crash it is either complete and durable, or absent.
  *
- * <p><b>Corruption.</b> Opening the store verifies the snapshots and deletes corrupt ones. Reading
- * verifies each chunk before it is returned, and the whole snapshot at the end.
+ * <p><b>Corruption.</b> Opening the store verifies the snapshots and skips corrupt ones. They are
+ * deleted once the group has started without them, or the next snapshot is stored. Reading verifies
+ * each chunk before it is returned, and the whole snapshot at the end.
  *
  * <p><b>Threads.</b> Thread-safe; each writer, reader and receiver is used by one thread. There may
- * be one writer and one receiver at a time.
+ * be one writer at a time. A new receiver makes the previous one fail, because two leaders can send
+ * different bytes for the same snapshot.
  */
 public final class SnapshotStore {
   /** The default size of a chunk in bytes. */
@@ -58,8 +60,14 @@ public final class SnapshotStore {
   private volatile @Nullable SnapshotMark checkpoint;
 
   private final Set<Long> unverified = ConcurrentHashMap.newKeySet();
+  private final SnapshotScan scan = new SnapshotScan();
   private final ClosableDisk disk;
   private final int chunkBytes;
+
+  /** Held while a receiver is opened or uses its file, and guards {@link #receiver}. */
+  final ReentrantLock receiving = new ReentrantLock();
+
+  private @Nullable SnapshotReceiver receiver;
 
   /** Guards the names of complete snapshots. */
   private final ReentrantLock lock = new ReentrantLock();
@@ -85,7 +93,7 @@ public final class SnapshotStore {
 
   /**
    * Opens the store on a disk that it does not share. Verifies the snapshots, newest first, until
-   * two are found to be intact; deletes the others, and files that a crash has left unfinished.
+   * two are found to be intact; deletes files that a crash has left unfinished.
    *
    * @param chunkBytes the chunk size of new snapshots; 1 to 64 MiB
    * @throws StoreFormatException if a newer release has written one
@@ -115,51 +123,56 @@ public final class SnapshotStore {
             .read()
             .map(bytes -> SnapshotFile.header(CHECKPOINT, bytes).mark())
             .orElse(null);
-    List<SnapshotMark> intact = new ArrayList<>();
-    List<String> names = disk.list().stream().sorted(Comparator.reverseOrder()).toList();
-    for (String name : names) {
-      if (SnapshotFile.isComplete(name)) {
-        if (intact.size() < KEPT && addIfIntact(name, intact)) {
-          LOG.debug("raft.snapshot.found disk={} file={}", disk.describe(), name);
-        } else {
-          disk.delete(name);
-        }
-      }
-    }
-    marks = List.copyOf(intact.reversed());
+    SnapshotMark contained = checkpoint;
+    scan.read(disk, contained == null ? 0 : contained.index());
+    marks = scan.intact.stream().map(SnapshotScan.Found::mark).toList();
+    scan.intact.stream()
+        .filter(each -> !each.isVerified())
+        .forEach(each -> unverified.add(each.mark().index()));
     String newest = latest().map(mark -> SnapshotFile.name(mark) + PART).orElse("");
-    for (String name : names) {
+    for (String name : disk.list()) {
       if (name.equals(WRITING) || (name.endsWith(PART) && name.compareTo(newest) <= 0)) {
         disk.delete(name);
       }
     }
   }
 
-  private boolean addIfIntact(String name, List<SnapshotMark> intact) throws IOException {
-    try (SnapshotReader reader = reader(name)) {
-      // Skip verification if the durable state machine is at least as recent as the snapshot,
-      // because recovery will not read the snapshot.
-      SnapshotMark contained = checkpoint;
-      if (contained == null || reader.mark().index() > contained.index()) {
-        reader.verify();
-      } else {
-        unverified.add(reader.mark().index());
-      }
-      intact.add(reader.mark());
-      return true;
-    } catch (SnapshotDamagedException damaged) {
-      LOG.warn("raft.snapshot.damaged file={} cause={}", name, damaged.getMessage());
-      return false;
-    }
+  SnapshotScan scan() {
+    return scan;
+  }
+
+  /** Deletes the snapshots that were damaged or too old when the store was opened. */
+  void deleteObsolete() {
+    scan.obsolete.forEach(this::delete);
+    scan.obsolete.clear();
   }
 
   private SnapshotReader reader(String name) throws IOException {
-    DiskFile file = disk.openForReading(name);
-    try {
-      return new SnapshotReader(disk.describe() + "/" + name, file);
-    } catch (IOException | RuntimeException e) {
-      file.close();
-      throw e;
+    return SnapshotReader.open(disk, name);
+  }
+
+  /** Makes a snapshot name another group. Its contents stay intact if this is interrupted. */
+  void assign(SnapshotMark mark, long identity) throws IOException {
+    try (SnapshotReader reader = reader(fileName(mark));
+        DiskFile file = disk.open(fileName(mark))) {
+      reader.verify();
+      file.write(reader.trailer(identity), reader.verifiedTo());
+      file.force();
+    }
+  }
+
+  /**
+   * Verifies a snapshot file with any name and in any directory, such as a backup.
+   *
+   * @throws SnapshotDamagedException if it is corrupt or incomplete
+   * @throws StoreFormatException if a newer release has written it
+   */
+  public static SnapshotMark verifyFile(Path file) throws IOException {
+    Disk directory = new FileSystemDisk(file.toAbsolutePath().resolveSibling(""));
+    try (SnapshotReader reader =
+        SnapshotReader.open(directory, String.valueOf(file.getFileName()))) {
+      reader.verify();
+      return reader.mark();
     }
   }
 
@@ -310,20 +323,31 @@ public final class SnapshotStore {
   public SnapshotReceiver receive(SnapshotMark mark) {
     requireEntry(mark);
     String name = SnapshotFile.name(mark) + PART;
+    receiving.lock();
     try {
+      receiver = null;
       List<String> names = disk.list();
       for (String other : names) {
         if (other.endsWith(PART) && !other.equals(name)) {
           disk.delete(other);
         }
       }
-      if (!names.contains(name)) {
-        return new SnapshotReceiver(this, mark, name, disk.create(name), 0);
-      }
-      return new SnapshotReceiver(
-          this, mark, name, disk.open(name), intactPrefixLength(name, mark));
+      receiver =
+          names.contains(name)
+              ? new SnapshotReceiver(
+                  this, mark, name, disk.open(name), intactPrefixLength(name, mark))
+              : new SnapshotReceiver(this, mark, name, disk.create(name), 0);
+      return receiver;
     } catch (IOException e) {
       throw new SnapshotStorageException(disk.describe(), "receive a snapshot", e);
+    } finally {
+      receiving.unlock();
+    }
+  }
+
+  void requireLatest(SnapshotReceiver caller) throws IOException {
+    if (!caller.equals(receiver)) {
+      throw new IOException("another transfer has taken over");
     }
   }
 
@@ -367,6 +391,7 @@ public final class SnapshotStore {
   void publish(String name, SnapshotMark mark) throws IOException {
     lock.lock();
     try {
+      deleteObsolete();
       disk.rename(name, SnapshotFile.name(mark));
       disk.syncDirectory();
       List<SnapshotMark> updated = new ArrayList<>(marks);

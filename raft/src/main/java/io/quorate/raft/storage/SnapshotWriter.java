@@ -1,6 +1,7 @@
 package io.quorate.raft.storage;
 
 import io.quorate.core.wal.DiskFile;
+import io.quorate.raft.internal.IdentityStamp;
 import io.quorate.raft.log.SnapshotMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -80,11 +81,20 @@ public final class SnapshotWriter implements AutoCloseable {
    * @throws SnapshotStorageException if the disk cannot be written; the snapshot was not stored
    */
   public void finish() {
+    finish(IdentityStamp.ABSENT);
+  }
+
+  /** Finishes a snapshot that names its group, if that identity is final. */
+  void finish(long identity) {
     requireOpen();
     ended = true;
     try (file) {
       putChunk();
-      put(SnapshotFile.footer(length, digest.digest()));
+      byte[] sha = digest.digest();
+      put(SnapshotFile.footer(length, sha));
+      if (IdentityStamp.isFinal(identity)) {
+        put(SnapshotFile.trailer(identity, sha));
+      }
       file.force();
       store.publish(name, mark);
     } catch (IOException e) {

@@ -1,21 +1,22 @@
 package io.quorate.raft.storage;
 
+import io.quorate.core.wal.Disk;
 import io.quorate.core.wal.Room;
 import io.quorate.raft.StateMachine;
 import io.quorate.raft.core.HardState;
 import io.quorate.raft.core.Message;
 import io.quorate.raft.core.Restored;
 import io.quorate.raft.core.Starts;
-import io.quorate.raft.internal.IdentityStamp;
 import io.quorate.raft.log.EntryBatch;
+import io.quorate.raft.log.Payload;
 import io.quorate.raft.log.SnapshotMark;
+import io.quorate.raft.membership.Membership;
+import io.quorate.raft.quorum.NodeIds;
 import io.quorate.raft.replica.ReplicaStore;
 import io.quorate.raft.replica.SnapshotVault;
-import io.quorate.raft.transport.SnapshotBytes;
 import io.quorate.raft.transport.SnapshotSink;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,8 +31,7 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
   private final GroupStore log;
   private final SnapshotStore snapshots;
   private final RaftStore store;
-  private final SmallFile identityFile;
-  private final long identity;
+  private final StoredIdentity identity;
 
   /**
    * Notifies the replica that writes have become durable or have failed; null until {@link #listen}
@@ -49,35 +49,11 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
       RaftStore store, int group, SnapshotMark beginning, SnapshotStore snapshots) {
     this.store = store;
     this.snapshots = snapshots;
-    identityFile = snapshots.file("identity");
-    try {
-      long found = identityFile.read().map(ByteBuffer::getLong).orElse(IdentityStamp.ABSENT);
-      if (found == IdentityStamp.ABSENT && !store.groups().contains(group)) {
-        found = snapshots.latest().map(StoredReplica::identityOfBackup).orElse(IdentityStamp.NONE);
-        saveIdentity(found);
-      }
-      log = store.open(group, beginning, snapshots, this::changed);
-      // A log with entries but no identity file was written by an older release.
-      boolean predatesIdentities =
-          found == IdentityStamp.ABSENT && log.restored().log().lastIndex() > 0;
-      identity = predatesIdentities ? IdentityStamp.NONE | IdentityStamp.MIXED : found;
-    } catch (IOException e) {
-      throw new SnapshotStorageException(identityFile.disk().describe(), "access the identity", e);
-    }
+    identity = new StoredIdentity(snapshots);
+    log = store.open(group, beginning, snapshots, identity, this::changed);
     if (log.hardStateInDoubt()) {
       throw new VoteLostException(group);
     }
-  }
-
-  /**
-   * Derives the group's identity from the header of a backup snapshot, so that all nodes that are
-   * restored from the same backup get the same identity without communicating.
-   */
-  private static long identityOfBackup(SnapshotMark backup) {
-    var digest = SnapshotStore.sha256();
-    digest.update(SnapshotFile.header(backup, SnapshotStore.CHUNK_BYTES));
-    return IdentityStamp.finalized(
-        IdentityStamp.create(ByteBuffer.wrap(digest.digest()).getLong()));
   }
 
   /**
@@ -98,14 +74,75 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
     return new StoredReplica(store, group, beginning, snapshots);
   }
 
+  /**
+   * Opens a group from a backup, with one node as its only member. Call {@link #fork} next.
+   *
+   * @param directory the group's snapshot directory
+   * @param source the directory that contains the backup
+   * @throws IllegalArgumentException if the store or the directory has data of the group
+   * @throws SnapshotDamagedException if the backup is corrupt or incomplete
+   */
+  public static StoredReplica restore(
+      RaftStore store, int group, Disk directory, Disk source, String name, long node)
+      throws IOException {
+    directory.createDirectory();
+    if (!store.isNew(group)
+        || store.dropping().contains(group)
+        || directory.list().stream()
+            .anyMatch(each -> SnapshotFile.isComplete(each) || each.equals("checkpoint"))) {
+      throw new IllegalArgumentException(
+          "group: %d has data in this directory (expected: none; move the directory away first)"
+              .formatted(group));
+    }
+    if (directory.list().contains("identity")) {
+      directory.delete("identity");
+    }
+    try (SnapshotReader backup = SnapshotReader.open(source, name);
+        SnapshotWriter copy =
+            SnapshotStore.open(directory, SnapshotStore.CHUNK_BYTES)
+                .write(
+                    new SnapshotMark(
+                        backup.mark().index(), backup.mark().term(), Membership.of(node)))) {
+      for (ByteBuffer chunk = backup.nextChunk(); chunk != null; chunk = backup.nextChunk()) {
+        copy.write(chunk);
+      }
+      copy.finish(backup.identity());
+    }
+    return open(
+        store,
+        group,
+        SnapshotMark.beginning(Membership.NONE),
+        SnapshotStore.open(directory, SnapshotStore.CHUNK_BYTES));
+  }
+
+  /**
+   * Begins a new history after the log of a stopped node: gives the group a new identity, replaces
+   * its voters, and lets this node become leader without their votes. It must be the first change
+   * after opening, and may be repeated after a crash.
+   *
+   * @param random the bits of the new identity
+   * @return the number of the last write; the caller flushes, and waits until it is durable
+   */
+  public long fork(NodeIds voters, long random) {
+    Restored restored = restored();
+    Payload members = new Payload.Configuration(Membership.of(voters, NodeIds.none()));
+    long term = restored.hardState().term() + 1;
+    identity.fork(restored.log().lastIndex(), random);
+    hardState(1, new HardState(term, 0));
+    append(2, new EntryBatch(term, restored.log().lastIndex() + 1, members));
+    // lost(true) resets the non-voter index, which could keep this node from campaigning.
+    starts(3, restored.starts().lost(true).lost(false).alone(true));
+    return 3;
+  }
+
   /** The state from which the group starts. */
   public Restored restored() {
     return log.restored();
   }
 
   /**
-   * Closes the snapshot store. Snapshots that are being written or received fail and cannot modify
-   * any more files.
+   * Closes the snapshot store. Snapshots that are being written, restored or received fail and
+   * cannot modify any more files.
    */
   public void closeSnapshots() {
     snapshots.close();
@@ -240,8 +277,8 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
   @Override
   public void save(SnapshotMark mark, StateMachine.View view) throws IOException {
     try (SnapshotWriter writer = snapshots.write(mark)) {
-      view.writeTo(new SnapshotOutputStream(writer));
-      writer.finish();
+      view.writeTo(new SnapshotStreams.Writing(writer));
+      writer.finish(identity.stamp());
     } catch (StorageException e) {
       throw new IOException(e);
     }
@@ -250,7 +287,7 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
   @Override
   public InputStream open(SnapshotMark mark) throws IOException {
     try {
-      return new SnapshotInputStream(snapshots.read(mark));
+      return new SnapshotStreams.Reading(snapshots, snapshots.read(mark));
     } catch (StorageException | IllegalArgumentException e) {
       throw new IOException(e);
     }
@@ -269,7 +306,8 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
         snapshots.verify(latest);
       }
       SnapshotReader reader = snapshots.read(latest);
-      return new Outgoing(latest, new FileBytes(reader, reader.fileBytes(), () -> sent = latest));
+      return new Outgoing(
+          latest, new SnapshotStreams.FileBytes(reader, reader.fileBytes(), () -> sent = latest));
     } catch (StorageException | IllegalArgumentException e) {
       throw new IOException(e);
     }
@@ -282,12 +320,17 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
 
   @Override
   public long identity() {
-    return identity;
+    return identity.stamp();
   }
 
   @Override
   public void saveIdentity(long stamp) throws IOException {
-    identityFile.write(ByteBuffer.allocate(Long.BYTES).putLong(0, stamp));
+    identity.save(stamp);
+  }
+
+  @Override
+  public boolean inherits(long stamp, long index) {
+    return identity.inherits(stamp, index);
   }
 
   /** Protects a received snapshot from deletion; returns whether the snapshot is still stored. */
@@ -298,141 +341,6 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
 
   @Override
   public SnapshotSink incoming(Message.InstallSnapshot install) {
-    return new Incoming(snapshots, install.mark());
-  }
-
-  /** The stream into which the state machine serializes a snapshot. */
-  private static final class SnapshotOutputStream extends OutputStream {
-    private final SnapshotWriter writer;
-
-    SnapshotOutputStream(SnapshotWriter writer) {
-      this.writer = writer;
-    }
-
-    @Override
-    public void write(int one) {
-      write(new byte[] {(byte) one}, 0, 1);
-    }
-
-    @Override
-    public void write(byte[] bytes, int offset, int length) {
-      writer.write(ByteBuffer.wrap(bytes, offset, length));
-    }
-  }
-
-  /**
-   * Reads a snapshot's contents. Verifies the checksum of each chunk, and the digest of the whole
-   * snapshot before it reports the end of the stream.
-   */
-  private static final class SnapshotInputStream extends InputStream {
-    private final SnapshotReader reader;
-    private @Nullable ByteBuffer chunk = ByteBuffer.allocate(0);
-
-    SnapshotInputStream(SnapshotReader reader) {
-      this.reader = reader;
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
-    }
-
-    @Override
-    public int read(byte[] target, int offset, int length) throws IOException {
-      try {
-        while (chunk != null && !chunk.hasRemaining()) {
-          chunk = reader.nextChunk();
-        }
-      } catch (StorageException e) {
-        throw new IOException(e);
-      }
-      if (chunk == null) {
-        return -1;
-      }
-      int taken = Math.min(length, chunk.remaining());
-      chunk.get(target, offset, taken);
-      return taken;
-    }
-
-    @Override
-    public void close() {
-      reader.close();
-    }
-  }
-
-  /** The raw bytes of a snapshot file, for sending to another node. */
-  private record FileBytes(SnapshotReader reader, long size, Runnable onEnd)
-      implements SnapshotBytes {
-    @Override
-    public int read(ByteBuffer target, long offset) throws IOException {
-      try {
-        int read = reader.readFile(target, offset);
-        if (offset + read >= size) {
-          onEnd.run();
-        }
-        return read;
-      } catch (StorageException e) {
-        throw new IOException(e);
-      }
-    }
-
-    @Override
-    public void close() {
-      reader.close();
-    }
-  }
-
-  /** Stores a snapshot that another node is sending. The file is opened on first use. */
-  private static final class Incoming implements SnapshotSink {
-    private final SnapshotStore snapshots;
-    private final SnapshotMark mark;
-    private @Nullable SnapshotReceiver receiver;
-
-    Incoming(SnapshotStore snapshots, SnapshotMark mark) {
-      this.snapshots = snapshots;
-      this.mark = mark;
-    }
-
-    private SnapshotReceiver receiver() {
-      if (receiver == null) {
-        receiver = snapshots.receive(mark);
-      }
-      return receiver;
-    }
-
-    @Override
-    public long resumeAt() throws IOException {
-      try {
-        return receiver().wanted();
-      } catch (StorageException e) {
-        throw new IOException(e);
-      }
-    }
-
-    @Override
-    public void write(ByteBuffer bytes, long offset) throws IOException {
-      try {
-        receiver().accept(offset, bytes);
-      } catch (StorageException e) {
-        throw new IOException(e);
-      }
-    }
-
-    @Override
-    public void complete() throws IOException {
-      try {
-        receiver().finish();
-      } catch (StorageException e) {
-        throw new IOException(e);
-      }
-    }
-
-    @Override
-    public void abort() {
-      if (receiver != null) {
-        receiver.close();
-      }
-    }
+    return new SnapshotStreams.Incoming(snapshots, install.mark());
   }
 }

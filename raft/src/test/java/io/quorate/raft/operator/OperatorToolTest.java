@@ -20,11 +20,14 @@ import io.quorate.raft.transport.grpc.GrpcTransport;
 import io.quorate.raft.transport.grpc.GrpcTransportConfig;
 import io.quorate.raft.transport.grpc.PeerAddress;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -298,5 +301,14 @@ final class OperatorToolTest {
   void the_error_identifies_the_invalid_argument(String command, String message) {
     start(1, Membership.NONE);
     assertThat(run(command)).startsWith("2 quorate raft: " + message);
+  }
+
+  @Test
+  void a_damaged_snapshot_of_an_idle_node_is_replaced_before_it_is_returned() throws IOException {
+    start(1, Membership.of(1));
+    Path file = Path.of(node(1).service.operator().snapshot());
+    byte[] intact = Files.readAllBytes(file);
+    Files.write(file, Arrays.copyOf(intact, intact.length / 2));
+    assertThat(Path.of(node(1).service.operator().snapshot())).hasBinaryContent(intact);
   }
 }

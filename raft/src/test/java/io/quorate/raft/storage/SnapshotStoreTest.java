@@ -286,4 +286,20 @@ class SnapshotStoreTest {
     open(disk);
     assertThat(disk.list()).isEqualTo(List.of(SnapshotFile.name(NEW)));
   }
+
+  @Test
+  void an_earlier_transfer_cannot_write_into_the_file_of_a_later_one() {
+    SnapshotStore to = open(new SimDisk());
+    try (SnapshotReceiver earlier = to.receive(NEW);
+        SnapshotReceiver later = to.receive(NEW)) {
+      receive(sender(), later, Long.MAX_VALUE);
+      later.finish();
+      assertThat(
+              catchThrowableOfType(
+                  SnapshotStorageException.class,
+                  () -> earlier.accept(0, ByteBuffer.allocate(100))))
+          .hasMessageContaining("taken over");
+    }
+    assertThat(read(to, NEW)).isEqualTo(StoreWorld.contents(NEW, 500));
+  }
 }

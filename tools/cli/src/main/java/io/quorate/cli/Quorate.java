@@ -11,6 +11,7 @@ import io.quorate.etcdsim.SimulateEtcd;
 import io.quorate.gateway.tool.GatewayTool;
 import io.quorate.raft.LostDataTool;
 import io.quorate.raft.RecoverTool;
+import io.quorate.raft.RestoreTool;
 import io.quorate.raft.operator.OperatorTool;
 import io.quorate.raftsim.Simulate;
 import io.quorate.raftsim.soak.Soak;
@@ -81,6 +82,7 @@ public final class Quorate {
   private static void raft(String[] arguments) {
     switch (first(arguments, "")) {
       case "recover" -> RecoverTool.main(rest(arguments));
+      case "restore" -> RestoreTool.main(rest(arguments));
       case "lost" -> LostDataTool.main(rest(arguments));
       default -> OperatorTool.main(arguments);
     }

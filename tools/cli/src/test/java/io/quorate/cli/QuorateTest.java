@@ -42,6 +42,7 @@ final class QuorateTest {
         "registry",
         "raft status",
         "raft recover",
+        "raft restore",
         "raft lost",
         "wal",
         "txlog",

@@ -12,6 +12,7 @@ import io.quorate.raft.RecoverTool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -200,5 +201,24 @@ class RestoreTest {
     assertThat(members.get(0, "key")).isEqualTo("later");
     addMember(1);
     assertThat(members.get(1, "key")).isEqualTo("later");
+  }
+
+  @Test
+  void a_restored_directory_with_a_damaged_snapshot_does_not_start_and_keeps_it() throws Exception {
+    members.start(0, 1);
+    members.put(0, "key", "value");
+    Path backup = members.save(0);
+    members.wipe(0);
+    members.restore(backup, 0, 1);
+    Path file = members.data(0).resolve("snapshots-0/%016x-%016x.snapshot".formatted(1, 1));
+    byte[] intact = Files.readAllBytes(file);
+    Files.write(file, Arrays.copyOf(intact, intact.length - 60));
+    for (int start = 0; start < 2; start++) {
+      assertThatThrownBy(() -> members.startWith(0)).hasMessageContaining("an intact copy");
+      assertThat(file).hasSize(intact.length - 60);
+    }
+    Files.write(file, intact);
+    members.startWith(0);
+    assertThat(members.get(0, "key")).isEqualTo("value");
   }
 }

@@ -57,6 +57,11 @@ record MeteredVault(SnapshotVault vault, Function<String, SnapshotWork> works)
   }
 
   @Override
+  public boolean inherits(long stamp, long index) {
+    return vault.inherits(stamp, index);
+  }
+
+  @Override
   public boolean keep(SnapshotMark mark) {
     return vault.keep(mark);
   }
