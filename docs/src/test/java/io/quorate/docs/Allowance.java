@@ -32,6 +32,10 @@ record Allowance(String rule, String where, String why) {
               "io.quorate.raftsim.node.WatchedMachine",
               "reads a record that is opaque to applications, to recognize an unfinished restore"),
           new Allowance(
+              "internals",
+              "io.quorate.raftsim.node.WatchedVault",
+              "reads a stamp that is opaque to applications, to check that the identity is final"),
+          new Allowance(
               "open-classes",
               "testing/testkit/src/main/java/io/quorate/testkit/log/TransactionLogContract.java",
               "a contract test is made to be extended by authors of other logs"),

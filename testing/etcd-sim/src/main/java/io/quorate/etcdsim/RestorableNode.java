@@ -17,14 +17,15 @@ import io.quorate.raft.replica.ReplicaConfig;
 import io.quorate.raft.replica.SnapshotVault;
 import io.quorate.raft.transport.SnapshotSink;
 import io.quorate.raftsim.disk.DiskHabits;
-import io.quorate.raftsim.disk.ModelDisk;
 import io.quorate.raftsim.disk.NodeDisk;
+import io.quorate.raftsim.disk.WalDisk;
 import io.quorate.raftsim.net.Endpoint;
 import io.quorate.raftsim.net.SimNetwork;
 import io.quorate.raftsim.net.SimTransport;
 import io.quorate.raftsim.world.World;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -52,7 +53,7 @@ final class RestorableNode implements Endpoint {
   private final long id;
   private final Membership voters;
   private final LongFunction<RestorableNode> peers;
-  private final ModelDisk disk;
+  private final WalDisk disk;
   private String lineage = "";
   private @Nullable Running running;
   private long starts;
@@ -68,7 +69,7 @@ final class RestorableNode implements Endpoint {
     this.id = id;
     this.voters = voters;
     this.peers = peers;
-    disk = new ModelDisk(world, id, SnapshotMark.beginning(voters), DiskHabits.calm());
+    disk = new WalDisk(world, id, SnapshotMark.beginning(voters), DiskHabits.calm(), () -> false);
     network.join(id, this);
     tick();
   }
@@ -79,7 +80,12 @@ final class RestorableNode implements Endpoint {
       return;
     }
     starts++;
-    NodeDisk.Opened opened = disk.open();
+    NodeDisk.Opened opened;
+    try {
+      opened = disk.open();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
     EtcdMachine machine = new EtcdMachine(world::nowNanos, ELECTION_TIMEOUT.toNanos());
     CoreConfig core =
         CoreConfig.builder(id)
@@ -146,6 +152,7 @@ final class RestorableNode implements Endpoint {
     restoration.writeTo(opened.store(), opened.vault());
     // Long enough for the writes, and for all messages in flight.
     world.runUntil(world.nowNanos() + ELECTION_TIMEOUT.toNanos());
+    disk.crash();
   }
 
   CompletableFuture<byte[]> propose(byte[] command) {

@@ -6,6 +6,8 @@ import io.quorate.raft.StateMachine;
 import io.quorate.raftsim.fault.Faults;
 import io.quorate.raftsim.node.SimMember;
 import io.quorate.raftsim.register.RegisterWorkload;
+import io.quorate.raftsim.world.World;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -29,7 +31,7 @@ public final class RaftSimulation {
   private @Nullable Faults faults;
   private @Nullable Consumer<String> reader;
   private boolean lyingDisks;
-  private boolean realStores;
+  private @Nullable RegisterWorkload builtIn;
 
   private RaftSimulation(Function<SimMember, StateMachine> machines, Workload workload) {
     this.machines = requireNonNull(machines, "machines");
@@ -60,13 +62,14 @@ public final class RaftSimulation {
         });
   }
 
-  /** Creates a simulation with the built-in register state machine and workload. */
+  /**
+   * Creates a simulation with the built-in register state machine and workload. The seed decides
+   * whether the machine is durable, and whether clients use sessions.
+   */
   public static RaftSimulation ofRegisters() {
     RegisterWorkload registers = new RegisterWorkload();
     RaftSimulation plan = new RaftSimulation(member -> registers.machine(), registers);
-    // Two seeds in five have durable state machines.
-    plan.machines =
-        member -> plan.seed % 5 >= 3 ? registers.durableMachine(member) : registers.machine();
+    plan.builtIn = registers;
     return plan;
   }
 
@@ -121,11 +124,13 @@ public final class RaftSimulation {
   }
 
   /**
-   * Sets whether nodes use the real log store on a simulated disk instead of a model of the store.
-   * The default is false; the model is about three times as fast.
+   * Has no effect.
+   *
+   * @deprecated every simulation uses the real store
    */
+  @Deprecated(since = "0.1.0")
+  @SuppressWarnings("InlineMeSuggester") // Callers should delete the call.
   public RaftSimulation realStores(boolean value) {
-    realStores = value;
     return this;
   }
 
@@ -153,11 +158,25 @@ public final class RaftSimulation {
    * @throws IllegalStateException if no workload is set
    */
   public SimulationReport run() {
-    return new Run(this).run();
+    RegisterWorkload registers = builtIn;
+    if (registers == null) {
+      return new Run(this, machines, workload).run();
+    }
+    SplittableRandom shape = new World(seed, null).stream("machines");
+    Function<SimMember, StateMachine> plain =
+        shape.nextInt(5) < 2 ? registers::durableMachine : machines;
+    if (shape.nextInt(4) != 0 || !workload.equals(registers)) {
+      return new Run(this, plain, workload).run();
+    }
+    SessionWorkload sessions =
+        new SessionWorkload(registers, shape.nextInt(clients, 2 * clients + 1));
+    return new Run(this, plain.andThen(sessions::wrap), sessions).run();
   }
 
-  Function<SimMember, StateMachine> machines() {
-    return machines;
+  /** Draws the number of initial voters. Few bugs need five, and those runs take twice as long. */
+  RaftSimulation nodesOfSeed() {
+    int[] sizes = {1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5, 5};
+    return nodes(sizes[new World(seed, null).stream("voters").nextInt(sizes.length)]);
   }
 
   Workload workload() {
@@ -190,10 +209,6 @@ public final class RaftSimulation {
 
   @Nullable Consumer<String> reader() {
     return reader;
-  }
-
-  boolean hasRealStores() {
-    return realStores;
   }
 
   boolean areDisksLying() {

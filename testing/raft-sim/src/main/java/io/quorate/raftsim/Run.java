@@ -1,11 +1,11 @@
 package io.quorate.raftsim;
 
+import io.quorate.raft.StateMachine;
 import io.quorate.raft.core.Role;
 import io.quorate.raft.core.Status;
 import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raftsim.disk.DiskHabits;
-import io.quorate.raftsim.disk.ModelDisk;
 import io.quorate.raftsim.disk.NodeDisk;
 import io.quorate.raftsim.disk.WalDisk;
 import io.quorate.raftsim.fault.Chaos;
@@ -14,6 +14,7 @@ import io.quorate.raftsim.fault.Tolerance;
 import io.quorate.raftsim.invariant.Judge;
 import io.quorate.raftsim.net.SimNetwork;
 import io.quorate.raftsim.node.Counts;
+import io.quorate.raftsim.node.SimMember;
 import io.quorate.raftsim.node.SimNode;
 import io.quorate.raftsim.world.World;
 import io.quorate.testkit.linearizability.Linearizability;
@@ -22,6 +23,7 @@ import io.quorate.testkit.linearizability.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,7 @@ final class Run {
       Linearizability.of(new Register()).stepsMax(2_000_000).configurationsMax(100_000);
 
   private final RaftSimulation plan;
+  private final Workload workload;
   private final World world;
   private final Judge judge;
   private final Tolerance tolerance;
@@ -52,7 +55,8 @@ final class Run {
   private final long electionNanos;
   private long operations;
 
-  Run(RaftSimulation plan) {
+  Run(RaftSimulation plan, Function<SimMember, StateMachine> machines, Workload workload) {
+    this.workload = workload;
     this.plan = plan;
     world = new World(plan.seed(), plan.reader());
     randomConfig = new RandomConfig(world.stream("shape"));
@@ -78,7 +82,7 @@ final class Run {
               randomConfig.node(id),
               disk(id, habits),
               mark,
-              plan.machines(),
+              machines,
               faults.node()));
     }
     chaos = new Chaos(world, network, nodes, faults, electionNanos, tolerance, counts);
@@ -89,7 +93,7 @@ final class Run {
               world,
               id,
               nodes,
-              plan.workload(),
+              workload,
               electionNanos * (1 + pace.nextInt(8)),
               1 + pace.nextLong(electionNanos / 4),
               () -> operations++));
@@ -97,9 +101,11 @@ final class Run {
   }
 
   private NodeDisk disk(long id, DiskHabits habits) {
-    return plan.hasRealStores()
-        ? new WalDisk(world, id, habits, () -> tolerance.allowsLoss(id))
-        : new ModelDisk(world, id, habits);
+    WalDisk disk = new WalDisk(world, id, habits, () -> tolerance.allowsLoss(id));
+    if (world.stream("space").nextBoolean()) {
+      disk.fillsAtOnce();
+    }
+    return disk;
   }
 
   SimulationReport run() {
@@ -108,18 +114,17 @@ final class Run {
         .say(
             0,
             () -> nodes.size() + " nodes, election timeout " + electionNanos / 1_000_000 + " ms");
-    plan.workload().begin(what -> world.violate("workload", what));
+    workload.begin(what -> world.violate("workload", what));
     clients.forEach(Client::begin);
     chaos.begin();
     world.runUntil(plan.faultyNanos());
     checkLiveness();
     if (plan.faults() == null && world.found().isEmpty()) {
-      new SingleFaults(world, network, nodes, electionNanos).run(!plan.hasRealStores());
+      new SingleFaults(world, network, nodes, electionNanos).run();
     }
     checkLinearizability();
-    if (plan.faults() == null && plan.seed() % 8 == 0 && world.found().isEmpty()) {
-      clients.forEach(Client::stop);
-      new TwoGroups(world, randomConfig, counts).run();
+    if (plan.faults() == null && world.found().isEmpty()) {
+      runScenario();
     }
     return new SimulationReport(
         plan.seed(),
@@ -137,6 +142,20 @@ final class Run {
         counts.faults(),
         operations,
         world.nowNanos());
+  }
+
+  /**
+   * Runs at most one scenario with groups of its own, in a world where this group costs nothing.
+   */
+  private void runScenario() {
+    World scenario = new World(plan.seed(), plan.reader());
+    switch (world.stream("scenario").nextInt(8)) {
+      case 0 -> new TwoGroups(scenario, counts).run();
+      case 1 -> new Forks(scenario, counts).run();
+      default -> {}
+    }
+    world.note("scenario", scenario.trace().hash(), 0, 0);
+    scenario.found().ifPresent(found -> world.violate(found.invariant(), found.what()));
   }
 
   /**
@@ -189,7 +208,7 @@ final class Run {
     if (world.found().isPresent()) {
       return;
     }
-    switch (REGISTERS.check(plan.workload().history())) {
+    switch (REGISTERS.check(workload.history())) {
       case Verdict.Linearizable good -> {}
       case Verdict.Violation violation ->
           world.violate("linearizable", REGISTERS.shrink(violation).toString());

@@ -27,7 +27,7 @@ public final class Simulate {
   private final boolean stopAtFirst;
   private final boolean trace;
   private final @Nullable Path history;
-  private final String store;
+
   private final Supplier<RaftSimulation> simulations;
 
   private Simulate(List<String> words, Supplier<RaftSimulation> simulations) {
@@ -58,9 +58,8 @@ public final class Simulate {
                 "--threads", 1, Integer.MAX_VALUE, Runtime.getRuntime().availableProcessors());
     stopAtFirst = parsed.isOn("--first");
     trace = parsed.isOn("--trace");
-    store =
-        Arguments.oneOf(
-            "--store", parsed.value("--store").orElse("mixed"), "model", "wal", "mixed");
+    // Accepted for compatibility: every value means the real store.
+    Arguments.oneOf("--store", parsed.value("--store").orElse("mixed"), "model", "wal", "mixed");
     history = parsed.value("--history").map(Path::of).orElse(null);
     if (history != null && !singleSeed) {
       throw new IllegalArgumentException("--history: without --seed (expected: with --seed)");
@@ -100,12 +99,11 @@ public final class Simulate {
     for (Violation violation : totals.violations()) {
       System.out.println(violation);
       System.out.printf(
-          "  replay: ./quorate sim %s --seed %d%s%s%s --trace%n",
+          "  replay: ./quorate sim %s --seed %d%s%s --trace%n",
           name,
           violation.seed(),
           command.nodes == 0 ? "" : " --nodes " + command.nodes,
-          command.seconds == 4 ? "" : " --seconds " + command.seconds,
-          command.store.equals("mixed") ? "" : " --store " + command.store);
+          command.seconds == 4 ? "" : " --seconds " + command.seconds);
     }
     System.exit(totals.violations().isEmpty() ? 0 : 1);
   }
@@ -129,11 +127,10 @@ public final class Simulate {
   }
 
   private RaftSimulation plan(long seed) {
-    RaftSimulation run = simulations.get().seed(seed);
-    // Most seeds use three nodes, because few bugs need five and those runs take twice as long.
-    run.nodes(nodes != 0 ? nodes : seed % 4 == 0 ? 5 : 3);
-    // Every sixth seed uses the real store, which takes as much time as all the others together.
-    run.realStores(store.equals("wal") || (store.equals("mixed") && seed % 6 == 5));
+    RaftSimulation run = simulations.get().seed(seed).nodesOfSeed();
+    if (nodes != 0) {
+      run.nodes(nodes);
+    }
     run.faultyNanos(seconds * 1_000_000_000);
     if (trace) {
       run.trace(Simulate::line);

@@ -1,38 +1,39 @@
 package io.quorate.raftsim;
 
+import io.quorate.raft.core.Message;
 import io.quorate.raft.core.Role;
-import io.quorate.raft.core.Status;
 import io.quorate.raft.replica.Replica;
+import io.quorate.raftsim.disk.WalDisk;
 import io.quorate.raftsim.net.SimNetwork;
 import io.quorate.raftsim.node.SimNode;
 import io.quorate.raftsim.world.World;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Injects a single fault into a healthy group under load, and checks how the group reacts. A leader
  * whose disk is full must be replaced. A leader that is sending a slow snapshot must retain the
- * entries after it, or the follower would immediately need another snapshot.
+ * entries after it, or the follower would immediately need another snapshot. It must resume an
+ * interrupted transfer, and ignore the end of one from an earlier term.
  */
 record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long electionNanos) {
   /** How long to wait for a reaction, in election timeouts. */
   private static final int WAIT_TIMEOUTS = 12;
 
-  /**
-   * Runs one of the two scenarios, unless the group cannot tolerate the failure of a voter.
-   *
-   * @param diskFillsImmediately whether a full disk takes effect immediately; with the real store
-   *     it does not, because segments are preallocated
-   */
-  void run(boolean diskFillsImmediately) {
+  /** Runs one of the scenarios, unless the group cannot tolerate the failure of a voter. */
+  void run() {
     SimNode leader = nodes.stream().filter(SingleFaults::leads).findFirst().orElse(null);
     if (leader == null || leader.status().failuresTolerated().orElse(0) < 1) {
       return;
     }
-    if (diskFillsImmediately && world.stream("single fault").nextBoolean()) {
-      fillDisk(leader);
-    } else {
-      slowSnapshot(leader);
+    switch (world.stream("single fault").nextInt(8)) {
+      case 0 -> duringTransfer(leader, this::compact);
+      case 1 -> duringTransfer(leader, this::interrupt);
+      case 2 -> duringTransfer(leader, this::reelect);
+      default -> fillDisk(leader);
     }
   }
 
@@ -48,6 +49,7 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
   }
 
   private void fillDisk(SimNode leader) {
+    ((WalDisk) leader.disk()).fillsAtOnce();
     leader.disk().full(true);
     if (!within(
         WAIT_TIMEOUTS, () -> !leads(leader) && nodes.stream().anyMatch(SingleFaults::leads))) {
@@ -56,26 +58,85 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
     }
   }
 
-  private void slowSnapshot(SimNode leader) {
-    Status before = leader.status();
-    SimNode follower = nodes.get((int) before.membership().voters().without(leader.id()).at(0) - 1);
+  /** A transfer that is held back until a given time, and all attempts since it began. */
+  private record Transfer(
+      SimNode leader, SimNode follower, long heldUntil, List<Message.InstallSnapshot> attempts) {
+    boolean leadsTermOf(Message.InstallSnapshot attempt) {
+      return leads(leader) && leader.status().hardState().term() == attempt.term();
+    }
+
+    long index() {
+      return attempts.getFirst().mark().index();
+    }
+  }
+
+  private void duringTransfer(SimNode leader, Consumer<Transfer> fault) {
+    long term = leader.status().hardState().term();
+    SimNode follower =
+        nodes.get((int) leader.status().membership().voters().without(leader.id()).at(0) - 1);
     follower.crash();
-    boolean isBehind =
-        within(WAIT_TIMEOUTS, () -> compactsBeyond(leader, follower.status().lastIndex()));
-    boolean[] transferStarted = {false};
-    network.holdSnapshots(
-        world.nowNanos() + 3 * WAIT_TIMEOUTS * electionNanos, () -> transferStarted[0] = true);
+    if (!within(WAIT_TIMEOUTS, () -> compactsBeyond(leader, follower.status().lastIndex()))) {
+      return;
+    }
+    Transfer transfer =
+        new Transfer(
+            leader,
+            follower,
+            world.nowNanos() + (WAIT_TIMEOUTS + 4) * electionNanos,
+            new ArrayList<>());
+    network.holdSnapshots(transfer.heldUntil, () -> {});
+    network.watchSnapshots(follower.id(), transfer.attempts::add);
     follower.start();
-    if (isBehind && within(WAIT_TIMEOUTS, () -> transferStarted[0])) {
-      long sent = leader.status().snapshot().index();
-      if (within(WAIT_TIMEOUTS, () -> compactsBeyond(leader, sent))
-          && leads(leader)
-          && leader.status().hardState().equals(before.hardState())) {
-        world.violate(
-            "snapshot-is-followed",
-            "node %d has compacted the entries behind snapshot %d, which still travels"
-                .formatted(leader.id(), sent));
-      }
+    if (within(3, () -> !transfer.attempts.isEmpty())
+        && transfer.attempts.getFirst().term() == term) {
+      fault.accept(transfer);
+    }
+  }
+
+  private void compact(Transfer transfer) {
+    if (within(WAIT_TIMEOUTS, () -> compactsBeyond(transfer.leader, transfer.index()))
+        && transfer.leadsTermOf(transfer.attempts.getFirst())) {
+      world.violate(
+          "snapshot-is-followed",
+          "node %d has compacted the entries behind snapshot %d, which still travels"
+              .formatted(transfer.leader.id(), transfer.index()));
+    }
+  }
+
+  /** Restarts the follower while the leader keeps taking snapshots. */
+  private void interrupt(Transfer transfer) {
+    compact(transfer);
+    transfer.follower.crash();
+    world.runUntil(transfer.heldUntil);
+    within(3, () -> compactsBeyond(transfer.leader, transfer.index()));
+    transfer.follower.start();
+    within(WAIT_TIMEOUTS, () -> transfer.attempts.size() > 1);
+    long index = transfer.attempts.getLast().mark().index();
+    if (index != transfer.index() && transfer.leadsTermOf(transfer.attempts.getFirst())) {
+      world.violate(
+          "transfer-resumes",
+          "the interrupted transfer of snapshot %d starts over with %d"
+              .formatted(transfer.index(), index));
+    }
+  }
+
+  /** Lets the transfer end while the same leader sends another one in a later term. */
+  private void reelect(Transfer transfer) {
+    SimNode leader = transfer.leader;
+    network.holdSnapshots(transfer.heldUntil + WAIT_TIMEOUTS * electionNanos, () -> {});
+    for (long to : new long[] {0, leader.id()}) {
+      nodes.stream()
+          .filter(SingleFaults::leads)
+          .forEach(node -> node.onLoop(replica -> replica.transfer(to, new CompletableFuture<>())));
+      world.runUntil(world.nowNanos() + 2 * electionNanos);
+    }
+    Message.InstallSnapshot latest = transfer.attempts.getLast();
+    int attempts = transfer.attempts.size();
+    world.runUntil(transfer.heldUntil + 3 * electionNanos);
+    if (attempts > 1 && transfer.leadsTermOf(latest) && transfer.attempts.size() > attempts) {
+      world.violate(
+          "one-transfer-at-a-time",
+          "node %d sends another snapshot while %s still travels".formatted(leader.id(), latest));
     }
   }
 

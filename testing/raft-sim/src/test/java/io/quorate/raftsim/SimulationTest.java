@@ -2,23 +2,26 @@ package io.quorate.raftsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.raft.StateMachine;
 import io.quorate.raftsim.disk.DiskHabits;
 import io.quorate.raftsim.fault.Faults;
 import io.quorate.raftsim.fault.OperatorFaults;
 import io.quorate.raftsim.net.NetworkHabits;
+import io.quorate.raftsim.node.Counts;
 import io.quorate.raftsim.node.NodeHabits;
+import io.quorate.raftsim.world.World;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs complete simulations of Raft groups with fixed seeds. */
 final class SimulationTest {
   private static RaftSimulation mixed(long seed) {
-    return RaftSimulation.ofRegisters()
-        .seed(seed)
-        .nodes(seed % 4 == 0 ? 5 : 3)
-        .realStores(seed % 6 == 5);
+    return RaftSimulation.ofRegisters().seed(seed).nodesOfSeed();
   }
 
   @Tag("integration")
@@ -114,13 +117,61 @@ final class SimulationTest {
   @Tag("long")
   @Test
   void all_kinds_of_faults_are_injected() {
-    Totals totals = Seeds.run(1_000, 200, 2, 10, SimulationTest::mixed);
+    Totals totals = Seeds.run(1, 400, 2, 10, SimulationTest::mixed);
 
     assertThat(totals.toString())
         .doesNotContain("crashes 0,")
         .doesNotContain("membership changes 0,")
         .doesNotContain("snapshots installed 0,")
         .doesNotContain("doubts 0\n")
-        .contains("absent", "compact", "remove", "restore", "reuse", "swap", "wipe");
+        .contains("absent", "compact", "remove", "restore", "reuse", "swap", "wipe")
+        .contains("kill", "recovery-crash", "damaged-backup", "foreign-early")
+        .contains("fork-copy", "fork-recover", "fork-restore");
+  }
+
+  @Test
+  void forks_keep_their_data_and_stay_apart_from_other_groups() {
+    for (long seed = 1; seed <= 30; seed++) {
+      World world = new World(seed, null);
+      if (seed % 3 == 0) {
+        new TwoGroups(world, new Counts()).run();
+      } else {
+        new Forks(world, new Counts()).run();
+      }
+      assertThat(world.found()).as("seed " + seed).isEmpty();
+    }
+  }
+
+  private record Replying(Function<ByteBuffer, byte[]> reply) implements StateMachine {
+    @Override
+    public byte[] apply(long index, ByteBuffer command) {
+      return reply.apply(command);
+    }
+
+    @Override
+    public View snapshot() {
+      return out -> {};
+    }
+
+    @Override
+    public void restore(InputStream in) {}
+  }
+
+  @Test
+  void results_that_differ_between_nodes_are_detected() {
+    SimulationReport report =
+        RaftSimulation.ofMembers(member -> new Replying(command -> new byte[] {(byte) member.id()}))
+            .workload(client -> client.propose(new byte[1], outcome -> {}))
+            .run();
+    assertThat(report.violation().orElseThrow().what()).contains("a different result");
+  }
+
+  @Test
+  void commands_may_exceed_a_record_of_the_simulated_log() {
+    SimulationReport report =
+        RaftSimulation.of(() -> new Replying(command -> new byte[command.remaining() / 1_000]))
+            .workload(client -> client.propose(new byte[50_000], outcome -> {}))
+            .run();
+    assertThat(report.requireSound().operations()).isPositive();
   }
 }

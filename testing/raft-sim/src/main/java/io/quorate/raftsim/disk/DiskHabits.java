@@ -8,7 +8,8 @@ package io.quorate.raftsim.disk;
  * @param slowNanos the mean duration of a slow fsync
  * @param failedForce the probability that an fsync fails, 0 to 1
  * @param cacheMiss the probability that entries are not in memory, 0 to 1
- * @param failedSave the probability that a snapshot cannot be written, 0 to 1
+ * @param failedSave roughly the probability that writing a snapshot fails, 0 to 1; the other files
+ *     of its directory, and reads, fail less often
  * @param full the probability that the disk reports no space, 0 to 1
  * @param lies whether it reports writes as durable that are not; no protocol tolerates that
  */

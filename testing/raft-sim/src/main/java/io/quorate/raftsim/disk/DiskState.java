@@ -173,26 +173,9 @@ public final class DiskState {
     snapshot = mark;
   }
 
-  /**
-   * Marks a joining node as in doubt, because it starts without a membership and must not vote
-   * until it has caught up.
-   */
-  void markJoining() {
-    inDoubt = true;
-  }
-
   void doubtOver() {
     inDoubt = false;
     lost = new StoredLog();
-  }
-
-  /** Corrupts the log: all entries from {@code firstIndex} on are unreadable. */
-  void corruptFrom(long firstIndex) {
-    if (!inDoubt) {
-      lost = log.copy();
-    }
-    inDoubt = true;
-    log.truncateFrom(firstIndex);
   }
 
   /**

@@ -1,67 +1,32 @@
 package io.quorate.raftsim.disk;
 
-import static java.util.Objects.requireNonNull;
-
-import io.quorate.raft.core.Restored;
-import io.quorate.raft.core.Starts;
-import io.quorate.raft.log.EntryBatch;
-import io.quorate.raft.log.LogIndex;
 import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raftsim.world.World;
-import java.util.Map;
-import java.util.SplittableRandom;
-import org.jspecify.annotations.Nullable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 
 /**
- * A model of a disk: writes become durable in order, after a delay. A crash loses the writes that
- * are not durable, all of them or those from some point on.
+ * A {@link WalDisk} whose crashes never tear a write, and which reports at once that it is full.
  *
- * <p>{@link #rot} simulates corruption (bit rot), which can leave the node in doubt. The
- * <em>vault</em> stores the node's snapshots.
- *
+ * @deprecated use {@link WalDisk}
  * @hidden
  */
+@Deprecated(since = "0.1.0")
 public final class ModelDisk implements NodeDisk {
-  private static final long BOOT_STEP = 1L << 24;
+  private final WalDisk disk;
+  private final SnapshotMark beginning;
 
-  /** A copy of the disk's contents. */
-  record Contents(@Nullable DiskState state, Map<Long, ModelVault.Kept> snapshots, long identity)
-      implements Copy {}
-
-  private final World world;
-  private final SplittableRandom random;
-
-  /** Null if the disk is empty. */
-  private @Nullable DiskState state;
-
-  private final ModelVault vault;
-  private SnapshotMark beginning = SnapshotMark.beginning(Membership.NONE);
-  private DiskHabits habits;
-  private @Nullable ModelStore open;
-  private long stalledUntilNanos;
-  private boolean full;
-
-  /**
-   * Creates a disk.
-   *
-   * @param node the node's id
-   */
+  /** Creates the disk of a node. */
   public ModelDisk(World world, long node, DiskHabits habits) {
-    this.world = world;
-    this.habits = habits;
-    random = world.stream("disk " + node);
-    vault = new ModelVault(() -> full || random.nextDouble() < habits.failedSave());
+    this(world, node, SnapshotMark.beginning(Membership.NONE), habits);
   }
 
-  /**
-   * Creates a disk whose {@link #open()} uses the given initial snapshot.
-   *
-   * @param beginning the empty snapshot with the group's initial membership
-   */
+  /** Creates a disk whose {@link #open()} uses the given initial snapshot. */
   public ModelDisk(World world, long node, SnapshotMark beginning, DiskHabits habits) {
-    this(world, node, habits);
     this.beginning = beginning;
+    disk = new WalDisk(world, node, habits, () -> false);
+    disk.fillsAtOnce();
   }
 
   @Override
@@ -69,138 +34,67 @@ public final class ModelDisk implements NodeDisk {
     return open(beginning);
   }
 
-  DiskHabits habits() {
-    return habits;
-  }
-
-  World world() {
-    return world;
-  }
-
-  SplittableRandom random() {
-    return random;
-  }
-
-  DiskState state() {
-    return requireNonNull(state, "the disk is empty");
-  }
-
-  ModelVault vault() {
-    return vault;
-  }
-
-  /** The duration of the next fsync. */
-  long forceNanos() {
-    long mean = random.nextDouble() < habits.slowForce() ? habits.slowNanos() : habits.forceNanos();
-    long durationNanos = (long) (-Math.log(1 - random.nextDouble()) * mean) + 1_000;
-    return Math.max(durationNanos, stalledUntilNanos - world.nowNanos());
-  }
-
   @Override
-  public Opened open(SnapshotMark beginning) {
-    DiskState found = state;
-    if (found == null) {
-      found = new DiskState(beginning);
-      state = found;
-      if (beginning.membership().members().isEmpty()) {
-        found.markJoining();
-      }
+  public Opened open(SnapshotMark first) {
+    try {
+      return disk.open(first);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    long boot = nextBoot(found.starts());
-    found.starts(found.starts().started(boot));
-    StoredLog stored = found.log();
-    SnapshotMark snapshot = found.snapshot();
-    LogIndex log = new LogIndex(stored.baseIndex(), stored.baseTerm(), snapshot);
-    for (EntryBatch batch : stored.all()) {
-      log.append(batch);
-    }
-    ModelStore store = new ModelStore(this, stored.copy());
-    open = store;
-    return new Opened(
-        new Restored(found.hardState(), log, snapshot, boot, found.inDoubt(), found.starts()),
-        store,
-        vault);
-  }
-
-  /**
-   * Returns the next boot number in the same way as the real store: an incremented counter with
-   * random low bits.
-   */
-  private long nextBoot(Starts starts) {
-    long last = starts.own().isEmpty() ? 0 : starts.own().getLast();
-    return (last / BOOT_STEP + 1) * BOOT_STEP + random.nextLong(BOOT_STEP);
   }
 
   @Override
   public Copy copy() {
-    return new Contents(state == null ? null : state.copy(), vault.copy(), vault.identity());
+    return disk.copy();
   }
 
   @Override
   public void restore(Copy copy) {
-    if (!(copy instanceof Contents contents)) {
-      throw new IllegalArgumentException("copy: " + copy + " (expected: a ModelDisk copy)");
-    }
-    state = contents.state == null ? null : contents.state.copy();
-    vault.replace(contents.snapshots);
-    vault.saveIdentity(contents.identity);
+    disk.restore(copy);
   }
 
   @Override
   public void wipe() {
-    state = null;
-    vault.replace(Map.of());
-    vault.saveIdentity(0);
+    disk.wipe();
   }
 
   @Override
   public void crash() {
-    if (open != null) {
-      open.crash();
-      open = null;
-    }
-    vault.crash();
+    disk.crash();
   }
 
   @Override
   public boolean canRot() {
-    return state != null && !state.inDoubt() && state.log().lastIndex() > state.snapshot().index();
+    return disk.canRot();
   }
 
   @Override
   public boolean inDoubt() {
-    return state != null && state.inDoubt();
+    return disk.inDoubt();
   }
 
   @Override
   public void rot() {
-    DiskState state = state();
-    long first = state.snapshot().index() + 1;
-    long at = first + random.nextLong(state.log().lastIndex() - first + 1);
-    EntryBatch batch = state.log().batchOf(at);
-    if (batch != null && batch.firstIndex() > state.snapshot().index()) {
-      state.corruptFrom(batch.firstIndex());
-      world.note("corrupt", batch.firstIndex(), 0, 0);
-    }
+    disk.rot();
   }
 
   @Override
   public void stallUntil(long atNanos) {
-    stalledUntilNanos = atNanos;
+    disk.stallUntil(atNanos);
   }
 
   @Override
   public void full(boolean isFull) {
-    full = isFull;
+    disk.full(isFull);
   }
 
   @Override
   public boolean isFull() {
-    return full;
+    return disk.isFull();
   }
 
   @Override
   public void behave(DiskHabits other) {
-    habits = other;
+    disk.behave(other);
   }
 }

@@ -25,7 +25,7 @@ public interface NodeDisk {
   record Opened(Restored restored, ReplicaStore store, SnapshotVault vault) {}
 
   /** A copy of a disk's contents. */
-  sealed interface Copy permits ModelDisk.Contents, WalDisk.Contents {}
+  sealed interface Copy permits WalDisk.Contents {}
 
   /**
    * Opens the disk and recovers its contents when the node starts.
@@ -71,6 +71,14 @@ public interface NodeDisk {
    * Simulates a power failure, which may lose some or all of the writes that are not yet durable.
    */
   void crash();
+
+  /** Simulates the death of the process: all writes stay readable, but do not become durable. */
+  default void kill() {
+    crash();
+  }
+
+  /** Runs the recovery of a node that is down, and crashes in the middle of it. */
+  default void crashInRecovery(SnapshotMark beginning) {}
 
   /**
    * Returns whether {@link #rot} may be called now. A log that is already damaged is not corrupted

@@ -5,39 +5,71 @@ import io.quorate.raft.core.Starts;
 import io.quorate.raft.log.EntryBatch;
 import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.replica.ReplicaStore;
+import java.io.IOException;
+import java.util.List;
+import java.util.SplittableRandom;
 
 /**
  * Wraps a real store that has no threads, and does its I/O only when the simulation calls its
- * {@code pump} method. The callbacks let {@link WalDisk} schedule those calls and track repairs.
- *
- * @param store the wrapped store
- * @param flushed called after each flush request
- * @param healed called when the log has been repaired and is no longer in doubt
+ * {@code pump} method. It lets the {@link WalDisk} schedule those calls and inject faults.
  */
-record PumpedStore(ReplicaStore store, Runnable flushed, Runnable healed) implements ReplicaStore {
+final class PumpedStore implements ReplicaStore {
+  private final ReplicaStore store;
+  private final WalDisk disk;
+  private final LargeBatches large;
+  private final SplittableRandom random;
+  private Runnable listener = () -> {};
+  private boolean isPowerLost;
+  private long lastWrite;
+  private long falselyDurable;
+
+  /** The write that ends the repair of the log, until it is durable. */
+  private long repairWrite = Long.MAX_VALUE;
+
+  PumpedStore(ReplicaStore store, WalDisk disk, LargeBatches large, SplittableRandom random) {
+    this.store = store;
+    this.disk = disk;
+    this.large = large;
+    this.random = random;
+  }
+
+  /** Fails the store, which makes the simulation crash its node. */
+  void losePower() {
+    isPowerLost = true;
+    listener.run();
+  }
+
   @Override
   public void listen(Runnable changed) {
+    listener = changed;
     store.listen(changed);
   }
 
   @Override
   public long persistedUpTo() {
-    return store.persistedUpTo();
+    long durable = store.persistedUpTo();
+    if (durable >= repairWrite) {
+      repairWrite = Long.MAX_VALUE;
+      disk.repaired();
+    }
+    return Math.max(durable, falselyDurable);
   }
 
   @Override
   public boolean hasFailed() {
-    return store.hasFailed();
+    return isPowerLost || store.hasFailed();
   }
 
   @Override
   public void hardState(long write, HardState state) {
     store.hardState(write, state);
+    lastWrite = write;
   }
 
   @Override
   public void append(long write, EntryBatch batch) {
-    store.append(write, batch);
+    store.append(write, large.shrink(batch, random));
+    lastWrite = write;
   }
 
   @Override
@@ -68,7 +100,7 @@ record PumpedStore(ReplicaStore store, Runnable flushed, Runnable healed) implem
   @Override
   public void doubtOver(long write) {
     store.doubtOver(write);
-    healed.run();
+    repairWrite = write;
   }
 
   @Override
@@ -79,16 +111,32 @@ record PumpedStore(ReplicaStore store, Runnable flushed, Runnable healed) implem
   @Override
   public void flush() {
     store.flush();
-    flushed.run();
+    disk.flushed();
+    if (disk.habits().lies()) {
+      falselyDurable = lastWrite;
+      listener.run();
+    }
   }
 
   @Override
   public Entries range(long firstIndex, long lastIndex) {
-    return store.range(firstIndex, lastIndex);
+    Entries entries = store.range(firstIndex, lastIndex);
+    boolean isCached = random.nextDouble() >= disk.habits().cacheMiss();
+    return new Entries() {
+      @Override
+      public boolean isAtHand() {
+        return isCached && entries.isAtHand();
+      }
+
+      @Override
+      public List<EntryBatch> read() throws IOException {
+        return large.expand(entries.read());
+      }
+    };
   }
 
   @Override
   public boolean hasRoom() {
-    return store.hasRoom();
+    return store.hasRoom() && disk.reportsRoom();
   }
 }

@@ -1,10 +1,10 @@
 package io.quorate.raftsim.disk;
 
+import io.quorate.core.wal.Disk;
 import io.quorate.core.wal.Room;
 import io.quorate.core.wal.WalConfig;
 import io.quorate.core.wal.WalException;
 import io.quorate.core.wal.WalRuntime;
-import io.quorate.raft.core.Restored;
 import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raft.storage.RaftStore;
@@ -13,20 +13,19 @@ import io.quorate.raft.storage.SnapshotStore;
 import io.quorate.raft.storage.StorageException;
 import io.quorate.raft.storage.StoredReplica;
 import io.quorate.raftsim.world.World;
-import io.quorate.testkit.disk.Choices;
 import io.quorate.testkit.disk.Fault;
+import io.quorate.testkit.disk.FaultPlan;
 import io.quorate.testkit.disk.Operation;
 import io.quorate.testkit.disk.SimDisk;
 import java.io.IOException;
-import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the production write-ahead log on a simulated disk, so that its own code for writing, fsync
- * and recovery is tested. A crash may interrupt a write, and a bit may be flipped while the node is
- * down ({@link #rot}).
+ * Runs the production log and snapshot store on a simulated disk, so that its own code for writing,
+ * fsync and recovery is tested. A crash may interrupt a write, and a bit may be flipped while the
+ * node is down ({@link #rot}).
  *
  * <p>The store has no threads here: it performs its queued I/O when the simulation calls {@code
  * pump}.
@@ -36,7 +35,14 @@ import org.jspecify.annotations.Nullable;
 public final class WalDisk implements NodeDisk {
 
   /** A copy of the disk's contents. */
-  record Contents(SimDisk log, SimDisk snapshots, boolean suspect) implements Copy {}
+  record Contents(Directories files, LargeBatches large, boolean suspect) implements Copy {}
+
+  /** An offline change, as a command line tool makes it. */
+  @FunctionalInterface
+  public interface Tool {
+    /** Changes the log and the snapshot directory; closing the store makes that durable. */
+    void run(RaftStore log, Disk snapshots) throws IOException;
+  }
 
   private static final RaftStoreConfig CONFIG =
       new RaftStoreConfig(
@@ -48,17 +54,22 @@ public final class WalDisk implements NodeDisk {
           2 << 10);
   private static final int CHUNK_BYTES = 256;
   private static final int REWRITE_EVERY = 200;
+
+  /** About the number of operations that write a snapshot, and the most that a tool performs. */
+  private static final int SAVE_OPERATIONS = 20;
+
+  private static final int TOOL_OPERATIONS = 60;
   private static final long IDLE_NANOS = 20_000_000;
 
   private final World world;
   private final SplittableRandom random;
   private final BooleanSupplier mayDamage;
-  private SimDisk log = new SimDisk();
-  private SimDisk snapshots = new SimDisk();
+  private Directories files = new Directories();
+  private LargeBatches large = new LargeBatches();
   private SnapshotMark beginning = SnapshotMark.beginning(Membership.NONE);
   private DiskHabits habits;
   private @Nullable RaftStore store;
-  private @Nullable StoredReplica replica;
+
   private long stalledUntilNanos;
   private long opens;
   private boolean pumpDue;
@@ -67,6 +78,7 @@ public final class WalDisk implements NodeDisk {
   private boolean suspect;
 
   private boolean full;
+  private boolean fillsAtOnce;
 
   /**
    * Creates a disk.
@@ -105,34 +117,110 @@ public final class WalDisk implements NodeDisk {
   @Override
   public Opened open(SnapshotMark beginning) throws IOException {
     opens++;
-    long generation = opens;
-    log.plan(operation -> Fault.NONE);
+    files.plan(FaultPlan.none());
+    StoredReplica replica;
     try {
-      store = RaftStore.open(log, CONFIG, WalRuntime.inline(world::nowNanos, random.nextLong()));
-      replica = StoredReplica.open(store, 0, beginning, SnapshotStore.open(snapshots, CHUNK_BYTES));
+      store = openLog();
+      replica = openGroup(store, files.snapshots(), beginning);
     } catch (StorageException | WalException e) {
       store = null;
-      log = log.afterProcessDeath();
+      files = files.afterProcessDeath();
       throw new IOException(e);
     }
-    log.plan(this::plan);
-    Restored restored = replica.restored();
-    suspect = restored.inDoubt();
-    schedulePeriodicPump(generation);
-    StoredReplica opened = replica;
-    return new Opened(
-        restored,
-        new PumpedStore(opened, () -> flushed(generation), () -> suspect = false),
-        opened);
+    PumpedStore pumped = new PumpedStore(replica, this, large, random);
+    files.log().plan(this::logFault);
+    long openedNanos = world.nowNanos();
+    files
+        .snapshots()
+        .plan(
+            operation ->
+                world.nowNanos() == openedNanos ? Fault.NONE : snapshotFault(operation, pumped));
+    suspect = replica.restored().inDoubt();
+    schedulePeriodicPump(opens);
+    return new Opened(replica.restored(), pumped, replica);
   }
 
-  private Fault plan(Operation operation) {
+  private RaftStore openLog() {
+    return RaftStore.open(
+        files.log(), CONFIG, WalRuntime.inline(world::nowNanos, random.nextLong()));
+  }
+
+  private static StoredReplica openGroup(RaftStore log, Disk snapshots, SnapshotMark beginning) {
+    return StoredReplica.open(log, 0, beginning, SnapshotStore.open(snapshots, CHUNK_BYTES));
+  }
+
+  /** Runs a tool while the node is down. */
+  public void run(Tool tool) throws IOException {
+    files.plan(FaultPlan.none());
+    try (RaftStore log = openLog()) {
+      tool.run(log, files.snapshots());
+    }
+  }
+
+  /** Runs a tool until its process is killed, or the power fails, at a random operation. */
+  public void interrupt(Tool tool) {
+    boolean mayTear = mayDamage.getAsBoolean();
+    files.stopAfter(
+        random.nextInt(1 + random.nextInt(TOOL_OPERATIONS)), mayTear ? random.nextInt(200) : 0);
+    try (RaftStore log = openLog()) {
+      tool.run(log, files.snapshots());
+    } catch (IOException | StorageException | WalException e) {
+      world.trace().say(world.nowNanos(), () -> "interrupted: " + e);
+    }
+    suspect |= mayTear;
+    files =
+        random.nextBoolean() ? files.afterProcessDeath() : files.afterPowerLoss(random, mayTear);
+  }
+
+  @Override
+  public void crashInRecovery(SnapshotMark first) {
+    interrupt((log, snapshots) -> openGroup(log, snapshots, first));
+  }
+
+  /** Returns a copy of the snapshot directory, as a backup would make it. */
+  public SimDisk snapshotFiles() {
+    return files.snapshots().copy();
+  }
+
+  private Fault logFault(Operation operation) {
     return operation.kind() == Operation.Kind.FORCE && random.nextDouble() < habits.failedForce()
         ? new Fault.Fail(0)
         : Fault.NONE;
   }
 
-  private void flushed(long generation) {
+  private Fault snapshotFault(Operation operation, PumpedStore running) {
+    boolean isRead = operation.kind() == Operation.Kind.READ;
+    if (random.nextDouble() * SAVE_OPERATIONS * (isRead ? 10 : 1) >= habits.failedSave()) {
+      return Fault.NONE;
+    }
+    world.note("snapshot file error", operation.index(), 0, 0);
+    int kept = random.nextInt(operation.bytes() + 1);
+    if (isRead || habits.failedForce() == 0 || random.nextInt(4) != 0) {
+      return new Fault.Fail(kept);
+    }
+    running.losePower();
+    return new Fault.PowerLoss(kept);
+  }
+
+  DiskHabits habits() {
+    return habits;
+  }
+
+  void repaired() {
+    suspect = false;
+  }
+
+  /** Makes a full disk report so before its preallocated segment is used up. */
+  public void fillsAtOnce() {
+    fillsAtOnce = true;
+  }
+
+  boolean reportsRoom() {
+    return !(full && fillsAtOnce) && random.nextDouble() >= habits.full();
+  }
+
+  void flushed() {
+    long generation = opens;
     if (!pumpDue) {
       pumpDue = true;
       long mean =
@@ -151,7 +239,7 @@ public final class WalDisk implements NodeDisk {
     world.after(
         IDLE_NANOS,
         () -> {
-          if (generation == opens && replica != null) {
+          if (generation == opens) {
             if (world.nowNanos() >= stalledUntilNanos) {
               pump(generation);
             }
@@ -186,6 +274,15 @@ public final class WalDisk implements NodeDisk {
 
   @Override
   public void crash() {
+    stop(true);
+  }
+
+  @Override
+  public void kill() {
+    stop(false);
+  }
+
+  private void stop(boolean isPowerLoss) {
     RaftStore open = store;
     if (open == null) {
       return;
@@ -196,22 +293,13 @@ public final class WalDisk implements NodeDisk {
       suspect = true;
     }
     store = null;
-    replica = null;
     opens++;
     pumpDue = false;
-    Choices choices = damage ? random::nextInt : Choices.oldest();
-    log = log.afterPowerLoss(choices);
-    snapshots = snapshots.afterPowerLoss(choices);
+    files = isPowerLoss ? files.afterPowerLoss(random, damage) : files.afterProcessDeath();
   }
 
   private void injectTornWrite(RaftStore open) {
-    int at = log.changes() + random.nextInt(4);
-    int kept = random.nextInt(2_000);
-    log.plan(
-        operation ->
-            operation.index() >= at
-                ? new Fault.PowerLoss(Math.min(kept, operation.bytes()))
-                : Fault.NONE);
+    files.stopAfter(random.nextInt(4), random.nextInt(2_000));
     try {
       open.pump();
     } catch (StorageException | WalException e) {
@@ -221,7 +309,7 @@ public final class WalDisk implements NodeDisk {
 
   @Override
   public Copy copy() {
-    return new Contents(log.copy(), snapshots.copy(), suspect);
+    return new Contents(files.copy(), large, suspect);
   }
 
   @Override
@@ -229,13 +317,14 @@ public final class WalDisk implements NodeDisk {
     if (!(copy instanceof Contents contents)) {
       throw new IllegalArgumentException("copy: " + copy + " (expected: a WalDisk copy)");
     }
-    replace(contents.log.copy(), contents.snapshots.copy());
+    replace(contents.files.copy());
+    large = contents.large;
     suspect = contents.suspect;
   }
 
   @Override
   public void wipe() {
-    replace(new SimDisk(), new SimDisk());
+    replace(new Directories());
   }
 
   /**
@@ -245,20 +334,18 @@ public final class WalDisk implements NodeDisk {
   @Override
   public void drop() {
     boolean isIntact;
-    log.plan(operation -> Fault.NONE);
-    try (RaftStore open =
-        RaftStore.open(log, CONFIG, WalRuntime.inline(world::nowNanos, random.nextLong()))) {
+    files.plan(FaultPlan.none());
+    try (RaftStore open = openLog()) {
       open.drop(0, () -> {});
       isIntact = open.recovery().lost().isEmpty();
     } catch (StorageException | WalException failed) {
       isIntact = false;
     }
-    replace(isIntact ? log : new SimDisk(), new SimDisk());
+    replace(new Directories(isIntact ? files.log() : new SimDisk(), new SimDisk()));
   }
 
-  private void replace(SimDisk newLog, SimDisk newSnapshots) {
-    log = newLog;
-    snapshots = newSnapshots;
+  private void replace(Directories next) {
+    files = next;
     suspect = false;
     full(full);
   }
@@ -273,52 +360,22 @@ public final class WalDisk implements NodeDisk {
     return suspect;
   }
 
-  /**
-   * Corrupts either one segment of the log, or the files that hold the second copy of the term and
-   * vote.
-   */
   @Override
   public void rot() {
     try {
-      List<String> segments = log.list().stream().filter(name -> name.endsWith(".wal")).toList();
-      List<String> slots =
-          log.list().stream().filter(name -> name.startsWith("hard-state-")).toList();
-      if (random.nextInt(3) == 0) {
-        for (String slot : slots) {
-          if (random.nextInt(3) != 0) {
-            flip(slot);
-          }
-        }
-      } else if (!segments.isEmpty()) {
-        flip(segments.get(random.nextInt(segments.size())));
+      for (String name : files.corrupt(random)) {
+        suspect = true;
+        world.note("corrupt " + name, 0, 0, 0);
       }
     } catch (IOException e) {
       throw new IllegalStateException("files: cannot be listed", e);
     }
   }
 
-  /**
-   * Flips a bit in a part of the file that was written; a flipped bit in unused zeros has no
-   * effect.
-   */
-  private void flip(String name) {
-    byte[] contents = log.contents(name);
-    int bytes = contents.length;
-    while (bytes > 0 && contents[bytes - 1] == 0) {
-      bytes--;
-    }
-    if (bytes > 0) {
-      suspect = true;
-      log.flip(name, random.nextInt(bytes), random.nextInt(8));
-      world.note("corrupt", bytes, 0, 0);
-    }
-  }
-
   @Override
   public void full(boolean isFull) {
     full = isFull;
-    log.capacityBytes(full ? 0 : Long.MAX_VALUE);
-    snapshots.capacityBytes(full ? 0 : Long.MAX_VALUE);
+    files.capacityBytes(full ? 0 : Long.MAX_VALUE);
   }
 
   @Override

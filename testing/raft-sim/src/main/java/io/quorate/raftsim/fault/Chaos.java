@@ -251,6 +251,11 @@ public final class Chaos {
             && tolerance.allowsLoss(node.id())) {
           node.disk().rot();
         }
+        while (faults.crashes() > 0 && random.nextInt(4) == 0) {
+          counts.fault("recovery-crash");
+          world.note("crash in recovery", node.id(), 0, 0);
+          node.storage().crashInRecovery();
+        }
         node.start();
       }
     }

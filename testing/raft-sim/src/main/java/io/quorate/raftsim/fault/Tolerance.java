@@ -162,11 +162,13 @@ public final class Tolerance {
   /**
    * Returns whether a peer would detect the replacement: it has recorded a start of the node that
    * the new contents do not include, and that record is not obsolete according to {@link
-   * Starts#since}.
+   * Starts#since}. A peer without the final identity does not count, because it may forget its
+   * records.
    */
   private static boolean detectsLoss(SimNode peer, SimNode node, DiskState after) {
     Starts.Known known = peer.promised().starts().others().get(node.id());
     return known != null
+        && peer.hasFinalIdentity()
         && !after.starts().remembers(known.boot())
         && after.starts().since() <= known.at();
   }

@@ -25,7 +25,7 @@ public interface Invariant {
   /** A node's disk was wiped or replaced, so it may have lost votes and acknowledged entries. */
   default void onLost(GroupView group, NodeView node) {}
 
-  /** Called after a node has run one task of its event loop. */
+  /** Called after a node has run a task that changed its role, term, vote, log or an index. */
   default void onStep(GroupView group, NodeView node, Status before, Status after) {}
 
   /** A node is about to append a batch to {@link NodeView#written}. */
@@ -45,6 +45,9 @@ public interface Invariant {
 
   /** A node has applied a command with this hash. */
   default void onApplied(GroupView group, NodeView node, long index, long hash) {}
+
+  /** A command has returned a result with this hash. */
+  default void onResult(GroupView group, NodeView node, long index, long hash) {}
 
   /** A node has written a snapshot whose bytes have this hash. */
   default void onSnapshot(GroupView group, NodeView node, SnapshotMark mark, long hash) {}

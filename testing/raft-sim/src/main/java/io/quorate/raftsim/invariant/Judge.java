@@ -22,6 +22,7 @@ public final class Judge implements GroupView {
   private final DiskLosses losses = new DiskLosses();
   private final List<Invariant> invariants = invariants(losses);
   private final StoredLog agreed = new StoredLog();
+  private boolean hasLogChanged;
 
   /** Creates the checks of a group that begins with an empty log. */
   public Judge(World world) {
@@ -85,10 +86,25 @@ public final class Judge implements GroupView {
 
   /** See {@link Invariant#onStep}. */
   public void stepped(NodeView node, Status before, Status after) {
+    if (!hasLogChanged && isUnchanged(before, after)) {
+      return;
+    }
+    hasLogChanged = false;
     committed(node, before, after);
     for (Invariant each : invariants) {
       each.onStep(this, node, before, after);
     }
+  }
+
+  /** Most steps change nothing that an invariant compares. */
+  private static boolean isUnchanged(Status before, Status after) {
+    return before.role() == after.role()
+        && before.hardState().equals(after.hardState())
+        && before.commitIndex() == after.commitIndex()
+        && before.applyIndex() == after.applyIndex()
+        && before.lastIndex() == after.lastIndex()
+        && before.baseIndex() == after.baseIndex()
+        && before.snapshot().index() == after.snapshot().index();
   }
 
   /** Records the entries that a node has committed in a step. */
@@ -136,6 +152,7 @@ public final class Judge implements GroupView {
 
   /** See {@link Invariant#onAppend}. */
   public void appends(NodeView node, EntryBatch batch) {
+    hasLogChanged = true;
     for (Invariant each : invariants) {
       each.onAppend(this, node, batch);
     }
@@ -143,11 +160,13 @@ public final class Judge implements GroupView {
 
   /** See {@link Invariant#onTruncate}. */
   public void truncates(NodeView node, long firstIndex) {
+    hasLogChanged = true;
     invariants.forEach(each -> each.onTruncate(this, node, firstIndex));
   }
 
   /** See {@link Invariant#onInstall}. */
   public void installs(NodeView node, SnapshotMark mark) {
+    hasLogChanged = true;
     invariants.forEach(each -> each.onInstall(this, node, mark));
   }
 
@@ -162,6 +181,13 @@ public final class Judge implements GroupView {
   public void applied(NodeView node, long index, long hash) {
     for (Invariant each : invariants) {
       each.onApplied(this, node, index, hash);
+    }
+  }
+
+  /** See {@link Invariant#onResult}. */
+  public void returned(NodeView node, long index, long hash) {
+    for (Invariant each : invariants) {
+      each.onResult(this, node, index, hash);
     }
   }
 

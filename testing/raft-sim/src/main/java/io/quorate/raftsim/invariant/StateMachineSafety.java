@@ -6,11 +6,13 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * No two nodes apply different commands at one index; each node applies commands in order, and only
- * committed ones. Source: the Raft paper, figure 3, State Machine Safety.
+ * No two nodes apply different commands at one index, or get different results; each node applies
+ * commands in order, and only committed ones. Source: the Raft paper, figure 3, State Machine
+ * Safety.
  */
 final class StateMachineSafety implements Invariant {
   private final Map<Long, Long> applied = new HashMap<>();
+  private final Map<Long, Long> results = new HashMap<>();
   private final Map<Long, Long> last = new HashMap<>();
 
   @Override
@@ -39,6 +41,17 @@ final class StateMachineSafety implements Invariant {
       group.violate(
           name(),
           "node %d applies a different entry %d than another node".formatted(node.id(), index));
+    }
+  }
+
+  @Override
+  public void onResult(GroupView group, NodeView node, long index, long hash) {
+    Long other = results.putIfAbsent(index, hash);
+    if (other != null && other != hash) {
+      group.violate(
+          name(),
+          "entry %d has a different result on node %d than it had before (expected: a deterministic state machine, whose snapshots contain all state)"
+              .formatted(index, node.id()));
     }
   }
 }

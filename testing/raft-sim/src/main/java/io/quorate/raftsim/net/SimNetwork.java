@@ -1,5 +1,7 @@
 package io.quorate.raftsim.net;
 
+import io.quorate.raft.codec.MessageCodec;
+import io.quorate.raft.codec.StartCodec;
 import io.quorate.raft.core.Message;
 import io.quorate.raft.core.StartMessage;
 import io.quorate.raft.internal.IdentityStamp;
@@ -8,6 +10,8 @@ import io.quorate.raft.transport.SnapshotSink;
 import io.quorate.raftsim.world.World;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +32,11 @@ public final class SimNetwork {
   private final Links links = new Links();
   private NetworkHabits habits;
   private long sent;
+
+  /** Whether messages pass through the codec of the real transport, which takes longer. */
+  private final boolean isEncoding;
+
+  private final Map<Long, Consumer<Message.InstallSnapshot>> observers = new HashMap<>();
   private long snapshotsHeldUntil;
   private Runnable onHeld = () -> {};
 
@@ -36,6 +45,7 @@ public final class SimNetwork {
     this.world = world;
     this.habits = habits;
     random = world.stream("network");
+    isEncoding = random.nextBoolean();
   }
 
   /** The links between the nodes. */
@@ -62,6 +72,11 @@ public final class SimNetwork {
     onHeld = held;
   }
 
+  /** Sets the observer of all snapshot transfers to a node. */
+  public void watchSnapshots(long node, Consumer<Message.InstallSnapshot> observer) {
+    observers.put(node, observer);
+  }
+
   /** Adds a node. */
   public void join(long node, Endpoint endpoint) {
     endpoints.put(node, endpoint);
@@ -76,7 +91,9 @@ public final class SimNetwork {
     if (message instanceof Message.TimeoutNow && random.nextDouble() < habits.deafLeaver()) {
       cutInboundLinks(from);
     }
-    send(from, to, message.term(), target -> target.deliver(from, message, stamp));
+    Message received =
+        isEncoding ? unchanged(message, MessageCodec.decode(encode(message))) : message;
+    send(from, to, message.term(), target -> target.deliver(from, received, stamp));
   }
 
   /** Sends a message of the start handshake, or loses it. */
@@ -85,7 +102,9 @@ public final class SimNetwork {
   }
 
   void send(long from, long to, StartMessage message, long stamp) {
-    send(from, to, message.term(), target -> target.deliver(from, message, stamp));
+    StartMessage received =
+        isEncoding ? unchanged(message, StartCodec.decode(StartCodec.encode(message))) : message;
+    send(from, to, message.term(), target -> target.deliver(from, received, stamp));
   }
 
   private void send(long from, long to, long term, Consumer<Endpoint> delivery) {
@@ -106,6 +125,19 @@ public final class SimNetwork {
     if (twice) {
       scheduleDelivery(from, to, delivery);
     }
+  }
+
+  private static ByteBuffer encode(Message message) {
+    ByteBuffer bytes = ByteBuffer.allocate(MessageCodec.encodedBytes(message));
+    MessageCodec.encode(message, bytes);
+    return bytes.flip();
+  }
+
+  private <T> T unchanged(T message, T decoded) {
+    if (!decoded.equals(message)) {
+      world.violate("codec", "%s is decoded as %s".formatted(message, decoded));
+    }
+    return decoded;
   }
 
   /**
@@ -144,6 +176,8 @@ public final class SimNetwork {
       long from, long to, Message.InstallSnapshot install, SnapshotBytes bytes) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     Endpoint target = endpoints.get(to);
+    observers.getOrDefault(to, any -> {}).accept(install);
+    unchanged(install, MessageCodec.decode(encode(install)));
     long held = Math.max(0, snapshotsHeldUntil - world.nowNanos());
     if (held > 0) {
       onHeld.run();

@@ -16,4 +16,18 @@ final class Causes {
     }
     return text.toString();
   }
+
+  /**
+   * Returns whether a node has stopped as documented after an I/O error that the simulation
+   * injected: one in writing its identity, or in reading the snapshot that it restores.
+   */
+  static boolean isInjectedError(Throwable thrown) {
+    for (Throwable each = thrown; each != null; each = each.getCause()) {
+      if (String.valueOf(each.getMessage())
+          .matches("input/output error at (\\w+ identity|READ .*\\.snapshot)")) {
+        return true;
+      }
+    }
+    return false;
+  }
 }

@@ -15,7 +15,6 @@ import io.quorate.raft.replica.Proposal;
 import io.quorate.raft.replica.ReadTask;
 import io.quorate.raft.replica.Replica;
 import io.quorate.raft.replica.ReplicaConfig;
-import io.quorate.raft.replica.SnapshotVault;
 import io.quorate.raft.transport.SnapshotSink;
 import io.quorate.raftsim.disk.DiskState;
 import io.quorate.raftsim.disk.NodeDisk;
@@ -35,6 +34,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -74,10 +74,11 @@ public final class SimNode implements NodeView, Endpoint {
 
   private long starts;
   private boolean paused;
+  private BooleanSupplier hasFinalIdentity = () -> false;
   private final long ticksEveryNanos;
 
   /** The state of the node between a start and a crash. */
-  private final class Incarnation implements StoreWatcher {
+  private final class Incarnation implements StoreWatcher, WatchedMachine.Applied {
     private final SimThread loop =
         new SimThread(
             world,
@@ -90,13 +91,9 @@ public final class SimNode implements NodeView, Endpoint {
     private final SimThread fileIo =
         new SimThread(world, () -> randomDelay(habits.fileNanos()), () -> 1, quiet);
     private final LocalMember member = new LocalMember(SimNode.this, world, clock, apply);
-    private final WatchedMachine machine =
-        WatchedMachine.of(
-            machines.apply(member),
-            storage,
-            (index, hash) -> judge.applied(SimNode.this, index, hash));
+    private final WatchedMachine machine = WatchedMachine.of(machines.apply(member), storage, this);
     private final WatchedStore store;
-    private final SnapshotVault vault;
+    private final WatchedVault vault;
     private final Replica replica;
     private final List<Proposal> proposals = new ArrayList<>();
     private boolean tickPending;
@@ -133,11 +130,30 @@ public final class SimNode implements NodeView, Endpoint {
         return false;
       }
       beforeEffect();
+      requireIdentity(vault.hasStored(replica.stamp()), "sends a stamp that is not durable");
       if (message instanceof Message raftMessage) {
         judge.sends(SimNode.this, to, raftMessage);
       }
       world.trace().say(world.nowNanos(), () -> id() + " -> " + to + " " + message);
       return true;
+    }
+
+    private void requireIdentity(boolean holds, String otherwise) {
+      if (!holds) {
+        judge.violate("identity-before-data", "node " + id() + " " + otherwise);
+      }
+    }
+
+    @Override
+    public void applying(long index, long hash) {
+      requireIdentity(
+          vault.hasFinalIdentity(), "applies a command without a durable, final identity");
+      judge.applied(SimNode.this, index, hash);
+    }
+
+    @Override
+    public void returned(long index, long hash) {
+      judge.returned(SimNode.this, index, hash);
     }
 
     @Override
@@ -157,12 +173,18 @@ public final class SimNode implements NodeView, Endpoint {
       if (batch.payload() instanceof Payload.Configuration && status.role() == Role.LEADER) {
         counts.change();
       }
+      requireIdentity(
+          batch.payload() instanceof Payload.NewTerm || vault.hasFinalIdentity(),
+          "appends data without a durable, final identity");
       judge.appends(SimNode.this, batch);
     }
 
     @Override
     public void onTruncate(long firstIndex) {
-      judge.truncates(SimNode.this, firstIndex);
+      // The empty entries of another identity may equal committed ones by index and term.
+      if (firstIndex > 1 || vault.hasFinalIdentity()) {
+        judge.truncates(SimNode.this, firstIndex);
+      }
     }
 
     @Override
@@ -268,6 +290,7 @@ public final class SimNode implements NodeView, Endpoint {
       }
       running = start;
       paused = false;
+      hasFinalIdentity = start.vault::hasFinalIdentity;
       if (status.snapshot().index() > 0) {
         stallMachine(restoreNanos.getAsLong());
       }
@@ -281,7 +304,7 @@ public final class SimNode implements NodeView, Endpoint {
     }
   }
 
-  /** Crashes the node; writes that are not durable are lost. Does nothing if it is down. */
+  /** Kills the node's process, or cuts its power. Does nothing if it is down. */
   public void crash() {
     Incarnation start = running;
     if (start == null) {
@@ -289,14 +312,22 @@ public final class SimNode implements NodeView, Endpoint {
     }
     running = null;
     start.die();
-    disk().crash();
+    if (crashRandom.nextInt(3) == 0) {
+      counts.fault("kill");
+      disk().kill();
+    } else {
+      disk().crash();
+    }
     storage.machineStore().crash(crashRandom);
     counts.crash();
     world.note("crash", id(), status.hardState().term(), status.lastIndex());
   }
 
   private void stopped(Incarnation start, Throwable why) {
-    if (start.store.hasFailed()) {
+    if (running != start) {
+      return;
+    }
+    if (start.store.hasFailed() || Causes.isInjectedError(why)) {
       counts.diskFailure();
       world.note("disk failed", id(), 0, 0);
       world.after(0, () -> fail(start));
@@ -401,6 +432,11 @@ public final class SimNode implements NodeView, Endpoint {
   /** Sets the speed of the node's clock relative to virtual time, where 1 means no drift. */
   public void clockRate(double rate) {
     clock.rate(rate);
+  }
+
+  /** Returns whether the node has stored the final identity of its group. */
+  public boolean hasFinalIdentity() {
+    return hasFinalIdentity.getAsBoolean();
   }
 
   /** Returns the node's disk. */

@@ -88,6 +88,11 @@ public final class Storage {
     return new Copy(disk.copy(), promised.copy(), Map.copyOf(machineStore.entries()), isRestoring);
   }
 
+  /** Starts the recovery of the node, and crashes in the middle of it. */
+  public void crashInRecovery() {
+    disk.crashInRecovery(beginning);
+  }
+
   /** From now on copies the disk before each start. */
   public void keepCopies() {
     keepsCopies = true;

@@ -6,6 +6,7 @@ import io.quorate.raft.internal.DurableStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Map;
 
 /** Reports the commands that a state machine applies. */
@@ -13,7 +14,10 @@ class WatchedMachine implements StateMachine {
   /** Receives applied commands. */
   interface Applied {
     /** Called before a command is applied, with the hash of its bytes. */
-    void applied(long index, long hash);
+    void applying(long index, long hash);
+
+    /** Called afterwards, with the hash of the result. */
+    void returned(long index, long hash);
   }
 
   private final StateMachine machine;
@@ -41,16 +45,10 @@ class WatchedMachine implements StateMachine {
 
   @Override
   public byte[] apply(long index, long term, ByteBuffer command) {
-    applied.applied(index, hash(command));
-    return machine.apply(index, term, command);
-  }
-
-  private static long hash(ByteBuffer bytes) {
-    long hash = 0xCBF29CE484222325L;
-    for (int i = bytes.position(); i < bytes.limit(); i++) {
-      hash = (hash ^ bytes.get(i)) * 0x100000001B3L;
-    }
-    return hash;
+    applied.applying(index, command.hashCode());
+    byte[] result = machine.apply(index, term, command);
+    applied.returned(index, Arrays.hashCode(result == null ? new byte[0] : result));
+    return result;
   }
 
   @Override

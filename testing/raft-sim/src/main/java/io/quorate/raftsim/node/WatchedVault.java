@@ -2,6 +2,7 @@ package io.quorate.raftsim.node;
 
 import io.quorate.raft.StateMachine;
 import io.quorate.raft.core.Message;
+import io.quorate.raft.internal.IdentityStamp;
 import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.replica.SnapshotVault;
 import io.quorate.raft.transport.SnapshotSink;
@@ -23,10 +24,23 @@ final class WatchedVault implements SnapshotVault {
 
   private final SnapshotVault vault;
   private final Saved saved;
+  private long stamp;
+  private long previousStamp;
 
   WatchedVault(SnapshotVault vault, Saved saved) {
     this.vault = vault;
     this.saved = saved;
+    stamp = vault.identity() == IdentityStamp.ABSENT ? IdentityStamp.NONE : vault.identity();
+    previousStamp = stamp;
+  }
+
+  /** The previous stamp counts too, because the event loop learns of a write a little later. */
+  boolean hasStored(long sent) {
+    return sent == stamp || sent == previousStamp;
+  }
+
+  boolean hasFinalIdentity() {
+    return IdentityStamp.isFinal(stamp);
   }
 
   @Override
@@ -58,8 +72,15 @@ final class WatchedVault implements SnapshotVault {
   }
 
   @Override
-  public void saveIdentity(long stamp) throws IOException {
-    vault.saveIdentity(stamp);
+  public void saveIdentity(long next) throws IOException {
+    vault.saveIdentity(next);
+    previousStamp = stamp;
+    stamp = next;
+  }
+
+  @Override
+  public boolean inherits(long stamp, long index) {
+    return vault.inherits(stamp, index);
   }
 
   @Override

@@ -15,6 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests the faults that a simulated disk injects into the real store. */
+@SuppressWarnings("deprecation")
 final class WalDiskTest {
   private static final long SECOND = 1_000_000_000;
   private static final SnapshotMark BEGINNING = SnapshotMark.beginning(Membership.of(1, 2, 3));

@@ -89,12 +89,17 @@ final class RaftLogCluster implements AutoCloseable {
             .heartbeatInterval(Duration.ofMillis(50))
             .diskStallLimit(Duration.ofSeconds(30))
             .build();
-    RaftNode joined =
-        server.join(
-            ReplicaConfig.of(core, 7).snapshotBytes(snapshotBytes),
-            Membership.of(1, 2, 3),
-            new SessionMachine(table, sessionsMax));
-    running.put(node, new Running(server, joined, table));
+    try {
+      RaftNode joined =
+          server.join(
+              ReplicaConfig.of(core, 7).snapshotBytes(snapshotBytes),
+              Membership.of(1, 2, 3),
+              new SessionMachine(table, sessionsMax));
+      running.put(node, new Running(server, joined, table));
+    } catch (RuntimeException refused) {
+      server.close();
+      throw refused;
+    }
   }
 
   /** Shuts down a node cleanly. */

@@ -20,11 +20,17 @@ import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.log.SequenceConflictException;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.TxHead;
+import io.quorate.raft.RaftNode;
+import io.quorate.raft.log.SnapshotMark;
+import io.quorate.raft.storage.SnapshotDamagedException;
+import io.quorate.raft.storage.SnapshotStore;
 import io.quorate.raft.txlog.RaftLogConfig;
 import io.quorate.raft.txlog.RaftTransactionLog;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -338,5 +344,32 @@ final class RaftLogFailoverTest {
     List<LogRecord> fits = List.of(body(begin(tx("a")), new byte[(2 << 20) - 4096]));
     log.append(epoch, fits);
     assertThat(log.read(tx("a"))).isEqualTo(fits);
+  }
+
+  @Test
+  void a_damaged_backup_is_refused_and_an_intact_one_has_the_transactions() throws Exception {
+    RaftTransactionLog log = open(1);
+    log.append(log.acquire("ann", LEASE), List.of(begin(tx("saved"))));
+    RaftNode node = cluster.node(1).node();
+    assertThat(log.head(tx("saved"))).isPresent();
+    node.snapshot();
+    SnapshotMark mark =
+        await().until(() -> node.status().join().snapshot(), taken -> taken.index() > 0);
+    String name = SnapshotStore.fileName(mark);
+    byte[] backup = Files.readAllBytes(cluster.node(1).server().snapshotDirectory(7).resolve(name));
+    log.close();
+    cluster.close();
+
+    cluster = new RaftLogCluster(root.resolve("new"), 32 << 10, 3);
+    for (long id : List.of(1L, 2L, 3L)) {
+      Path file =
+          Files.createDirectories(root.resolve("new/" + id + "-life-0/snapshots-7")).resolve(name);
+      Files.write(file, Arrays.copyOf(backup, backup.length - 60));
+      assertThatThrownBy(() -> cluster.start(id)).isInstanceOf(SnapshotDamagedException.class);
+      assertThat(file).hasSize(backup.length - 60);
+      Files.write(file, backup);
+      cluster.start(id);
+    }
+    assertThat(open(2).head(tx("saved"))).isPresent();
   }
 }

@@ -1,0 +1,141 @@
+package io.quorate.raftsim;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.raft.StateMachine;
+import io.quorate.raft.core.CoreConfig;
+import io.quorate.raft.core.Role;
+import io.quorate.raft.log.SnapshotMark;
+import io.quorate.raft.membership.Membership;
+import io.quorate.raft.replica.Replica;
+import io.quorate.raft.replica.ReplicaConfig;
+import io.quorate.raftsim.disk.DiskHabits;
+import io.quorate.raftsim.disk.WalDisk;
+import io.quorate.raftsim.invariant.Judge;
+import io.quorate.raftsim.net.NetworkHabits;
+import io.quorate.raftsim.net.SimNetwork;
+import io.quorate.raftsim.node.Counts;
+import io.quorate.raftsim.node.NodeHabits;
+import io.quorate.raftsim.node.SimNode;
+import io.quorate.raftsim.world.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** The nodes 1 to 3 of a group without random faults, which a scenario drives step by step. */
+final class ScriptedGroup {
+  static final long ELECTION_NANOS = 80_000_000;
+  private static final int WAIT_TIMEOUTS = 40;
+
+  final SimNetwork network;
+  final Judge judge;
+  final List<SimNode> nodes = new ArrayList<>();
+  private final World world;
+  private final SplittableRandom random;
+
+  /** Starts the nodes. Whether their machines are durable depends only on the world's seed. */
+  ScriptedGroup(World world, SplittableRandom random, Membership members) {
+    this.world = world;
+    this.random = random;
+    network = new SimNetwork(world, NetworkHabits.calm());
+    judge = new Judge(world);
+    boolean isDurable = world.stream("durable").nextBoolean();
+    for (long id = 1; id <= 3; id++) {
+      CoreConfig core =
+          CoreConfig.builder(id)
+              .electionTimeout(Duration.ofNanos(ELECTION_NANOS))
+              .heartbeatInterval(Duration.ofNanos(ELECTION_NANOS / 4))
+              .retainBytesMax(0)
+              .build();
+      nodes.add(
+          new SimNode(
+              world,
+              network,
+              judge,
+              new Counts(),
+              ReplicaConfig.of(core, 0),
+              new WalDisk(world, random.nextLong(), DiskHabits.calm(), () -> false),
+              SnapshotMark.beginning(members),
+              member -> isDurable ? new TextMachine.Durable(member.store()) : new TextMachine(),
+              NodeHabits.calm()));
+    }
+  }
+
+  SimNode node(long id) {
+    return nodes.get((int) id - 1);
+  }
+
+  SimNode leader() {
+    return Collections.max(
+        nodes, Comparator.comparing(each -> each.isUp() && each.status().role() == Role.LEADER));
+  }
+
+  long term() {
+    return leader().status().hardState().term();
+  }
+
+  /** Writes until one command is acknowledged, and returns the text after it. */
+  String write() {
+    byte[] word = (random.nextInt(1_000_000) + " ").getBytes(UTF_8);
+    return new String(retry("answers-writes", callback -> leader().propose(word, callback)), UTF_8);
+  }
+
+  /** Writes a few times, with snapshots and new terms in between. */
+  String work() {
+    for (int i = random.nextInt(4); i > 0; i--) {
+      write();
+      if (random.nextBoolean()) {
+        leader().onLoop(replica -> replica.transfer(0, new CompletableFuture<>()));
+      } else {
+        nodes.forEach(node -> node.onLoop(Replica::snapshotNow));
+      }
+      advance(1);
+    }
+    return write();
+  }
+
+  /** Reads linearizably. */
+  String read(SimNode node) {
+    Function<StateMachine, byte[]> text = machine -> ((TextMachine) machine).text.getBytes(UTF_8);
+    return new String(retry("answers-reads", callback -> node.read(text, callback)), UTF_8);
+  }
+
+  private byte[] retry(String invariant, Consumer<BiConsumer<byte[], Throwable>> call) {
+    List<byte[]> results = new ArrayList<>();
+    for (int i = 0; i < WAIT_TIMEOUTS && results.isEmpty(); i++) {
+      call.accept(
+          (result, failure) -> {
+            if (failure == null) {
+              results.add(result);
+            }
+          });
+      for (int step = 0; step < 8 && results.isEmpty(); step++) {
+        world.runUntil(world.nowNanos() + ELECTION_NANOS / 8);
+      }
+    }
+    require(!results.isEmpty(), invariant, "no call is answered although a majority could");
+    return results.isEmpty() ? new byte[0] : results.getLast();
+  }
+
+  void advance(int timeouts) {
+    world.runUntil(world.nowNanos() + timeouts * ELECTION_NANOS);
+  }
+
+  void require(boolean holds, String invariant, String otherwise) {
+    if (!holds) {
+      world.violate(invariant, otherwise);
+    }
+  }
+
+  /** Delivers this group's messages to the running nodes of another one, in place of its own. */
+  void connectTo(ScriptedGroup other) {
+    other.nodes.stream().filter(SimNode::isUp).forEach(node -> network.join(node.id(), node));
+  }
+}

@@ -1,0 +1,88 @@
+package io.quorate.raftsim.disk;
+
+import io.quorate.testkit.disk.Choices;
+import io.quorate.testkit.disk.Fault;
+import io.quorate.testkit.disk.FaultPlan;
+import io.quorate.testkit.disk.Operation;
+import io.quorate.testkit.disk.SimDisk;
+import java.io.IOException;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/** The simulated log and snapshot directories of a node, and the damage that they can suffer. */
+record Directories(SimDisk log, SimDisk snapshots) {
+  Directories() {
+    this(new SimDisk(), new SimDisk());
+  }
+
+  Directories copy() {
+    return new Directories(log.copy(), snapshots.copy());
+  }
+
+  Directories afterProcessDeath() {
+    return new Directories(log.afterProcessDeath(), snapshots.afterProcessDeath());
+  }
+
+  /** Unless the log may be torn, it keeps only what is durable. */
+  Directories afterPowerLoss(SplittableRandom random, boolean mayTearLog) {
+    return new Directories(
+        log.afterPowerLoss(mayTearLog ? random::nextInt : Choices.oldest()),
+        snapshots.afterPowerLoss(random::nextInt));
+  }
+
+  void plan(FaultPlan plan) {
+    log.plan(plan);
+    snapshots.plan(plan);
+  }
+
+  /** Lets a number of changes to the two directories succeed, and none after them. */
+  void stopAfter(int changes, int keptBytes) {
+    int[] left = {changes};
+    plan(
+        operation ->
+            operation.kind() == Operation.Kind.READ || left[0]-- > 0
+                ? Fault.NONE
+                : new Fault.PowerLoss(left[0] == -1 ? keptBytes : 0));
+  }
+
+  void capacityBytes(long bytes) {
+    log.capacityBytes(bytes);
+    snapshots.capacityBytes(bytes);
+  }
+
+  /**
+   * Corrupts a segment of the log, the second copy of the term and vote, or one file of the
+   * snapshot directory. Returns the names of the files.
+   */
+  List<String> corrupt(SplittableRandom random) throws IOException {
+    int kind = random.nextInt(5);
+    SimDisk disk = kind < 3 ? log : snapshots;
+    List<String> names =
+        disk.list().stream()
+            .filter(
+                name ->
+                    switch (kind) {
+                      case 0 -> name.startsWith("hard-state-") && random.nextInt(3) != 0;
+                      case 1, 2 -> name.endsWith(".wal");
+                      default -> true;
+                    })
+            .toList();
+    if (kind > 0 && !names.isEmpty()) {
+      names = List.of(names.get(random.nextInt(names.size())));
+    }
+    return names.stream().filter(name -> flip(disk, name, random)).toList();
+  }
+
+  /** Flips a bit in the written part of a file; one among unused zeros would have no effect. */
+  private static boolean flip(SimDisk disk, String name, SplittableRandom random) {
+    byte[] contents = disk.contents(name);
+    int bytes = contents.length;
+    while (bytes > 0 && contents[bytes - 1] == 0) {
+      bytes--;
+    }
+    if (bytes > 0) {
+      disk.flip(name, random.nextInt(bytes), random.nextInt(8));
+    }
+    return bytes > 0;
+  }
+}
