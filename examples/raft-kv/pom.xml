@@ -181,6 +181,12 @@
       </properties>
     </profile>
     <profile>
+      <id>drill</id>
+      <properties>
+        <main.class>com.example.kv.DrillRun</main.class>
+      </properties>
+    </profile>
+    <profile>
       <id>size</id>
       <properties>
         <main.class>com.example.kv.SizeRun</main.class>

@@ -36,7 +36,7 @@ final class Cluster implements AutoCloseable {
     awaitHealthy();
   }
 
-  private String address(int index) {
+  String address(int index) {
     return "127.0.0.1:" + ports.get(index);
   }
 
