@@ -289,6 +289,9 @@ final class TransactionAlertsTest {
     final JoinableLog log;
     private Runnable closeCoordinator = () -> {};
 
+    /** The registry refers to the rows of this gauge only weakly. */
+    private InventoryGauge inventory;
+
     Replica() {
       var config = JdbcLogConfig.builder(database).createTables(true);
       log = meters.watch(JdbcTransactionLog.open(config.unavailableAfter(Duration.ZERO).build()));
@@ -300,7 +303,8 @@ final class TransactionAlertsTest {
       var config = RuntimeConfig.defaults().withLease(Duration.ofMinutes(5)).withObserver(meters);
       SagaCoordinator sagas = SagaCoordinator.share(log, config, saga);
       closeCoordinator = sagas::close;
-      new InventoryGauge(sagas, List.of(saga.id()), registry, Ticker.system()).refresh();
+      inventory = new InventoryGauge(sagas, List.of(saga.id()), registry, Ticker.system());
+      inventory.refresh();
       return sagas;
     }
 
