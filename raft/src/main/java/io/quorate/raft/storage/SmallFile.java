@@ -70,6 +70,7 @@ record SmallFile(Disk disk, String name) {
   /** One copy is durable before the other is touched, so equal copies prove durability. */
   private void writeCopies(ByteBuffer copy) throws IOException {
     try (DiskFile file = disk.open(name)) {
+      file.force(); // A killed process may have left the second copy in the page cache.
       for (int offset : new int[] {0, copy.remaining()}) {
         file.write(copy.duplicate(), offset);
         file.force();

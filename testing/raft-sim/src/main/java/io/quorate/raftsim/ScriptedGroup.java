@@ -32,7 +32,7 @@ import java.util.function.Function;
 /** The nodes 1 to 3 of a group without random faults, which a scenario drives step by step. */
 final class ScriptedGroup {
   static final long ELECTION_NANOS = 80_000_000;
-  private static final int WAIT_TIMEOUTS = 40;
+  private static final int WAIT_TIMEOUTS = 30;
 
   final SimNetwork network;
   final Judge judge;

@@ -6,6 +6,7 @@ import io.quorate.testkit.disk.FaultPlan;
 import io.quorate.testkit.disk.Operation;
 import io.quorate.testkit.disk.SimDisk;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -64,13 +65,19 @@ record Directories(SimDisk log, SimDisk snapshots) {
                     switch (kind) {
                       case 0 -> name.startsWith("hard-state-") && random.nextInt(3) != 0;
                       case 1, 2 -> name.endsWith(".wal");
-                      default -> true;
+                      default -> name.contains(".") || hasEqualCopies(disk.contents(name));
                     })
             .toList();
     if (kind > 0 && !names.isEmpty()) {
       names = List.of(names.get(random.nextInt(names.size())));
     }
     return names.stream().filter(name -> flip(disk, name, random)).toList();
+  }
+
+  /** A file with two copies survives the loss of one, which an interrupted write may have taken. */
+  private static boolean hasEqualCopies(byte[] file) {
+    int half = file.length / 2;
+    return Arrays.equals(file, 0, half, file, half, file.length);
   }
 
   /** Flips a bit in the written part of a file; one among unused zeros would have no effect. */
