@@ -85,7 +85,14 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
             world.nowNanos() + (WAIT_TIMEOUTS + 4) * electionNanos,
             new ArrayList<>());
     network.holdSnapshots(transfer.heldUntil, () -> {});
-    network.watchSnapshots(follower.id(), transfer.attempts::add);
+    // A deposed leader with a slow disk can still send an attempt of its own term.
+    network.watchSnapshots(
+        follower.id(),
+        attempt -> {
+          if (attempt.term() >= term) {
+            transfer.attempts.add(attempt);
+          }
+        });
     follower.start();
     if (within(3, () -> !transfer.attempts.isEmpty())
         && transfer.attempts.getFirst().term() == term) {
