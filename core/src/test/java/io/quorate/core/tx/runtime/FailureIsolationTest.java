@@ -318,4 +318,32 @@ class FailureIsolationTest {
       assertThat(get(second).outcome()).isInstanceOf(Outcome.Undone.class);
     }
   }
+
+  @Test
+  void a_failed_background_load_does_not_answer_a_start_that_is_still_being_checked()
+      throws Exception {
+    writeUnfinished("sick");
+    CountDownLatch loading = new CountDownLatch(1);
+    CountDownLatch starting = new CountDownLatch(1);
+    CountDownLatch skipped = new CountDownLatch(1);
+    rig.log.unreadable(
+        tx("sick"),
+        () -> {
+          if (loading.getCount() > 0) {
+            loading.countDown();
+            await(starting);
+            return new IllegalStateException("unreadable");
+          }
+          starting.countDown();
+          await(skipped);
+          return null;
+        });
+    try (TransactionRuntime runtime = rig.open(CONFIG, counting(new CountDownLatch(1)))) {
+      await(loading);
+      var outcome = start(runtime, "sick", "1");
+      await().until(() -> !runtime.operator().setAside(null, 10).isEmpty());
+      skipped.countDown();
+      assertThat(get(outcome)).isInstanceOf(Outcome.Done.class);
+    }
+  }
 }
