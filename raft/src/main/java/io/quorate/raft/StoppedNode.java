@@ -71,8 +71,8 @@ final class StoppedNode {
     return """
 
       The group's new identity is %s; it refuses nodes with the old data.
-      Run this command on no other node. Start this one, start the others with empty directories
-      and Membership.NONE, and add those that are not members with 'quorate raft add'.\
+      Run this command on no other node. Start this one first. Then start the others one at a time,
+      with empty directories and stores and with Membership.NONE, and 'quorate raft add' each.\
       """
         .formatted(IdentityStamp.text(replica.identity()));
   }

@@ -83,7 +83,8 @@ class BackupTest {
       for (long id : List.of(1L, 3L, 4L)) {
         group.change(new MembershipChange.AddLearner(id));
       }
-      List.of(1L, 3L, 4L).forEach(group::start);
+      List.of(1L, 3L).forEach(group::start);
+      group.start(4, Membership.of(2, 4, 5));
       assertThat(get(group.node(4).read(group.words(4)::words))).containsExactly("tea", "milk");
       for (long id : List.of(1L, 3L)) {
         assertThat(get(group.node(id).read(group.words(id)::words))).containsExactly("tea");
@@ -91,7 +92,7 @@ class BackupTest {
             .isNotEqualTo(get(restored.health()).identity());
       }
       group.stop(4);
-      assertThat(get(group.start(4).read(() -> group.words(4).words()))).hasSize(2);
+      assertThat(get(group.start(4).read(group.words(4)::words))).hasSize(2);
     }
   }
 
@@ -127,10 +128,11 @@ class BackupTest {
     }
   }
 
-  @Test
-  void copied_backup_with_another_name_is_refused() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"monday.snapshot", "monday.bak"})
+  void copied_backup_with_another_name_is_refused(String name) throws IOException {
     Path backup = backUp(files);
-    copy(Files.copy(backup, files.resolve("monday.snapshot")), files.resolve("new/node-1"));
+    copy(Files.copy(backup, files.resolve(name)), files.resolve("new/node-1"));
     assertEveryStartIsRefused("new", "(expected: " + backup.getFileName());
   }
 
@@ -144,6 +146,21 @@ class BackupTest {
     Files.delete(file);
     try (Group group = Group.of(files.resolve("new"), 1)) {
       assertThat(group.settled(1).get(1L)).containsExactly("coffee");
+    }
+  }
+
+  @Test
+  void backup_that_a_release_without_identities_has_restored_keeps_opening() throws IOException {
+    Path directory = copy(backUp(files), files.resolve("new/node-1")).getParent();
+    try (Group group = Group.of(files.resolve("new"), 1)) {
+      group.put("milk");
+    }
+    Files.delete(directory.resolve("identity"));
+    for (int start = 0; start < 2; start++) {
+      try (Group group = Group.of(files.resolve("new"), 1)) {
+        await().until(() -> !get(group.node(1).health()).identity().isEmpty());
+        assertThat(group.settled(2).get(1L)).containsExactly("tea", "milk");
+      }
     }
   }
 }

@@ -295,6 +295,7 @@ class DurableMachineTest {
     RaftNode first = start(1, "a", Membership.of(1), Map.of());
     store(1).failsFirstSnapshot = true;
     countToThree(first);
+    assertThat(snapshotOf(first)).exists();
     get(first.changeMembership(List.of(new MembershipChange.AddLearner(2))));
     assertThat(get(start(2, "b", Membership.NONE, Map.of()).read(() -> store(2).count)))
         .isEqualTo(3);

@@ -1,14 +1,18 @@
 package io.quorate.raft;
 
+import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.raft.core.Role;
 import io.quorate.raft.core.Starts;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raft.quorum.NodeIds;
 import io.quorate.raft.storage.StoredReplica;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -135,6 +139,37 @@ class RecoverToolTest {
       group.start(1);
       group.put("b");
       assertThat(group.settled(2).get(1L)).containsExactly("a", "b");
+    }
+  }
+
+  @Test
+  void a_recovery_on_two_nodes_elects_no_leader_until_one_of_them_is_emptied() throws IOException {
+    try (Group group = Group.steady(directory)) {
+      group.put("a");
+      group.settled(1);
+      List.of(3L, 2L, 1L).forEach(group::stop);
+      for (String node : List.of("node-1", "node-2")) {
+        assertThat(
+                run(directory.resolve(node).toString(), "--group", "0", "--force-members", "1,2"))
+            .isZero();
+      }
+      RaftNode first = group.start(1);
+      group.start(2);
+      await().until(() -> Group.get(first.health()).foreignPeers().contains(2L));
+      first.campaign();
+      assertThat(Group.get(first.status()).role()).isEqualTo(Role.PRE_CANDIDATE);
+
+      group.stop(2);
+      Files.move(directory.resolve("node-2"), directory.resolve("discarded"));
+      group.start(2, Membership.NONE);
+      await()
+          .until(
+              () -> {
+                first.campaign();
+                return Group.get(first.status()).role() != Role.PRE_CANDIDATE;
+              });
+      group.put("b");
+      assertThat(group.settled(2).get(2L)).containsExactly("a", "b");
     }
   }
 }

@@ -27,9 +27,15 @@ final class Elections {
   /** The write that makes this candidate's vote for itself durable. */
   private long ownVoteWrite;
 
+  /** See {@link RaftCore#rivals}. */
+  boolean hasRivals;
+
   Elections(CoreState state, IncarnationHandshake handshake) {
     this.state = state;
     this.handshake = handshake;
+    if (handshake.isForcedRecovery() && state.log.membership().members().size() > 1) {
+      state.electionDeadline += 2 * state.electionNanos(); // Time to hear from a rival.
+    }
   }
 
   /** Starts a pre-vote. */
@@ -166,7 +172,7 @@ final class Elections {
 
   private VoteResult result() {
     if (handshake.isForcedRecovery()) {
-      return granted.contains(state.self) ? VoteResult.WON : VoteResult.PENDING;
+      return granted.contains(state.self) && !hasRivals ? VoteResult.WON : VoteResult.PENDING;
     }
     return state
         .log

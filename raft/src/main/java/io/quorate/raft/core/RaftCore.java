@@ -447,6 +447,15 @@ public final class RaftCore {
   }
 
   /**
+   * Sets whether another member has begun a history of its own, as after a forced recovery on
+   * several nodes. This node then does not become leader without votes, which would split the
+   * group.
+   */
+  public void rivals(boolean exist) {
+    elections.hasRivals = exist;
+  }
+
+  /**
    * Sets whether the disk has space for new commands. A node whose disk is full leaves leadership
    * to other nodes.
    */

@@ -46,6 +46,9 @@ final class GroupIdentity {
   private final long candidate;
   private final Set<Long> foreign = new HashSet<>();
 
+  /** The foreign members with a history that this node was not forked from. */
+  private final Set<Long> rivals = new HashSet<>();
+
   /** The nodes whose latest message as a leader was accepted. Read by the transport's threads. */
   private final Set<Long> snapshotSenders = ConcurrentHashMap.newKeySet();
 
@@ -135,6 +138,8 @@ final class GroupIdentity {
       refuse(from, theirs);
     } else if (!foreign.isEmpty()) {
       foreign.remove(from);
+      rivals.remove(from);
+      core.rivals(!rivals.isEmpty());
     }
     return verdict == UnverifiedLog.Verdict.MEMBER;
   }
@@ -177,6 +182,12 @@ final class GroupIdentity {
 
   private void refuse(long from, long theirs) {
     snapshotSenders.remove(from);
+    if (IdentityStamp.isFinal(theirs)
+        && !vault.inherits(theirs, 0)
+        && core.status().membership().members().contains(from)) {
+      rivals.add(from);
+      core.rivals(true);
+    }
     if (foreign.add(from)) {
       LOG.error(
           "raft.peer.foreign node={} group={} identity={} peer={} peerIdentity={}: the two have"

@@ -30,7 +30,7 @@ final class Snapshots {
   private final Ticker ticker;
   private final long backoffNanos;
 
-  /** Requested snapshots that have failed in a row, and when the next may start. */
+  /** Snapshots that have failed in a row, and when the next requested one may start. */
   private int failures;
 
   private long retryNanos;
@@ -151,6 +151,7 @@ final class Snapshots {
     bytes = 0;
     List<Runnable> served = isRequestDue() ? List.copyOf(requests) : List.of();
     requests.subList(0, served.size()).clear();
+    boolean isFull = applier.durable() == null || !served.isEmpty();
     Consumer<Boolean> done =
         saved -> {
           isTaking = false;
@@ -160,13 +161,16 @@ final class Snapshots {
             replica.step(new Input.SnapshotTaken(mark));
             replica.compact(compactIndex);
           }
-          if (!served.isEmpty()) {
+          if (isFull) {
             retryNanos = ticker.nanos() + (backoffNanos << Math.min(failures, DOUBLINGS_MAX));
             failures = saved ? 0 : failures + 1;
+            if (failures == 1) {
+              requests.add(() -> {}); // Further attempts wait for a follower or the threshold.
+            }
           }
           served.forEach(Runnable::run);
         };
-    if (applier.durable() == null || !served.isEmpty()) {
+    if (isFull) {
       applier.snapshot(mark, baseIndex, vault, done);
     } else {
       applier.checkpoint(mark, Math.max(baseIndex, restoredIndex + 1), vault, done);

@@ -67,10 +67,12 @@ final class GroupOpening {
           new LogFold.RecoveredLog(snapshot.index(), snapshot.term(), List.of(), true, List.of());
     }
     boolean isNew = isNew(log, slots);
+    long recordedIndex = requireNonNullElse(log.snapshot(), beginning).index();
     if (identity != null) {
       requireRepairable(log, snapshot, starts, isNew);
     }
-    if (identity != null && identity.open(isNew, recovered.lastIndex() > 0, store::random)) {
+    if (identity != null
+        && identity.open(isNew, recovered.lastIndex() > 0, recordedIndex, store::random)) {
       // The node may have been waiting to join a group; the backup replaces that.
       before = before.logInDoubt(false);
       starts = new Starts(0, false, 0, starts.own(), new TreeMap<>(), false);

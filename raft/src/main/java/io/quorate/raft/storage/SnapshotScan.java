@@ -47,16 +47,35 @@ final class SnapshotScan {
         if (name.equals(SnapshotFile.name(mark))) {
           intact.addFirst(new Found(mark, isNeeded, isNeeded ? reader.identity() : 0));
         } else {
-          skip(
-              name,
-              new SnapshotDamagedException(
-                  disk.describe(), "file name", name, SnapshotFile.name(mark)));
+          misnamed(disk, name, SnapshotFile.name(mark));
         }
       } catch (SnapshotDamagedException damaged) {
         skip(name, damaged);
         obsolete.add(name);
       }
     }
+    if (intact.isEmpty() && damage == null) {
+      disk.list().stream()
+          .filter(name -> !name.endsWith(SnapshotStore.PART) && !name.equals(SnapshotStore.WRITING))
+          .forEach(name -> checkStray(disk, name));
+    }
+  }
+
+  /**
+   * Notices a backup that was renamed or is still compressed, without which a group starts empty.
+   */
+  private void checkStray(Disk disk, String name) {
+    try (SnapshotReader reader = SnapshotReader.open(disk, name)) {
+      misnamed(disk, name, SnapshotFile.name(reader.mark()));
+    } catch (IOException | StorageException noSnapshot) {
+      if (name.contains(".snapshot")) {
+        misnamed(disk, name, "an uncompressed snapshot with its original name");
+      }
+    }
+  }
+
+  private void misnamed(Disk disk, String name, String expected) {
+    skip(name, new SnapshotDamagedException(disk.describe(), "file name", name, expected));
   }
 
   private void skip(String name, SnapshotDamagedException why) {

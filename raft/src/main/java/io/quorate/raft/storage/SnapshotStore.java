@@ -48,8 +48,8 @@ public final class SnapshotStore {
   public static final int KEPT = 2;
 
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
-  private static final String WRITING = "writing.tmp";
-  private static final String PART = ".part";
+  static final String WRITING = "writing.tmp";
+  static final String PART = ".part";
 
   private static final String CHECKPOINT = "checkpoint";
 

@@ -38,9 +38,10 @@ final class StoredIdentity {
    * Reads or creates the identity, and returns whether the group begins with a copied backup.
    *
    * @param isNew whether this node has never taken part in a term
+   * @param recordedIndex the index of the latest snapshot to which the log refers
    * @throws SnapshotDamagedException if a snapshot belongs to another group
    */
-  boolean open(boolean isNew, boolean hasEntries, LongSupplier random) {
+  boolean open(boolean isNew, boolean hasEntries, long recordedIndex, LongSupplier random) {
     try {
       stamp = identityFile.read().map(ByteBuffer::getLong).orElse(IdentityStamp.ABSENT);
       ByteBuffer forks = forkFile.read().orElse(ByteBuffer.allocate(0));
@@ -57,7 +58,8 @@ final class StoredIdentity {
                 ? IdentityStamp.NONE | IdentityStamp.MIXED
                 : IdentityStamp.create(random.getAsLong()));
       }
-      claimSnapshots();
+      // Without stamps, a node can have accepted a snapshot under another identity.
+      claimSnapshots(IdentityStamp.isMixed(stamp) ? recordedIndex : 0);
       return backup != null && isRestoredFrom(backup);
     } catch (IOException e) {
       throw unusable(e);
@@ -83,13 +85,14 @@ final class StoredIdentity {
    * Refuses the snapshots of other groups. Inherited ones get this group's identity, because the
    * members to which they are sent know nothing of the fork.
    */
-  private void claimSnapshots() throws IOException {
+  private void claimSnapshots(long acceptedIndex) throws IOException {
     for (SnapshotScan.Found each : snapshots.scan().intact.reversed()) {
       if (isRestoredFrom(each.mark())) {
         return; // Older files were copied with it.
       }
       if (IdentityStamp.conflict(each.identity(), stamp)) {
-        if (!inherits(each.identity(), each.mark().index())) {
+        if (each.mark().index() > acceptedIndex
+            && !inherits(each.identity(), each.mark().index())) {
           throw foreign(each);
         }
         snapshots.assign(each.mark(), stamp);
@@ -133,7 +136,7 @@ final class StoredIdentity {
     try {
       forkFile.write(content.flip());
       save(IdentityStamp.finalized(IdentityStamp.create(random)));
-      claimSnapshots();
+      claimSnapshots(0);
     } catch (IOException e) {
       throw unusable(e);
     }

@@ -43,6 +43,10 @@ class IncarnationHandshakeTest {
                 7,
                 false,
                 Starts.NONE.started(7).of(1).alone(true)));
+    node.tick(OneCore.ELECTION).tick(OneCore.ELECTION).persistAll();
+    assertThat(node.takeEffects())
+        .as("waits for rivals")
+        .noneMatch(line -> line.contains("voters="));
     node.tick(OneCore.ELECTION).persistAll();
     assertThat(node.takeEffects())
         .anyMatch(line -> line.contains("voters=(1) learners=(4 5) promoting=(4 5)"))
