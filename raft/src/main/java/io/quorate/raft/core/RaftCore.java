@@ -496,6 +496,18 @@ public final class RaftCore {
     return state.log.membershipAt(index);
   }
 
+  /**
+   * Returns whether {@link #membershipAt} can be trusted. Before its first configuration entry, a
+   * node that joins knows no members, and one that has lost its snapshot only later ones.
+   */
+  public boolean knowsMembershipAt(long index) {
+    Membership members = state.log.membershipAt(index);
+    boolean isAssumed = state.snapshot.index() == 0 && members.equals(state.snapshot.membership());
+    boolean mayBeLater =
+        state.inDoubt || (index < state.commitIndex && index < state.log.membershipIndex());
+    return !members.voters().isEmpty() && !(isAssumed && mayBeLater);
+  }
+
   /** The term of an entry in the log, or of the last compacted one. */
   public long termAt(long index) {
     return state.log.term(index);

@@ -5,7 +5,6 @@ import io.quorate.raft.core.Input;
 import io.quorate.raft.core.RaftCore;
 import io.quorate.raft.core.Status;
 import io.quorate.raft.log.SnapshotMark;
-import io.quorate.raft.membership.Membership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -138,12 +137,11 @@ final class Snapshots {
     if (index == 0 || index > status.applyIndex() || replica.stopped() != null) {
       return;
     }
-    Membership members = core.membershipAt(index);
-    if (members.voters().isEmpty()) {
-      // A node that is joining does not know the membership before its first configuration entry.
-      return;
+    if (core.knowsMembershipAt(index)) {
+      take(
+          new SnapshotMark(index, core.termAt(index), core.membershipAt(index)),
+          status.baseIndex());
     }
-    take(new SnapshotMark(index, core.termAt(index), members), status.baseIndex());
   }
 
   private void take(SnapshotMark mark, long baseIndex) {

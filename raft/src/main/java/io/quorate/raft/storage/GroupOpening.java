@@ -94,6 +94,8 @@ final class GroupOpening {
         groupStore(slots, state, recovered, snapshot, started(starts, before.boot(), state));
     opened.begin(recovered.unrepaired());
     snapshots.deleteObsolete();
+    snapshots.install(snapshot); // Newer ones can arrive before the state machine has opened it.
+
     return opened;
   }
 

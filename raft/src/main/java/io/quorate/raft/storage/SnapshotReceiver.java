@@ -71,11 +71,9 @@ public final class SnapshotReceiver implements AutoCloseable {
     store.receiving.lock();
     try {
       store.requireLatest(this);
-      file.force();
       store.requireIntact(name, mark);
       ended = true;
-      file.close();
-      store.publish(name, mark);
+      store.publishReceived(name, file, mark);
     } catch (SnapshotDamagedException damaged) {
       ended = true;
       store.discard(name, file);

@@ -50,6 +50,7 @@ public final class SnapshotStore {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
   static final String WRITING = "writing.tmp";
   static final String PART = ".part";
+  private static final String RECEIVED = "received" + PART;
 
   private static final String CHECKPOINT = "checkpoint";
 
@@ -131,7 +132,9 @@ public final class SnapshotStore {
         .forEach(each -> unverified.add(each.mark().index()));
     String newest = latest().map(mark -> SnapshotFile.name(mark) + PART).orElse("");
     for (String name : disk.list()) {
-      if (name.equals(WRITING) || (name.endsWith(PART) && name.compareTo(newest) <= 0)) {
+      if (name.equals(WRITING)
+          || name.equals(RECEIVED)
+          || (name.endsWith(PART) && name.compareTo(newest) <= 0)) {
         disk.delete(name);
       }
     }
@@ -404,6 +407,18 @@ public final class SnapshotStore {
     } finally {
       lock.unlock();
     }
+  }
+
+  /**
+   * Makes a received file durable, closes it and publishes it. It first loses the name under which
+   * a transfer resumes, because after a failed fsync a second one can falsely report success.
+   */
+  void publishReceived(String name, DiskFile file, SnapshotMark mark) throws IOException {
+    try (file) {
+      disk.rename(name, RECEIVED);
+      file.force();
+    }
+    publish(RECEIVED, mark);
   }
 
   /** Deletes the snapshots that are too old, unless they are to be installed or restored. */

@@ -3,10 +3,13 @@ package io.quorate.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.raft.log.EntryBatch;
+import io.quorate.raft.log.LogIndex;
+import io.quorate.raft.log.Payload;
 import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.membership.Membership;
 import java.time.Duration;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -211,5 +214,23 @@ class InDoubtRecoveryTest {
     group.advance(Duration.ofSeconds(3));
     assertThat(group.node(3).status().inDoubt()).isFalse();
     assertThat(group.node(3).log()).isEqualTo(group.node(1).log());
+  }
+
+  /** Without its snapshot, a node assumes the members of that snapshot from the first entry on. */
+  @Test
+  void a_node_that_lost_its_snapshot_does_not_trust_its_initial_membership() {
+    SnapshotMark assumed = SnapshotMark.beginning(Membership.of(1, 2));
+    LogIndex log = new LogIndex(0, 0, assumed);
+    log.append(new EntryBatch(1, 1, new Payload.NewTerm()));
+    log.append(new EntryBatch(1, 2, new Payload.Configuration(Membership.of(1, 2, 3))));
+    RaftCore core =
+        new RaftCore(
+            CoreConfig.defaults(1),
+            new Restored(new HardState(1, 0), log, assumed, 2, true),
+            new SplittableRandom(1),
+            0);
+
+    assertThat(core.knowsMembershipAt(1)).isFalse();
+    assertThat(core.knowsMembershipAt(2)).isTrue();
   }
 }

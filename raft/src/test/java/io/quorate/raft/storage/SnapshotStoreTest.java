@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.quorate.core.wal.WalConfig;
+import io.quorate.core.wal.WalRuntime;
 import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raft.quorum.NodeIds;
 import io.quorate.testkit.disk.Choices;
 import io.quorate.testkit.disk.Fault;
 import io.quorate.testkit.disk.FaultPlan;
+import io.quorate.testkit.disk.Operation;
 import io.quorate.testkit.disk.SimDisk;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -301,5 +304,47 @@ class SnapshotStoreTest {
           .hasMessageContaining("taken over");
     }
     assertThat(read(to, NEW)).isEqualTo(StoreWorld.contents(NEW, 500));
+  }
+
+  @Test
+  void a_transfer_does_not_resume_from_bytes_whose_fsync_has_failed() {
+    SimDisk disk = new SimDisk();
+    SnapshotStore to = open(disk);
+    disk.plan(FaultPlan.at(Operation.Kind.FORCE, 0, new Fault.Fail(0)));
+    try (SnapshotReceiver first = to.receive(NEW)) {
+      receive(sender(), first, Long.MAX_VALUE);
+      assertThat(catchThrowableOfType(SnapshotStorageException.class, first::finish)).isNotNull();
+    }
+    try (SnapshotReceiver second = to.receive(NEW)) {
+      receive(sender(), second, Long.MAX_VALUE);
+      second.finish();
+    }
+    assertThat(open(disk.afterPowerLoss(Choices.oldest())).latest()).contains(NEW);
+  }
+
+  @Test
+  void the_snapshot_from_which_a_group_starts_outlives_newer_ones_that_arrive() {
+    SnapshotStore to = open(new SimDisk());
+    StoreWorld.writeSnapshot(to, OLD, 100);
+    try (RaftStore log =
+        RaftStore.open(
+            new SimDisk(),
+            new RaftStoreConfig(WalConfig.defaults().segmentBytes(64 << 10), 0),
+            WalRuntime.inline(() -> 0, 1))) {
+      log.open(0, SnapshotMark.beginning(Membership.NONE), to, () -> {});
+      for (int i = 1; i <= SnapshotStore.KEPT; i++) {
+        SnapshotMark newer = new SnapshotMark(OLD.index() + i, OLD.term(), OLD.membership());
+        SnapshotStore from = open(new SimDisk());
+        StoreWorld.writeSnapshot(from, newer, 100);
+        try (SnapshotReader reader = from.read(newer);
+            SnapshotReceiver receiver = to.receive(newer)) {
+          ByteBuffer file = ByteBuffer.allocate((int) reader.fileBytes());
+          reader.readFile(file, 0);
+          receiver.accept(0, file.flip());
+          receiver.finish();
+        }
+      }
+    }
+    assertThat(to.marks()).contains(OLD);
   }
 }

@@ -23,8 +23,16 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
   /** How long to wait for a reaction, in election timeouts. */
   private static final int WAIT_TIMEOUTS = 12;
 
+  /** A full log looks for space once per second. */
+  private static final long SPACE_NANOS = 2_000_000_000;
+
   /** Runs one of the scenarios, unless the group cannot tolerate the failure of a voter. */
   void run() {
+    if (!within(
+        (int) (SPACE_NANOS / electionNanos),
+        () -> nodes.stream().allMatch(node -> ((WalDisk) node.disk()).hasRoom()))) {
+      world.violate("works-again", "a log does not notice that its disk has space again");
+    }
     SimNode leader = nodes.stream().filter(SingleFaults::leads).findFirst().orElse(null);
     if (leader == null || leader.status().failuresTolerated().orElse(0) < 1) {
       return;

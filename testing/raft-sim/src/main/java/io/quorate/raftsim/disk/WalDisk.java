@@ -215,6 +215,11 @@ public final class WalDisk implements NodeDisk {
     fillsAtOnce = true;
   }
 
+  /** Returns whether the log of the running node has space, which it notices with a delay. */
+  public boolean hasRoom() {
+    return store != null && store.hasRoom();
+  }
+
   boolean reportsRoom() {
     return !(full && fillsAtOnce) && random.nextDouble() >= habits.full();
   }
