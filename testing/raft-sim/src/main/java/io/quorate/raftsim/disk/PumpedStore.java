@@ -21,6 +21,7 @@ final class PumpedStore implements ReplicaStore {
   private Runnable listener = () -> {};
   private boolean isPowerLost;
   private long lastWrite;
+  private long compactedIndex;
   private long falselyDurable;
 
   /** The write that ends the repair of the log, until it is durable. */
@@ -80,11 +81,13 @@ final class PumpedStore implements ReplicaStore {
   @Override
   public void installSnapshot(long write, SnapshotMark mark) {
     store.installSnapshot(write, mark);
+    compactedIndex = mark.index();
   }
 
   @Override
   public void compact(long index) {
     store.compact(index);
+    compactedIndex = index;
   }
 
   @Override
@@ -130,6 +133,9 @@ final class PumpedStore implements ReplicaStore {
 
       @Override
       public List<EntryBatch> read() throws IOException {
+        if (!isCached && firstIndex <= compactedIndex) {
+          throw new IOException("the segment of entry " + firstIndex + " has been reclaimed");
+        }
         return large.expand(entries.read());
       }
     };
