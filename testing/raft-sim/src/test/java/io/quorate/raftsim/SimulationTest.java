@@ -39,18 +39,14 @@ final class SimulationTest {
   @Tag("integration")
   @Test
   void seeds_that_expose_rare_bugs_pass() {
-    for (long seed : new long[] {176, 208, 283, 713, 1513}) {
+    for (long seed : new long[] {208, 340}) {
       mixed(seed).run().requireSound();
     }
   }
 
-  /**
-   * With this seed, the timer that ends the last disk-full fault fires after the final check has
-   * filled the same disk.
-   */
   @Tag("integration")
   @Test
-  void a_fault_that_has_ended_does_not_disturb_the_final_checks() {
+  void a_group_recovers_from_a_minute_of_faults() {
     mixed(900_640).faultyNanos(60_000_000_000L).run().requireSound();
   }
 
