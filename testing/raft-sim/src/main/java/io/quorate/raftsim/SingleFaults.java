@@ -148,7 +148,12 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
     Message.InstallSnapshot latest = transfer.attempts.getLast();
     int attempts = transfer.attempts.size();
     world.runUntil(transfer.heldUntil + 3 * electionNanos);
-    if (attempts > 1 && transfer.leadsTermOf(latest) && transfer.attempts.size() > attempts) {
+    // A follower that has caught up from a log meanwhile can need a snapshot again.
+    boolean isStillWaiting = transfer.follower.status().lastIndex() < transfer.index();
+    if (isStillWaiting
+        && attempts > 1
+        && transfer.leadsTermOf(latest)
+        && transfer.attempts.size() > attempts) {
       world.violate(
           "one-transfer-at-a-time",
           "node %d sends another snapshot while %s still travels".formatted(leader.id(), latest));
