@@ -70,10 +70,10 @@ final class StoppedNode {
   static String afterFork(StoredReplica replica) {
     return """
 
-      The group's new identity is %s; it refuses nodes with the old data.
-      Run this command on no other node. Start this one first. Then start the others one at a time,
-      with empty directories and stores and with Membership.NONE, and 'quorate raft add' each.\
-      """
+    The group's new identity is %s; it refuses nodes with the old data.
+    Run this command on no other node. Start this one first. Then start the others one at a time,
+    with empty directories and stores and with Membership.NONE, and 'quorate raft add' each.\
+    """
         .formatted(IdentityStamp.text(replica.identity()));
   }
 }

@@ -70,7 +70,11 @@ record SmallFile(Disk disk, String name) {
   /** One copy is durable before the other is touched, so equal copies prove durability. */
   private void writeCopies(ByteBuffer copy) throws IOException {
     try (DiskFile file = disk.open(name)) {
-      file.force(); // A killed process may have left the second copy in the page cache.
+      // A kill or a failed fsync can leave the second copy in the page cache alone.
+      ByteBuffer second = ByteBuffer.allocate(copy.remaining());
+      file.read(second, copy.remaining());
+      file.write(second.flip(), copy.remaining());
+      file.force();
       for (int offset : new int[] {0, copy.remaining()}) {
         file.write(copy.duplicate(), offset);
         file.force();
