@@ -78,7 +78,7 @@ final class DurableStartTest {
         observed(
             log,
             (method, arguments) -> {
-              if (arguments != null && ID.equals(arguments[0])) {
+              if (arguments != null && ID.equals(arguments[0]) && !isScan()) {
                 calls.add(method);
               }
             });
@@ -90,6 +90,12 @@ final class DurableStartTest {
       assertThat(calls).isEmpty();
       release.countDown();
     }
+  }
+
+  /** A coordinator that has just opened scans the unfinished sagas in the background. */
+  private static boolean isScan() {
+    return StackWalker.getInstance()
+        .walk(frames -> frames.anyMatch(frame -> frame.getClassName().endsWith(".LogScan")));
   }
 
   /** Returns a log that calls {@code before} with the name and arguments of each method. */
