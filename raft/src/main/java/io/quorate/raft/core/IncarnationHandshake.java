@@ -1,6 +1,7 @@
 package io.quorate.raft.core;
 
 import io.quorate.raft.membership.Membership;
+import io.quorate.raft.quorum.NodeIds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -192,7 +193,9 @@ final class IncarnationHandshake {
     announcedToAll = true;
     announcedToAllNanos = state.now;
     rounds++;
-    for (long member : state.log.membership().members().toArray()) {
+    // A node that joins has a leader before it knows the members.
+    NodeIds members = state.log.membership().members();
+    for (long member : (state.leader == 0 ? members : members.with(state.leader)).toArray()) {
       Peer to = peer(member);
       if (member != state.self
           && (!to.isConfirmed || to.isOlderRelease || rounds % REANNOUNCE_ROUNDS == 0)) {
