@@ -237,4 +237,27 @@ class IncarnationHandshakeTest {
     one.receive(2, reply(StartMessage.StartKnown.NOT_STORED)).receive(2, ack);
     assertThat(one.follower(2).match()).isEqualTo(1);
   }
+
+  /** A delayed announcement can have replaced the boot that the leader has confirmed. */
+  @Test
+  void a_node_without_a_membership_repeats_its_announcement_to_the_leader() {
+    SnapshotMark none = SnapshotMark.beginning(Membership.NONE);
+    OneCore node =
+        new OneCore(
+            OneCore.plain(1).build(),
+            new Restored(
+                HardState.NONE,
+                new LogIndex(0, 0, none),
+                none,
+                7,
+                true,
+                Starts.NONE.started(7).of(1)));
+    node.receive(5, new Message.Heartbeat(1, 1, 0)).persistAll();
+    node.receive(5, new StartMessage.StartKnown(1, 7, 0, false)).clearEffects();
+    for (int round = 0; round < 10; round++) {
+      node.tick(OneCore.ELECTION);
+    }
+
+    assertThat(node.takeEffects()).anyMatch(line -> line.startsWith("to 5: Started"));
+  }
 }
