@@ -151,11 +151,11 @@ class BackupTest {
 
   @Test
   void backup_that_a_release_without_identities_has_restored_keeps_opening() throws IOException {
-    Path directory = copy(backUp(files), files.resolve("new/node-1")).getParent();
+    Path file = copy(backUp(files), files.resolve("new/node-1"));
     try (Group group = Group.of(files.resolve("new"), 1)) {
       group.put("milk");
     }
-    Files.delete(directory.resolve("identity"));
+    Files.delete(file.resolveSibling("identity"));
     for (int start = 0; start < 2; start++) {
       try (Group group = Group.of(files.resolve("new"), 1)) {
         await().until(() -> !get(group.node(1).health()).identity().isEmpty());

@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -290,7 +291,7 @@ final class TransactionAlertsTest {
     private Runnable closeCoordinator = () -> {};
 
     /** The registry refers to the rows of this gauge only weakly. */
-    private InventoryGauge inventory;
+    private final AtomicReference<InventoryGauge> inventory = new AtomicReference<>();
 
     Replica() {
       var config = JdbcLogConfig.builder(database).createTables(true);
@@ -303,8 +304,9 @@ final class TransactionAlertsTest {
       var config = RuntimeConfig.defaults().withLease(Duration.ofMinutes(5)).withObserver(meters);
       SagaCoordinator sagas = SagaCoordinator.share(log, config, saga);
       closeCoordinator = sagas::close;
-      inventory = new InventoryGauge(sagas, List.of(saga.id()), registry, Ticker.system());
-      inventory.refresh();
+      var gauge = new InventoryGauge(sagas, List.of(saga.id()), registry, Ticker.system());
+      inventory.set(gauge);
+      gauge.refresh();
       return sagas;
     }
 
