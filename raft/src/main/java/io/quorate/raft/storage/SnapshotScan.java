@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a snapshot directory contained when it was opened. Scanning deletes nothing. */
+/** Finds and verifies the snapshots in a directory at startup, without deleting any. */
 final class SnapshotScan {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
 
