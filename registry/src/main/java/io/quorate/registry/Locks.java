@@ -258,7 +258,7 @@ final class Locks {
             new RegistryUnavailableException(
                 "lock: '%s' was not acquired: PERMISSION_DENIED (expected: a user who may read and write %s)"
                     .formatted(name, prefix.toStringUtf8())));
-      } else if (client.haveAllFailedSince(startNanos)
+      } else if (client.isUnavailableSince(startNanos)
           || Duration.ofNanos(loop.nanos() - expiredNanos).compareTo(grace) >= 0) {
         contender.leave(
             new RegistryUnavailableException(

@@ -15,6 +15,7 @@ import io.quorate.etcd.api.TxnRequest;
 import io.quorate.etcd.api.TxnResponse;
 import io.quorate.registry.internal.Conditions;
 import io.quorate.registry.internal.EtcdClient;
+import io.quorate.registry.internal.EtcdError;
 import io.quorate.registry.internal.EventLoop;
 import io.quorate.registry.internal.LeaseKeeper;
 import io.quorate.registry.internal.Watches;
@@ -61,6 +62,9 @@ final class WaitQueue {
 
   private boolean leavesWhenBlocked;
   private boolean isDenied;
+
+  /** Whether a request may have created our key. */
+  private boolean mayHaveKey;
 
   /**
    * The create revision of our key; 0 while it does not exist, in which case nothing is watched.
@@ -207,6 +211,7 @@ final class WaitQueue {
         pending.whenComplete(
             (response, failed) -> {
               isDenied = isDenial(failed);
+              mayHaveKey |= failed == null || !EtcdError.hadNoEffect(failed);
               if (hasLeft) {
                 delete(leaseId); // This request may have created the key after leave deleted it.
               } else if (number != latestRequest) {
@@ -374,7 +379,10 @@ final class WaitQueue {
         deleted.whenComplete(
             (done, failed) -> {
               left.complete(null);
-              if (failed != null && lease.id() == leaseId && !(isDenial(failed) && token == 0)) {
+              if (failed != null
+                  && mayHaveKey
+                  && lease.id() == leaseId
+                  && !(isDenial(failed) && token == 0)) {
                 failures++;
                 loop.again(BACKOFF, failures, () -> delete(leaseId));
               }

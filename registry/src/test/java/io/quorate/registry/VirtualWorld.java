@@ -26,7 +26,7 @@ final class VirtualWorld extends World {
   private ManagedChannel present = connect();
 
   /** A channel that delegates to the current etcd, which {@link #wipe} replaces. */
-  private final Channel member =
+  final Channel member =
       new Channel() {
         @Override
         public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {

@@ -3,6 +3,7 @@ package io.quorate.registry.internal;
 import static java.util.stream.Collectors.joining;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -15,8 +16,11 @@ import io.quorate.etcd.api.AuthGrpc;
 import io.quorate.etcd.api.AuthenticateRequest;
 import io.quorate.etcd.api.AuthenticateResponse;
 import io.quorate.etcd.api.KVGrpc;
+import io.quorate.etcd.api.LeaseTimeToLiveRequest;
 import io.quorate.etcd.api.RangeRequest;
 import io.quorate.etcd.api.RangeResponse;
+import io.quorate.etcd.api.RequestOp;
+import io.quorate.etcd.api.ResponseHeader;
 import io.quorate.etcd.api.TxnRequest;
 import java.net.URI;
 import java.time.Duration;
@@ -28,14 +32,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends requests to the members of an etcd cluster. All requests go to one member until it fails,
- * and then to the next. Every request has a timeout, and every failure to connect or authenticate
- * goes to the member's {@link FailureLog}.
+ * Sends requests to the members of an etcd cluster. {@link Members} chooses the member for each
+ * attempt. Every request has a timeout, and every failure to connect or authenticate goes to the
+ * member's {@link FailureLog}.
  *
  * <p>Used on the {@link EventLoop}, where all futures complete.
  */
@@ -68,6 +73,7 @@ public final class EtcdClient {
    */
   public record Member(int number, Channel channel, long login, long chosenNanos) {}
 
+  private static final Status CLOSED = Status.CANCELLED.withDescription("closed");
   private static final Duration ELECTION_POLL = Duration.ofMillis(200);
 
   private final EventLoop loop;
@@ -75,7 +81,10 @@ public final class EtcdClient {
   private final @Nullable User user;
   private final Duration timeout;
   private final Reports reports;
-  private int current;
+  private final Members states;
+
+  /** When etcd last refused the login, or a write for lack of space; null if it never has. */
+  private @Nullable Long refusedNanos;
 
   /** When a unary request last succeeded. */
   private long lastResponseNanos;
@@ -118,6 +127,7 @@ public final class EtcdClient {
     this.user = user;
     this.timeout = timeout;
     this.reports = reports;
+    states = new Members(loop, members, timeout, this::probe);
     lastResponseNanos = loop.nanos();
   }
 
@@ -167,24 +177,28 @@ public final class EtcdClient {
     return all.isEmpty() ? Optional.empty() : Optional.of(all);
   }
 
-  /** Returns whether every member has failed at or after the given time, and not recovered. */
-  public boolean haveAllFailedSince(long nanos) {
-    return members.stream().allMatch(each -> each.isDown && each.downNanos - nanos >= 0);
+  /** Returns whether etcd has been found unable to grant a lock at or after the given time. */
+  public boolean isUnavailableSince(long nanos) {
+    return (refusedNanos != null && refusedNanos - nanos >= 0) || states.isUnavailableSince(nanos);
   }
 
   /** Returns the member in use, after authenticating if necessary. */
   public CompletableFuture<Member> member() {
+    return states.choose().thenCompose(chosen -> authenticated(members.indexOf(chosen)));
+  }
+
+  private CompletableFuture<Member> authenticated(int number) {
 
     CompletableFuture<Metadata> present = login;
     if (present == null) {
-      present = authenticate();
+      present = authenticate(number);
       login = present.isCompletedExceptionally() ? null : present;
     }
     long used = logins;
     return present.thenApply(
         headers -> {
           latestHeaders = headers;
-          return member(current, headers, used);
+          return member(number, headers, used);
         });
   }
 
@@ -200,7 +214,7 @@ public final class EtcdClient {
         now);
   }
 
-  private CompletableFuture<Metadata> authenticate() {
+  private CompletableFuture<Metadata> authenticate(int number) {
     logins++;
     Metadata headers = new Metadata();
     headers.put(HAS_LEADER, "true");
@@ -209,7 +223,7 @@ public final class EtcdClient {
     }
     AuthenticateRequest request =
         AuthenticateRequest.newBuilder().setName(user.name()).setPassword(user.password()).build();
-    Member member = member(current, new Metadata(), logins);
+    Member member = member(number, new Metadata(), logins);
     CompletableFuture<AuthenticateResponse> response =
         send(member, AuthGrpc.getAuthenticateMethod(), request);
     return response.handle(
@@ -219,8 +233,7 @@ public final class EtcdClient {
           } else if (!isAuthenticationOff(failed)) {
             login = null;
             Status status = Status.fromThrowable(failed);
-            report(member, AuthGrpc.getAuthenticateMethod(), status);
-            failOver(member, status);
+            failed(member, AuthGrpc.getAuthenticateMethod(), status);
             throw new CompletionException(failed);
           }
           return headers;
@@ -264,7 +277,7 @@ public final class EtcdClient {
             RangeRequest.newBuilder().setKey(key).setCountOnly(true).build())
         .exceptionally(
             failed -> {
-              if (Failover.isMemberFault(Status.fromThrowable(failed))) {
+              if (EtcdError.of(Status.fromThrowable(failed)).isMemberFault()) {
                 throw new CompletionException(failed);
               }
               return RangeResponse.getDefaultInstance(); // The user may have write-only permission.
@@ -291,9 +304,11 @@ public final class EtcdClient {
         () -> {
           if (!result.isDone()) {
             for (int number = 0; number < members.size(); number++) {
-              var unused =
-                  send(member(number, latestHeaders, logins), method, request)
-                      .thenAccept(result::complete);
+              if (members.get(number).state != Endpoint.State.FOREIGN) {
+                var unused =
+                    send(member(number, latestHeaders, logins), method, request)
+                        .thenAccept(result::complete);
+              }
             }
             hedgeLater(result, method, request, delay);
           }
@@ -343,21 +358,25 @@ public final class EtcdClient {
                       attempt();
                     } else {
                       failed(member, method, status);
-                      boolean isRepeatable = Failover.isRepeatable(request, status);
+                      boolean isRepeatable = isRead(request) || EtcdError.hadNoEffect(failed);
                       hasTimedOutWrite |=
                           !isRepeatable
                               && request instanceof TxnRequest
-                              && Failover.isTimeout(status);
+                              && EtcdError.of(status) == EtcdError.TIMEOUT;
                       retryOrFail(failed, isRepeatable);
                     }
                   });
     }
 
     private void retryOrFail(Throwable failed, boolean isRepeatable) {
-      Status status = Status.fromThrowable(failed);
-      mayRecover |= Failover.isElection(status) || Failover.isTimeout(status);
+      EtcdError error = EtcdError.of(Status.fromThrowable(failed));
+      mayRecover |= error.isTransient();
       boolean mayRetry =
-          isRepeatable && Failover.isMemberFault(status) && !isClosed && !result.isDone();
+          isRepeatable
+              && error.isMemberFault()
+              && !states.isLongOutage()
+              && !isClosed
+              && !result.isDone();
       if (mayRetry && ++failures < members.size()) {
         attempt();
       } else if (mayRetry
@@ -398,80 +417,111 @@ public final class EtcdClient {
 
   /** Logs a failure, and moves on to the next member if this one is at fault. */
   void failed(Member member, MethodDescriptor<?, ?> method, Status status) {
-    switch (status.getCode()) {
-      case NOT_FOUND, ALREADY_EXISTS, FAILED_PRECONDITION, OUT_OF_RANGE -> {
-        // Ordinary results, such as an expired lease or a compacted revision.
-      }
-      case INVALID_ARGUMENT, PERMISSION_DENIED, UNAUTHENTICATED -> report(member, method, status);
-      default -> {
-        report(member, method, status);
-        failOver(member, status);
-      }
+    EtcdError error = EtcdError.of(status);
+    if (isClosed || error == EtcdError.RESULT) {
+      return;
+    }
+    Endpoint endpoint = members.get(member.number);
+    if (error.isMemberFault()) {
+      interruptions++;
+      states.failed(endpoint, status, member.chosenNanos);
+      return;
+    }
+    endpoint.failures.refused(method, status);
+    if (method.equals(AuthGrpc.getAuthenticateMethod())
+        || EtcdError.message(status).equals("mvcc: database space exceeded")) {
+      refusedNanos = loop.nanos();
     }
   }
 
-  private void report(Member member, MethodDescriptor<?, ?> method, Status status) {
-    if (isClosed) {
-      return;
+  /** Returns an error if a response comes from another cluster, and must be discarded. */
+  Status checkCluster(Member member, ResponseHeader header) {
+    Endpoint endpoint = members.get(member.number);
+    return states.accepts(endpoint, header.getClusterId()) ? Status.OK : Members.foreign(endpoint);
+  }
+
+  private static ResponseHeader headerOf(Message response) {
+    return (ResponseHeader)
+        response.getField(response.getDescriptorForType().findFieldByName("header"));
+  }
+
+  private static boolean isRead(Object request) {
+    if (request instanceof TxnRequest txn) {
+      return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+          .allMatch(RequestOp::hasRequestRange);
     }
-    FailureLog failures = members.get(member.number).failures;
-    switch (status.getCode()) {
-      case INVALID_ARGUMENT, PERMISSION_DENIED, UNAUTHENTICATED, RESOURCE_EXHAUSTED ->
-          failures.refused(method, status);
-      default -> failures.unavailable(status);
-    }
+    return request instanceof RangeRequest || request instanceof LeaseTimeToLiveRequest;
   }
 
   /** Records a successful response. */
   void succeeded(Member member, MethodDescriptor<?, ?> method) {
     Endpoint endpoint = members.get(member.number);
-    endpoint.isDown = false;
+    states.served(endpoint);
     endpoint.failures.succeeded(method);
   }
 
   /** Cancels all requests in flight, and makes later ones fail. */
   public void close() {
     isClosed = true;
+    states.close(CLOSED);
     List.copyOf(inFlight).forEach(call -> call.cancel("closed", null));
-    waiting.forEach(
-        request ->
-            request.result.completeExceptionally(
-                Status.CANCELLED.withDescription("closed").asException()));
+    waiting.forEach(request -> request.result.completeExceptionally(CLOSED.asException()));
   }
 
-  private void failOver(Member member, Status status) {
-    Endpoint endpoint = members.get(member.number);
-    interruptions++;
-    endpoint.isDown = !Failover.isElection(status);
-    endpoint.downNanos = loop.nanos();
-    if (Failover.isMemberFault(status) && !isClosed) {
-      endpoint.reconnect(member.chosenNanos, loop.nanos());
+  /**
+   * Sends an empty transaction, which needs no permission or token, and which a learner refuses. A
+   * member serves it from its own state, so its revision may lag and is ignored.
+   */
+  private CompletableFuture<Long> probe(Endpoint endpoint, boolean needsLeader) {
+    Metadata headers = new Metadata();
+    if (needsLeader) {
+      headers.put(HAS_LEADER, "true");
     }
-    if (member.number == current) {
-      current = (current + 1) % members.size();
-    }
+    return exchange(
+            member(members.indexOf(endpoint), headers, logins),
+            KVGrpc.getTxnMethod(),
+            TxnRequest.getDefaultInstance())
+        .thenApply(response -> response.getHeader().getClusterId())
+        .exceptionally(
+            failed -> {
+              if (EtcdError.of(Status.fromThrowable(failed)).isMemberFault()) {
+                throw new CompletionException(failed);
+              }
+              return Members
+                  .UNNAMED; // Only a proxy with access rules of its own refuses the probe.
+            });
   }
 
   private <Q, R> CompletableFuture<R> send(
       Member member, MethodDescriptor<Q, R> method, Q request) {
+    long before = revisions.highest();
+    return exchange(member, method, request)
+        .thenApply(
+            response -> {
+              Status origin = checkCluster(member, headerOf((Message) response));
+              if (!origin.isOk()) {
+                throw origin.asRuntimeException();
+              }
+              lastResponseNanos = loop.nanos();
+              succeeded(member, method);
+              interruptions += revisions.detectRegression(before, response) ? 1 : 0;
+              return response;
+            });
+  }
+
+  private <Q, R> CompletableFuture<R> exchange(
+      Member member, MethodDescriptor<Q, R> method, Q request) {
     if (isClosed) {
-      return CompletableFuture.failedFuture(
-          Status.CANCELLED.withDescription("closed").asException());
+      return CompletableFuture.failedFuture(CLOSED.asException());
     }
     ClientCall<Q, R> call = member.channel.newCall(method, CallOptions.DEFAULT);
     inFlight.add(call);
-    long before = revisions.highest();
     return SingleResponse.send(
             loop, call, !method.getType().clientSendsOneMessage(), request, timeout)
         .whenComplete(
             (response, failed) -> {
               inFlight.remove(call);
               reports.answered(method, failed == null ? Status.OK : Status.fromThrowable(failed));
-              if (failed == null) {
-                lastResponseNanos = loop.nanos();
-                succeeded(member, method);
-                interruptions += revisions.detectRegression(before, response) ? 1 : 0;
-              }
             });
   }
 }

@@ -88,6 +88,15 @@ final class FailureLog {
 
   /** Records a successful response. */
   void succeeded(MethodDescriptor<?, ?> method) {
+    recovered(method.getFullMethodName());
+  }
+
+  /** Records a successful probe, which ends no refusal. */
+  void reachable() {
+    recovered(ALL_METHODS);
+  }
+
+  private void recovered(String method) {
     if (current != null && ends(method, currentScope)) {
       current = null;
     }
@@ -98,8 +107,8 @@ final class FailureLog {
     }
   }
 
-  private static boolean ends(MethodDescriptor<?, ?> succeeded, String scope) {
-    return scope.equals(ALL_METHODS) || scope.equals(succeeded.getFullMethodName());
+  private static boolean ends(String succeeded, String scope) {
+    return scope.equals(ALL_METHODS) || scope.equals(succeeded);
   }
 
   /** gRPC describes most transport failures as "io exception": the reason is in the root cause. */

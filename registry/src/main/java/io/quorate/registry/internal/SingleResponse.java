@@ -51,7 +51,7 @@ final class SingleResponse<R> extends ClientCall.Listener<R> {
       EventLoop loop, ClientCall<Q, R> call, boolean isStream, Q request, Duration timeout) {
     SingleResponse<R> listener = new SingleResponse<>(loop);
     Timers.Timer limit =
-        loop.after(timeout, () -> call.cancel(Failover.NO_RESPONSE + timeout, null));
+        loop.after(timeout, () -> call.cancel(EtcdError.NO_RESPONSE + timeout, null));
     call.start(listener, new Metadata());
     call.request(2);
     call.sendMessage(request);

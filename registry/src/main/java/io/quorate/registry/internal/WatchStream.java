@@ -238,6 +238,12 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
   }
 
   private void receive(WatchResponse response) {
+    Status origin = client.checkCluster(member, response.getHeader());
+    if (!origin.isOk()) {
+      end("another cluster");
+      fail(origin);
+      return;
+    }
     // While a creation is pending, events for other watchers do not prove the stream healthy.
     if (response.getCreated() || creating.isEmpty() || creating.getLast() == HEARTBEAT_ID) {
       isAwaitingResponse = false;
