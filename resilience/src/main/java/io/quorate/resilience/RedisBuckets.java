@@ -1,22 +1,17 @@
 package io.quorate.resilience;
 
 import io.quorate.core.time.Ticker;
+import java.net.SocketTimeoutException;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The token buckets of a {@link SharedRateLimiter} in Redis, behind a circuit breaker. Thread-safe.
- *
- * <p><b>Outages.</b> The first failure opens the breaker, and after {@link SharedRateLimiter#PAUSE}
- * a single thread probes Redis. At most {@value #UNANSWERED_MAX} requests are sent after the latest
- * response. Further threads wait here, where the first failure releases all of them, and not in the
- * client's connection pool, where they would time out one after the other. Each response admits
- * more threads, so this does not limit the concurrency of a healthy Redis.
+ * The token buckets of a {@link SharedRateLimiter} in Redis, behind a {@link RedisBreaker}.
+ * Thread-safe.
  *
  * <p><b>Data loss.</b> A full bucket has no key, so a missing key does not show whether data was
  * lost. A marker key without expiry does: it holds the time of its creation, and if that has
@@ -25,8 +20,6 @@ import org.slf4j.LoggerFactory;
  * healthy, which protects it from LRU and LFU eviction and replaces it if it was evicted anyway.
  */
 final class RedisBuckets {
-  static final int UNANSWERED_MAX = 8;
-  private static final int ABANDONED_MAX = 3;
 
   private static final long PAUSE_NANOS = SharedRateLimiter.PAUSE.toNanos();
   private static final Logger LOG = LoggerFactory.getLogger(SharedRateLimiter.class);
@@ -78,12 +71,8 @@ final class RedisBuckets {
       return -math.ceil(full - now)
       """;
 
-  private enum Admission {
-    REJECTED,
-    REQUEST,
-    REQUEST_WITH_MARKER,
-    PROBE
-  }
+  /** Tests the shard of a key. */
+  private static final String PING = "return redis.call('EXISTS', KEYS[1])";
 
   private final String name;
   private final String intervalMicros;
@@ -91,21 +80,14 @@ final class RedisBuckets {
   private final RedisScript redis;
   private final Ticker ticker;
 
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition completed = lock.newCondition();
+  private final RedisBreaker breaker;
 
-  /** The number of requests that were sent after the latest response; guarded by the lock. */
-  private int unanswered;
+  private final AtomicLong nextMarkerNanos;
 
-  /** The requests given up after a long wait since the latest response; guarded by the lock. */
-  private int abandoned;
+  /** Whether anything has failed since the marker was read, so that data may have been lost. */
+  private volatile boolean hasFailed;
 
-  /** When the marker is read next; guarded by the lock. */
-  private long nextMarkerNanos;
-
-  private volatile boolean isUnavailable;
-  private volatile boolean isProbing;
-  private volatile long nextProbeNanos;
+  private volatile boolean isMarkerDown;
 
   /** The marker as it was last read; 0 before the first response. */
   private volatile long marker;
@@ -119,17 +101,27 @@ final class RedisBuckets {
     this.burst = Integer.toString(burst);
     this.redis = redis;
     this.ticker = ticker;
-    nextMarkerNanos = ticker.nanos();
+    breaker = new RedisBreaker(name, ticker);
+    nextMarkerNanos = new AtomicLong(ticker.nanos());
   }
 
-  /** Returns whether Redis has failed, and no probe has succeeded since. */
+  /** Returns whether all of Redis seems to be down. */
   boolean isUnavailable() {
-    return isUnavailable;
+    return breaker.isOpen();
   }
 
-  /** Returns whether {@link #take} would currently return without contacting Redis. */
-  boolean isBypassed() {
-    return isUnavailable && (isProbing || ticker.nanos() - nextProbeNanos < 0);
+  /** The latest failure of one key, which keeps that key away from Redis for a time. */
+  static final class KeyFailure {
+    private volatile @Nullable Long failedNanos;
+
+    boolean isRecent(long nowNanos) {
+      return isWithin(RedisBreaker.RECENT_NANOS, nowNanos);
+    }
+
+    private boolean isWithin(long nanos, long nowNanos) {
+      Long at = failedNanos;
+      return at != null && nowNanos - at < nanos;
+    }
   }
 
   /**
@@ -141,17 +133,22 @@ final class RedisBuckets {
    * @return if positive, the number of permits; otherwise there are too few, and it is the negated
    *     time until the bucket is full, in microseconds. Empty if Redis is unavailable
    */
-  OptionalLong take(String key, int needed, int wanted, int reserve, long knownNanos) {
-    Admission admission = admit();
-    if (admission == Admission.REJECTED) {
+  OptionalLong take(
+      String key, KeyFailure last, int needed, int wanted, int reserve, long knownNanos) {
+    long now = ticker.nanos();
+    RedisBreaker.Permit permit =
+        last.isWithin(PAUSE_NANOS, now) ? null : breaker.admit(last.isRecent(now));
+    if (permit == null) {
       return OptionalLong.empty();
     }
-    Throwable failure = null;
-    boolean isAbandoned = false;
     long sentNanos = ticker.nanos();
+    String bucket = name + ":" + key;
     try {
-      if (admission != Admission.REQUEST) {
-        readMarker(admission == Admission.PROBE);
+      if (hasFailed && (!isMarkerDown || claimMarker())) {
+        run(
+            PING, bucket,
+            List.of()); // Otherwise a hung Redis would cost this request two timeouts.
+        readMarker();
       }
       List<String> arguments =
           List.of(
@@ -162,116 +159,75 @@ final class RedisBuckets {
               Long.toString(knownNanos / 1_000),
               Long.toString(lostMicros),
               Integer.toString(reserve));
-      return OptionalLong.of(run(TAKE, name + ":" + key, arguments));
+      long result = run(TAKE, bucket, arguments);
+      last.failedNanos = null;
+      if (claimMarker()) {
+        readMarker();
+      }
+      return OptionalLong.of(result);
     } catch (Exception e) {
-      isAbandoned =
-          Thread.interrupted()
-              || Failures.chain(e).stream().anyMatch(InterruptedException.class::isInstance);
-      failure = e;
+      boolean isTimeout =
+          ticker.nanos() - sentNanos >= SharedRateLimiter.LEASE.toNanos()
+              || Failures.chain(e).stream().anyMatch(SocketTimeoutException.class::isInstance);
+      if (!restoreInterrupt(e) || isTimeout) {
+        hasFailed = true;
+        last.failedNanos = ticker.nanos();
+        breaker.failed(permit, e, isTimeout);
+      }
       return OptionalLong.empty();
-    } catch (Error e) {
-      failure = e;
-      throw e;
     } finally {
-      if (!isAbandoned || !abandon(admission, ticker.nanos() - sentNanos)) {
-        complete(admission, failure);
-      }
-      if (isAbandoned) {
-        Thread.currentThread().interrupt();
-      }
+      breaker.release(permit);
     }
+  }
+
+  /** Returns whether the caller was interrupted, and leaves its flag set in that case. */
+  private static boolean restoreInterrupt(Exception failure) {
+    if (Failures.chain(failure).stream().anyMatch(InterruptedException.class::isInstance)) {
+      Thread.currentThread().interrupt();
+    }
+    return Thread.currentThread().isInterrupted();
   }
 
   private long run(String script, String key, List<String> arguments) throws Exception {
     Object result = redis.run(script, List.of(key), arguments);
     if (result instanceof Number number) {
+      breaker.responded();
       return number.longValue();
     }
     throw new IllegalStateException(
         "RedisScript result: %s (expected: a Number)".formatted(result));
   }
 
-  private void readMarker(boolean isAfterOutage) throws Exception {
-    long found = run(MARKER, name + "#marker", List.of());
-    if (isAfterOutage && marker != 0 && found != marker) {
-      lostMicros = found;
-      LOG.warn("rate-limit.redis.data-lost name={}", name);
-    }
-    marker = found;
-  }
-
-  private Admission admit() {
-    lock.lock();
-    try {
-      // Until Redis has responded once, a single request finds out whether it is there.
-      while (!isUnavailable && unanswered >= (marker == 0 ? 1 : UNANSWERED_MAX)) {
-        completed.awaitUninterruptibly();
-      }
-      if (isBypassed()) {
-        return Admission.REJECTED;
-      }
-      long now = ticker.nanos();
-      if (isUnavailable) {
-        isProbing = true;
-        nextMarkerNanos = now + PAUSE_NANOS;
-        return Admission.PROBE;
-      }
-      unanswered++;
-      if (now - nextMarkerNanos < 0) {
-        return Admission.REQUEST;
-      }
-      nextMarkerNanos = now + PAUSE_NANOS;
-      return Admission.REQUEST_WITH_MARKER;
-    } finally {
-      lock.unlock();
-    }
+  /** Returns true for one request whenever the marker is due. */
+  private boolean claimMarker() {
+    long due = nextMarkerNanos.get();
+    long now = ticker.nanos();
+    return now - due >= 0 && nextMarkerNanos.compareAndSet(due, now + PAUSE_NANOS);
   }
 
   /**
-   * Ends a request whose caller was interrupted. Returns false if it is a failure after all,
-   * because several callers in a row have given up on a silent Redis before their client's timeout.
+   * The marker may be on another shard than the request's key, so its failure is not the request's.
    */
-  private boolean abandon(Admission admission, long waitedNanos) {
-    lock.lock();
+  private void readMarker() {
+    boolean isAfterFailure = hasFailed;
     try {
-      if (waitedNanos >= SharedRateLimiter.LEASE.toNanos() && ++abandoned >= ABANDONED_MAX) {
-        return false;
+      long found = run(MARKER, name + "#marker", List.of());
+      if (isAfterFailure && marker != 0 && found != marker) {
+        lostMicros = found;
+        LOG.warn("rate-limit.redis.data-lost name={}", name);
       }
-      if (admission == Admission.PROBE) {
-        isProbing = false;
-      } else {
-        unanswered = Math.max(0, unanswered - 1);
+      marker = found;
+      isMarkerDown = false;
+      if (isAfterFailure) {
+        hasFailed = false;
       }
-      completed.signalAll();
-      return true;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private void complete(Admission admission, @Nullable Throwable failure) {
-    boolean wasUnavailable;
-    lock.lock();
-    try {
-      wasUnavailable = isUnavailable;
-      if (failure != null) {
-        nextProbeNanos = ticker.nanos() + PAUSE_NANOS;
-        isUnavailable = true;
+      nextMarkerNanos.set(ticker.nanos() + PAUSE_NANOS);
+    } catch (Exception e) {
+      if (!restoreInterrupt(e)) {
+        hasFailed = true;
+        isMarkerDown = true;
+        nextMarkerNanos.set(ticker.nanos() + PAUSE_NANOS);
       }
-      if (admission == Admission.PROBE) {
-        isUnavailable = failure != null;
-        isProbing = false;
-      }
-      unanswered = 0;
-      abandoned = failure == null ? 0 : abandoned;
-      completed.signalAll();
-    } finally {
-      lock.unlock();
-    }
-    if (failure != null && !wasUnavailable) {
-      LOG.warn("rate-limit.redis.away name={}", name, failure);
-    } else if (failure == null && admission == Admission.PROBE) {
-      LOG.info("rate-limit.redis.back name={}", name);
     }
   }
 }

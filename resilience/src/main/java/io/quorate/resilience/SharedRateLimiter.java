@@ -22,11 +22,12 @@ import org.jspecify.annotations.Nullable;
  * quarters of the burst admits entirely is never rejected. A key that is far over its limit, or too
  * busy for a round trip per request, is served in batches again.
  *
- * <p><b>Outages.</b> From the first failure on, a local {@link RateLimiter} decides instead, unless
- * the bucket is known to be empty, and one request per {@link #PAUSE} probes Redis. A failure alone
- * does not change any bucket. If Redis comes back without its data, keys do not get a new burst: a
- * bucket restarts with enough permits for one request, or with fewer if this process has seen the
- * key use them up.
+ * <p><b>Outages.</b> After a failure, a local {@link RateLimiter} decides for that key during one
+ * {@link #PAUSE}, unless the bucket is known to be empty. Keys on other shards are not affected. If
+ * several keys fail with no response between them, the local limiter decides for all, and single
+ * requests probe Redis. A failure alone does not change any bucket. If Redis comes back without its
+ * data, keys do not get a new burst: a bucket restarts with enough permits for one request, or with
+ * fewer if this process has seen the key use them up.
  *
  * <p>Thread-safe. A call may block until the Redis client responds or times out.
  */
@@ -42,6 +43,7 @@ public final class SharedRateLimiter {
   /** The permits that this process holds for a key. Written under its lock. */
   private static final class Batch {
     final ReentrantLock lock = new ReentrantLock();
+    final RedisBuckets.KeyFailure failure = new RedisBuckets.KeyFailure();
     int permits;
 
     volatile long expiryNanos;
@@ -113,7 +115,7 @@ public final class SharedRateLimiter {
 
     @Override
     public boolean tryExpire(Batch batch, long nowNanos) {
-      return rank(batch, nowNanos) < 0;
+      return rank(batch, nowNanos) < 0 && !batch.failure.isRecent(nowNanos);
     }
 
     @Override
@@ -200,7 +202,7 @@ public final class SharedRateLimiter {
    */
   public RateLimitDecision decide(String key, int cost) {
     RateLimiter.requireCost(cost, burst);
-    RateLimitDecision shared = redis.isBypassed() ? null : decideShared(key, cost);
+    RateLimitDecision shared = decideShared(key, cost);
     if (shared != null) {
       return shared;
     }
@@ -213,7 +215,7 @@ public final class SharedRateLimiter {
   /** Returns null if Redis is unavailable. */
   private @Nullable RateLimitDecision decideShared(String key, int cost) {
     Batch batch = batches.get(key);
-    if (!redis.isUnavailable()) {
+    if (!redis.isUnavailable() && !batch.failure.isRecent(ticker.nanos())) {
       batch.lock.lock();
     } else if (!batch.lock.tryLock()) {
       return null; // The holder may be the probe, for which no other request waits.
@@ -244,7 +246,8 @@ public final class SharedRateLimiter {
     boolean isSaturated = batch.rejections > 4L * burst || now - batch.busyUntilNanos < 0;
     long refillNanos = Math.max(0, batch.fullNanos - now);
     OptionalLong response =
-        redis.take(key, needed, wanted, isSaturated ? 0 : burst - burst / 4, refillNanos);
+        redis.take(
+            key, batch.failure, needed, wanted, isSaturated ? 0 : burst - burst / 4, refillNanos);
     if (response.isEmpty()) {
       return null;
     }

@@ -3,9 +3,11 @@ package io.quorate.resilience;
 import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -107,10 +109,10 @@ class RedisOutageTest {
   void few_threads_enter_a_client_that_has_stopped_responding() {
     connect();
     startRequests(THREADS);
-    awaitAllWaiting(RedisBuckets.UNANSWERED_MAX);
+    awaitAllWaiting(RedisBreaker.UNANSWERED_MAX);
     returns.release();
-    await().until(() -> allowed.get() == THREADS - RedisBuckets.UNANSWERED_MAX + 1);
-    assertThat(blocked).hasValue(RedisBuckets.UNANSWERED_MAX);
+    await().until(() -> allowed.get() == THREADS - RedisBreaker.UNANSWERED_MAX + 1);
+    assertThat(blocked).hasValue(RedisBreaker.UNANSWERED_MAX);
   }
 
   @Test
@@ -118,9 +120,9 @@ class RedisOutageTest {
     fails = false;
     connect();
     startRequests(THREADS);
-    awaitAllWaiting(RedisBuckets.UNANSWERED_MAX);
+    awaitAllWaiting(RedisBreaker.UNANSWERED_MAX);
     returns.release();
-    await().until(() -> blocked.get() == 2 * RedisBuckets.UNANSWERED_MAX);
+    await().until(() -> blocked.get() == 2 * RedisBreaker.UNANSWERED_MAX);
     returns.release(THREADS);
     await().until(() -> allowed.get() == THREADS);
     assertThat(blocked).hasValue(THREADS);
@@ -158,6 +160,51 @@ class RedisOutageTest {
       Thread.interrupted();
     }
 
-    assertThat(blocked).hasValue(3);
+    assertThat(blocked).hasValue(1);
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  void a_dead_shard_affects_only_its_own_keys(long seed) {
+    Random random = new Random(seed);
+    boolean hangs = seed % 2 == 0;
+    boolean holdsMarker = seed > 4;
+    RedisScript cluster =
+        (script, keys, arguments) -> {
+          if (keys.getFirst().contains("dead") || (holdsMarker && keys.contains("api#marker"))) {
+            now.addAndGet(Duration.ofMillis(hangs ? 200 : 1).toNanos());
+            throw new ConnectException();
+          }
+          return 1L;
+        };
+    limiter =
+        new SharedRateLimiter("api", 1, HOUR, 100, cluster, RateLimiter.of(1, HOUR, 1), now::get);
+
+    for (int i = 0; i < 5_000; i++) {
+      assertThat(limiter.tryAcquire("healthy")).as("request %d", i).isTrue();
+      while (random.nextInt(3) == 0) {
+        limiter.tryAcquire("dead " + random.nextInt());
+      }
+      for (int busy = random.nextInt(200); busy > 0; busy--) {
+        limiter.tryAcquire("dead and busy");
+      }
+    }
+  }
+
+  @Test
+  void five_timeouts_of_different_keys_open_the_breaker_until_a_probe_succeeds() {
+    connect();
+    returns.release(100);
+    for (int i = 0; i < 100; i++) {
+      limiter.tryAcquire("key " + i);
+    }
+    assertThat(blocked).hasValue(5);
+
+    fails = false;
+    now.addAndGet(SharedRateLimiter.PAUSE.toNanos());
+    limiter.tryAcquire("probe");
+    blocked.set(0);
+    limiter.tryAcquire("next");
+    assertThat(blocked).hasValue(1);
   }
 }
