@@ -105,6 +105,7 @@
     <agroal.version>3.2.1</agroal.version>
     <!-- The release that gRPC depends on. Later ones demand a protobuf runtime above our minimum. -->
     <common-protos.version>2.64.1</common-protos.version>
+    <commons-pool.version>2.13.1</commons-pool.version>
     <errorprone.version>2.53.0</errorprone.version>
     <flyway.version>13.13.0</flyway.version>
     <google-java-format.version>1.37.0</google-java-format.version>
@@ -113,6 +114,7 @@
     <jboss-transaction-spi.version>8.0.0.Final</jboss-transaction-spi.version>
     <!-- The oldest generator that writes the released stubs; see protoc.version. -->
     <grpc-generator.version>1.74.0</grpc-generator.version>
+    <grpc-interop.version>1.79.0</grpc-interop.version>
     <gson.version>2.15.0</gson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <h2.version>2.5.252</h2.version>
@@ -335,6 +337,11 @@
         <groupId>redis.clients</groupId>
         <artifactId>jedis</artifactId>
         <version>${jedis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-pool2</artifactId>
+        <version>${commons-pool.version}</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>

@@ -85,6 +85,7 @@ navigation:
       - { page: docs/operations/two-phase-commit.md }
       - { page: docs/operations/raft.md }
       - { page: docs/operations/etcd.md }
+      - { page: docs/operations/gateway.md }
       - { page: docs/operations/command-line.md }
       - { page: docs/upgrading.md }
       - { page: examples/canary-operator/README.md }
@@ -221,6 +222,7 @@ bundles:
   resilience: [resilience/README.md, docs/reference/resilience.md]
   gateway:
     - gateway/README.md
+    - docs/operations/gateway.md
     - docs/reference/gateway.md
     - docs/reference/gateway-http.md
     - docs/reference/gateway-json.md

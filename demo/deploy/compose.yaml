@@ -42,7 +42,7 @@ services:
     volumes: ["./config:/etc/quorate:ro"]
     ports: ["127.0.0.1:${SHOP_GATEWAY_PORT:-8080}:8080"]
     restart: unless-stopped
-    stop_grace_period: 45s
+    stop_grace_period: 75s
     depends_on:
       order: {condition: service_healthy}
       stock: {condition: service_healthy}

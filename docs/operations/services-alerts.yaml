@@ -87,3 +87,31 @@ groups:
         annotations:
           summary: "More than 5 % of a route's responses are server errors."
           description: "The gateway's log names the upstream and the cause."
+      - alert: GatewayReloadRejected
+        expr: quorate_gateway_config_rejected > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A gateway has rejected its changed file."
+          description: "The previous routes stay active. Its log names the error."
+      - alert: GatewayFilesDiffer
+        expr: max by (job) (quorate_gateway_config_checksum) != min by (job) (quorate_gateway_config_checksum)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The replicas of a gateway use different files."
+          description: "Complete the rollout. Take values that differ between replicas from environment variables."
+      - alert: GatewayEndpointsEjected
+        expr: quorate_gateway_endpoints_ejected > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A gateway avoids failing or unreachable endpoints."
+          description: "Check the instances of its upstream services."
+      - alert: GatewayRegistryStale
+        expr: quorate_gateway_registry_stale > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A gateway does not see changes in the registry."
+          description: "Check etcd and the connection to it. Requests still go to the last known instances."

@@ -1,7 +1,8 @@
 # The gateway's routes, for Compose and Kubernetes alike. It reloads them when this file changes.
 listen: 8080
 status: 0.0.0.0:9090
-etcd: [http://etcd:2379]
+shutdown: {delay: 5s, drain: 35s}
+etcd: {members: [http://etcd:2379], directory: /tmp/registry}
 request_id: x-request-id
 services:
   - name: quorate.demo.Orders

@@ -7,8 +7,8 @@ spec:
   template:
     metadata: {labels: {app: gateway}}
     spec:
-      # The preStop hook takes 5 s, the drain at most 10 s, and closing and the last spans 20 s.
-      terminationGracePeriodSeconds: 45
+      # The shutdown delay takes 5 s, the drain at most 35 s, and closing and the last spans 20 s.
+      terminationGracePeriodSeconds: 75
       securityContext: {runAsUser: 65534, runAsGroup: 65534}
       containers:
         - name: main
@@ -22,8 +22,6 @@ spec:
           resources:
             requests: {cpu: 250m, memory: 512Mi}
             limits: {memory: 512Mi}
-          # SIGTERM closes the listener immediately, so the nodes must first stop routing to this pod.
-          lifecycle: {preStop: {sleep: {seconds: 5}}}
           startupProbe:
             httpGet: {path: /health, port: status}
             periodSeconds: 2
@@ -32,7 +30,7 @@ spec:
             httpGet: {path: /health, port: status}
             timeoutSeconds: 5
           readinessProbe:
-            httpGet: {path: /health, port: status}
+            httpGet: {path: /ready, port: status}
             periodSeconds: 5
             timeoutSeconds: 5
           # Without subPath, which would keep updates of the ConfigMap from the pod.

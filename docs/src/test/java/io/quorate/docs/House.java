@@ -115,6 +115,8 @@ final class House {
                   "io.micrometer.",
                   "com.google.",
                   "com.nimbusds.",
+                  "redis.clients.jedis.",
+                  "org.apache.commons.pool2.",
                   "org.snakeyaml.")),
           Map.entry("io.quorate.saga", JDK_AND_FACADES),
           Map.entry("io.quorate.sagasim", JDK_AND_FACADES),

@@ -117,7 +117,7 @@ public final class Gateway implements AutoCloseable {
   public static List<String> routes(Path file) {
     requireLibraries();
     try (LiveRoutes routes = new LiveRoutes(new CompositeMeterRegistry(), List.of())) {
-      routes.change(GatewayFile.read(file));
+      routes.change(GatewayFile.read(file).withoutCache());
       return routes.get().lines();
     }
   }
@@ -148,8 +148,9 @@ public final class Gateway implements AutoCloseable {
   }
 
   /**
-   * Stops accepting connections, and waits up to 10 s for the calls in flight. Channels that the
-   * application has passed in stay open.
+   * Stops accepting connections, and waits up to 10 s for the calls in flight, unless the file's
+   * {@code shutdown} sets a delay or another drain. Channels that the application has passed in
+   * stay open.
    */
   @Override
   public void close() {

@@ -16,15 +16,11 @@ import io.grpc.util.ForwardingSubchannel;
 import io.grpc.util.GracefulSwitchLoadBalancer;
 import io.quorate.core.time.Ticker;
 import io.quorate.resilience.EndpointBreakerProvider.Config;
-import io.quorate.resilience.internal.EndpointSelector;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -53,9 +49,6 @@ final class EndpointBreakers extends LoadBalancer {
   private Map<SocketAddress, Endpoint> byAddress = Map.of();
 
   private volatile List<Endpoint> endpoints = List.of();
-
-  /** The subchannels in the READY state; confined like {@link #byAddress}. */
-  private final Set<Connection> ready = new LinkedHashSet<>();
 
   EndpointBreakers(Helper helper, Ticker ticker) {
     this.helper = helper;
@@ -213,46 +206,14 @@ final class EndpointBreakers extends LoadBalancer {
 
   private final class Picker extends SubchannelPicker {
     private final SubchannelPicker childPicker;
-    private final Map<SocketAddress, Subchannel> connections = new LinkedHashMap<>();
-    private final List<SocketAddress> connected;
 
     Picker(SubchannelPicker childPicker) {
       this.childPicker = childPicker;
-      ready.stream()
-          .filter(each -> byAddress.containsKey(each.endpoint.address))
-          .forEach(each -> connections.put(each.endpoint.address, each));
-      connected = List.copyOf(connections.keySet());
     }
 
     @Override
     public PickResult pickSubchannel(PickSubchannelArgs args) {
-      EndpointSelector selector = args.getCallOptions().getOption(EndpointSelector.KEY);
-      if (selector == null) {
-        return pick(childPicker, args);
-      }
-      if (connected.isEmpty()) {
-        return childPicker.pickSubchannel(args);
-      }
-      List<PickResult> picks = new ArrayList<>(1);
-      SocketAddress selected =
-          selector.select(
-              () -> {
-                picks.add(childPicker.pickSubchannel(args));
-                return addressOf(picks.getLast());
-              },
-              connected);
-      // The child's own result carries its tracer, or its decision to wait for a connection.
-      for (PickResult each : picks) {
-        if (addressOf(each).equals(selected)) {
-          return each;
-        }
-      }
-      return PickResult.withSubchannel(requireNonNull(connections.get(selected)));
-    }
-
-    private SocketAddress addressOf(PickResult picked) {
-      Endpoint endpoint = endpointOf(picked);
-      return endpoint == null ? connected.getFirst() : endpoint.address;
+      return pick(childPicker, args);
     }
   }
 
@@ -283,19 +244,9 @@ final class EndpointBreakers extends LoadBalancer {
             if (isUp != was) {
               endpoint.connections.addAndGet(isUp ? 1 : -1);
             }
-            if (isUp) {
-              ready.add(this);
-            } else {
-              ready.remove(this);
-            }
+
             listener.onSubchannelState(info);
           });
-    }
-
-    @Override
-    public void shutdown() {
-      ready.remove(this);
-      super.shutdown();
     }
 
     @Override

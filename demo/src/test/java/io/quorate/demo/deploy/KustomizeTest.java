@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,8 +38,8 @@ final class KustomizeTest {
   /** The bound of {@code ServerDrain.end}, and two requests to etcd that deregister the server. */
   private static final Duration SERVICE_DRAIN = Duration.ofSeconds(30 + 2 * 3);
 
-  /** The gateway's connections, and then its event loops. */
-  private static final Duration GATEWAY_DRAIN = Duration.ofSeconds(10 + 5);
+  /** The gateway's event loops stop after its drain. */
+  private static final Duration GATEWAY_LOOPS = Duration.ofSeconds(5);
 
   /** Every process finally exports its last spans and closes its registry. */
   private static final Duration EXIT = Duration.ofSeconds(10 + 5);
@@ -99,8 +101,10 @@ final class KustomizeTest {
   @Test
   void grace_periods_are_longer_than_the_slowest_shutdown() throws IOException {
     Map<String, String> grace = field("Deployment", "template.spec.terminationGracePeriodSeconds");
-    Map<String, String> preStop =
-        field("Deployment", "template.spec.containers[0].lifecycle.preStop.sleep.seconds");
+    Matcher shutdown =
+        Pattern.compile("shutdown: \\{delay: (\\d+)s, drain: (\\d+)s}")
+            .matcher(Files.readString(BASE.resolve("config/gateway.yaml")));
+    assertThat(shutdown.find()).isTrue();
     RuntimeConfig coordinator = RuntimeConfig.defaults();
 
     assertThat(grace).containsOnlyKeys(REPLICATED);
@@ -108,7 +112,8 @@ final class KustomizeTest {
         (name, period) -> {
           Duration drain =
               switch (name) {
-                case "gateway" -> seconds(preStop.getOrDefault(name, "")).plus(GATEWAY_DRAIN);
+                case "gateway" ->
+                    seconds(shutdown.group(1)).plus(seconds(shutdown.group(2))).plus(GATEWAY_LOOPS);
                 case "order" ->
                     SERVICE_DRAIN.plus(coordinator.closeWait()).plus(coordinator.callGrace());
                 default -> SERVICE_DRAIN;

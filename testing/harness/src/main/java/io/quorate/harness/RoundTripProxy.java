@@ -21,6 +21,7 @@ public final class RoundTripProxy implements AutoCloseable {
   private final int serverPort;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final AtomicInteger roundTrips = new AtomicInteger();
+  private final AtomicInteger generation = new AtomicInteger();
   private final AtomicReference<@Nullable Delayed> next = new AtomicReference<>();
 
   /** A request that is still in the network, although its client has been disconnected. */
@@ -67,6 +68,11 @@ public final class RoundTripProxy implements AutoCloseable {
     return delayed;
   }
 
+  /** Makes the present connections drop all data without closing. New ones work. */
+  public void silence() {
+    generation.incrementAndGet();
+  }
+
   private void accept() throws IOException {
     while (true) {
       Link link = new Link(listener.accept(), new Socket(listener.getInetAddress(), serverPort));
@@ -79,6 +85,7 @@ public final class RoundTripProxy implements AutoCloseable {
     private final Socket client;
     private final Socket server;
     private final AtomicBoolean wasAnswered = new AtomicBoolean(true);
+    private final int born = generation.get();
     private volatile @Nullable Delayed delayed;
 
     Link(Socket client, Socket server) throws IOException {
@@ -102,7 +109,9 @@ public final class RoundTripProxy implements AutoCloseable {
             delay(fault, Arrays.copyOf(buffer, length));
             return;
           }
-          server.getOutputStream().write(buffer, 0, length);
+          if (born == generation.get()) {
+            server.getOutputStream().write(buffer, 0, length);
+          }
         }
       } finally {
         server.shutdownOutput();
@@ -124,7 +133,7 @@ public final class RoundTripProxy implements AutoCloseable {
       try (client;
           server) {
         for (int length; (length = server.getInputStream().read(buffer)) > 0; ) {
-          if (delayed == null) {
+          if (delayed == null && born == generation.get()) {
             wasAnswered.set(true);
             client.getOutputStream().write(buffer, 0, length);
           }

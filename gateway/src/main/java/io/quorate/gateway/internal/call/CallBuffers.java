@@ -4,20 +4,27 @@ import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.quorate.gateway.internal.http.BufferBudget;
+import io.quorate.gateway.internal.http.BufferBudget.Level;
 import io.quorate.gateway.internal.http.Exchange;
 import io.quorate.gateway.internal.http.IdleTimer;
+import io.quorate.gateway.internal.http.OutOfBuffers;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Charges one gRPC call to the {@link BufferBudget}. Confined to the call's event loop. Its methods
- * throw {@code UNAVAILABLE} if the budget is exhausted.
+ * throw {@link OutOfBuffers} if the budget is exhausted.
  *
  * <p>An upstream may always send a full flow-control window, and a message is forwarded only when
  * it is complete, so back-pressure cannot reduce either amount. A call therefore reserves both
  * while it receives response data. It releases the reservation once it is idle, so that idle
  * streams do not use up the budget.
+ *
+ * <p>A call that cannot be repeated should not learn too late that its response does not fit. It
+ * reserves the size of the method's latest response before it is sent, and may use more of the
+ * budget afterwards.
  */
 final class CallBuffers {
   private static final int SMALL_BYTES = 16 << 10;
@@ -28,6 +35,7 @@ final class CallBuffers {
   private final BufferBudget budget;
   private final boolean isStream;
   private final int windowBytes;
+  private final AtomicLong latestBytes;
   private final BufferBudget.Share request;
   private final BufferBudget.Share response;
   private @Nullable IdleTimer idleTimer;
@@ -36,7 +44,9 @@ final class CallBuffers {
   private long partialBytes;
   private boolean hasMessage;
 
-  CallBuffers(Exchange exchange, MethodDescriptor.MethodType type) {
+  CallBuffers(Exchange exchange, Target target) {
+    MethodDescriptor.MethodType type = target.method().getType();
+    latestBytes = target.responseBytes();
     this.exchange = exchange;
     budget = exchange.buffers();
     isStream = CallRules.streamsResponses(type);
@@ -46,18 +56,24 @@ final class CallBuffers {
     response = budget.new Share();
   }
 
-  void admit() {
-    if (budget.exceeds(BufferBudget.Level.REFUSE_ALL)) {
-      throw budget.refuse();
+  /**
+   * Reserves what the call needs before it is sent, and returns false if it has to wait.
+   *
+   * @param isFirst whether it is at the head of the queue already
+   */
+  boolean tryAdmit(boolean isFirst) {
+    long bytes =
+        isStream ? windowBytes + SMALL_BYTES : exchange.isReadOnly() ? 0 : 2 * latestBytes.get();
+    if (bytes == 0) {
+      return !budget.exceeds(Level.REFUSE_ALL);
     }
-    if (isStream) {
-      reserve(windowBytes + SMALL_BYTES, BufferBudget.Level.REFUSE_LARGE);
-    }
+    return (isFirst || budget.queue(exchange.eventLoop()).isEmpty())
+        && tryReserve(bytes, Level.REFUSE_LARGE);
   }
 
   /** Records the bytes of the request that {@link RequestMemory} does not count. */
   void holdRequest(long bytes) {
-    if (bytes > SMALL_BYTES && !request.tryReserve(bytes, BufferBudget.Level.REFUSE_GROWTH)) {
+    if (bytes > SMALL_BYTES && !request.tryReserve(bytes, Level.REFUSE_GROWTH)) {
       throw budget.refuse();
     }
     request.set(bytes);
@@ -66,12 +82,16 @@ final class CallBuffers {
   /** Records how much of the next response message has arrived. */
   void onPartialMessage(long bytes) {
     partialBytes = bytes;
+    boolean isLarge = !hasMessage && bytes > BufferBudget.SMALL_BYTES;
+    if (isLarge && bytes > latestBytes.get()) {
+      latestBytes.set(bytes);
+    }
+    Level ofReadOnly = isLarge ? Level.REFUSE_LARGE : Level.REFUSE_GROWTH;
+    Level ofOthers = bytes > BufferBudget.SMALL_BYTES ? Level.REFUSE_GROWTH : Level.REFUSE_ALL;
     // Charge double, because each frame of the message retains a larger read buffer.
     reserve(
         2 * bytes + (bytes > SMALL_BYTES ? windowBytes : 0),
-        !hasMessage && bytes > BufferBudget.SMALL_BYTES
-            ? BufferBudget.Level.REFUSE_LARGE
-            : BufferBudget.Level.REFUSE_GROWTH);
+        exchange.isReadOnly() || isStream ? ofReadOnly : ofOthers);
   }
 
   /** Records a response message that is about to be written. */
@@ -79,13 +99,20 @@ final class CallBuffers {
     partialBytes = 0;
     messageBytes = bytes;
     if (windowBytes == 0) {
+      long large = bytes > BufferBudget.SMALL_BYTES ? bytes : 0;
+      if (large != latestBytes.get()) {
+        latestBytes.set(large);
+      }
+
       response.set(0); // From here on, the write queue accounts for the response.
       return;
     }
     recentBytes += bytes;
     if (recentBytes > SMALL_BYTES) {
       recentBytes = 0;
-      reserve(windowBytes + messageBytes, BufferBudget.Level.REFUSE_GROWTH);
+
+      // Nothing accumulates while the client keeps up, so the stream goes on without its window.
+      tryReserve(windowBytes + messageBytes, Level.REFUSE_LARGE);
       if (idleTimer != null) {
         idleTimer.progress();
       }
@@ -96,7 +123,7 @@ final class CallBuffers {
   /** Records that the client does not keep up. Its write queue now counts the last message. */
   void onClientBlocked() {
     if (isStream || response.bytes() > 0) {
-      reserve(windowBytes, BufferBudget.Level.REFUSE_GROWTH);
+      reserve(windowBytes, Level.REFUSE_GROWTH);
       response.set(Math.max(windowBytes, response.bytes() - messageBytes));
     }
   }
@@ -108,11 +135,17 @@ final class CallBuffers {
     }
   }
 
-  private void reserve(long bytes, BufferBudget.Level level) {
-    if (!response.tryReserve(bytes, level)) {
+  private void reserve(long bytes, Level level) {
+    if (!tryReserve(bytes, level)) {
       throw budget.refuse();
     }
-    if (idleTimer == null && windowBytes > 0) {
+  }
+
+  private boolean tryReserve(long bytes, Level level) {
+    if (!response.tryReserve(bytes, level)) {
+      return false;
+    }
+    if (idleTimer == null && (windowBytes > 0 || partialBytes == 0)) {
       idleTimer =
           new IdleTimer(
               exchange.eventLoop(),
@@ -120,6 +153,7 @@ final class CallBuffers {
               () -> partialBytes == 0 && exchange.isWritable(),
               this::releaseResponse);
     }
+    return true;
   }
 
   private void releaseResponse() {

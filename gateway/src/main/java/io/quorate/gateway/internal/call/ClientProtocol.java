@@ -34,4 +34,9 @@ interface ClientProtocol {
 
   /** Releases resources after the client has disconnected. */
   default void cancel() {}
+
+  /** Prepares to end a stream so that its client reconnects; returns false if it is a download. */
+  default boolean prepareInterruption() {
+    return true;
+  }
 }

@@ -11,6 +11,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.core.time.Ticker;
+import io.quorate.gateway.internal.balance.EndpointSelector;
 import io.quorate.gateway.internal.health.EndpointHealth;
 import io.quorate.gateway.internal.health.Visit;
 import io.quorate.gateway.internal.health.Visits;
@@ -20,21 +21,23 @@ import io.quorate.resilience.Classification;
 import io.quorate.resilience.Classifier;
 import io.quorate.resilience.Policy;
 import io.quorate.resilience.PolicyInterceptor;
-import io.quorate.resilience.internal.EndpointSelector;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the calls to one gRPC target under their policy, if there is one, and tracks the health of
- * its endpoints. All channels to the target share one instance, and must use {@code
- * quorate_breaker}.
+ * its endpoints. All channels to the target share one instance, and must use the {@code
+ * EndpointBalancer}.
  */
 public final class EndpointCalls implements ClientInterceptor {
   /** How many disconnected endpoints are remembered before their state is dropped. */
@@ -43,6 +46,9 @@ public final class EndpointCalls implements ClientInterceptor {
   private final EndpointHealth.Group group;
   private final @Nullable Policy policy;
   private final Map<SocketAddress, EndpointHealth> endpoints = new ConcurrentHashMap<>();
+
+  private volatile EndpointSelector.Endpoints latest =
+      new EndpointSelector.Endpoints(List.of(), List.of());
 
   /** Creates the interceptor for a target. */
   public EndpointCalls(String target, @Nullable Policy policy) {
@@ -58,6 +64,14 @@ public final class EndpointCalls implements ClientInterceptor {
     return policy == null
         ? attempts.newCall(method, options)
         : new PolicyInterceptor(policy.classify(attempts)).interceptCall(method, options, attempts);
+  }
+
+  /** Returns the endpoints that are ejected or unreachable, as of the latest call. */
+  public Stream<SocketAddress> ejected() {
+    EndpointSelector.Endpoints now = latest;
+    return Stream.concat(
+        now.unreachable().stream(),
+        now.connected().stream().filter(each -> health(each).isEjected()));
   }
 
   private EndpointHealth health(SocketAddress address) {
@@ -122,7 +136,9 @@ public final class EndpointCalls implements ClientInterceptor {
     private final Visits visits;
     private final @Nullable ClientDeadline clientDeadline;
     private final boolean mayBeQuiet;
+    private final AtomicReference<@Nullable AtomicInteger> occupied = new AtomicReference<>();
     private volatile @Nullable Visit visit;
+    private volatile boolean isClosed;
 
     TrackedCall(Channel next, MethodDescriptor<Q, A> method, CallOptions options, Visits visits) {
       this.visits = visits;
@@ -137,7 +153,27 @@ public final class EndpointCalls implements ClientInterceptor {
     }
 
     @Override
-    public SocketAddress select(Supplier<SocketAddress> next, List<SocketAddress> connected) {
+    public void occupy(AtomicInteger streams) {
+      streams.incrementAndGet();
+      leave(occupied.getAndSet(streams));
+      if (isClosed) {
+        leave(occupied.getAndSet(null));
+      }
+    }
+
+    private static void leave(@Nullable AtomicInteger streams) {
+      if (streams != null) {
+        streams.decrementAndGet();
+      }
+    }
+
+    @Override
+    public @Nullable SocketAddress select(Supplier<SocketAddress> next, Endpoints all) {
+      latest = all;
+      List<SocketAddress> connected = all.connected();
+      if (connected.isEmpty()) {
+        return null;
+      }
       report(Visit::release);
       if (endpoints.size() > connected.size() + STALE_ENDPOINTS_MAX) {
         endpoints.keySet().retainAll(Set.copyOf(connected));
@@ -185,6 +221,8 @@ public final class EndpointCalls implements ClientInterceptor {
 
             @Override
             public void onClose(Status status, Metadata trailers) {
+              isClosed = true;
+              leave(occupied.getAndSet(null));
               report(outcomeOf(status));
               super.onClose(status, trailers);
             }

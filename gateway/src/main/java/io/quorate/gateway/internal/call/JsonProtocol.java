@@ -152,4 +152,9 @@ final class JsonProtocol implements ClientProtocol {
       stream.stop();
     }
   }
+
+  @Override
+  public boolean prepareInterruption() {
+    return stream != null && stream.beginNow();
+  }
 }

@@ -76,6 +76,16 @@ final class JsonStream {
     tickAfter(heartbeat.dividedBy(2));
   }
 
+  /**
+   * Sends the head unless the stream is raw data: {@code EventSource} reconnects only after a 200.
+   */
+  boolean beginNow() {
+    if (form != StreamForm.RAW && !hasBegun) {
+      write(begin("") + form.heartbeat, ByteString.EMPTY, "", false);
+    }
+    return form != StreamForm.RAW;
+  }
+
   /** On the first call, sends the response head and returns the body's opening text. */
   private String begin(String rawType) {
     if (hasBegun) {

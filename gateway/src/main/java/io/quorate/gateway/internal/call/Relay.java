@@ -6,12 +6,14 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.AsciiString;
 import io.quorate.gateway.internal.http.Exchange;
 import io.quorate.gateway.internal.http.IdleTimer;
+import io.quorate.gateway.internal.http.OutOfBuffers;
 import io.quorate.gateway.internal.status.GrpcTimeout;
 import io.quorate.resilience.Importance;
 import io.quorate.resilience.PolicyInterceptor;
@@ -38,12 +40,14 @@ final class Relay extends ClientCall.Listener<byte[]>
   private final Exchange exchange;
   private final ClientProtocol client;
   private final Target target;
-  private final Metadata headers;
+
   private final RequestMemory.Share memory;
   private final CallBuffers buffers;
   private @Nullable Future<?> deadlineTimer;
   private @Nullable IdleTimer idleTimer;
+  private long waitedNanos;
   private boolean hasResponse;
+  private boolean hasResponseMessage;
   private boolean hasMessage;
   private boolean isRequestComplete;
 
@@ -66,38 +70,31 @@ final class Relay extends ClientCall.Listener<byte[]>
    */
   private boolean inCallback;
 
-  private Relay(
+  Relay(
       Exchange exchange,
       ClientProtocol client,
       Target target,
-      Metadata headers,
-      RequestMemory memory) {
+      RequestMemory memory,
+      CallBuffers buffers) {
     this.exchange = exchange;
     this.client = client;
     this.target = target;
-    this.headers = headers;
     this.memory = memory.new Share();
-    this.buffers = new CallBuffers(exchange, target.method().getType());
+    this.buffers = buffers;
   }
 
   /**
    * Starts the upstream call.
    *
    * @param headers the metadata to send to the upstream
+   * @param waitedNanos the part of the timeout that has been spent waiting for buffers
    */
-  static Relay start(
-      Exchange exchange,
-      ClientProtocol client,
-      Target target,
-      Metadata headers,
-      RequestMemory memory) {
-    Relay relay = new Relay(exchange, client, target, headers, memory);
-    relay.guarded(relay::start);
-    return relay;
+  void start(Metadata headers, long waitedNanos) {
+    this.waitedNanos = waitedNanos;
+    guarded(() -> send(headers));
   }
 
-  private void start() {
-    buffers.admit();
+  private void send(Metadata headers) {
     Duration idle = target.rules().idleTimeout().orElse(null);
     if (idle != null) {
       idleTimer = new IdleTimer(exchange.eventLoop(), idle, this::expectsData, this::expireIdle);
@@ -135,7 +132,7 @@ final class Relay extends ClientCall.Listener<byte[]>
   }
 
   private Deadline deadline(Duration timeout, Runnable onExpiry) {
-    Deadline deadline = Deadline.after(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    Deadline deadline = Deadline.after(timeout.toNanos() - waitedNanos, TimeUnit.NANOSECONDS);
     deadlineTimer = deadline.runOnExpiration(onExpiry, exchange.eventLoop());
     return deadline;
   }
@@ -218,6 +215,8 @@ final class Relay extends ClientCall.Listener<byte[]>
     inCallback = true;
     try {
       step.run();
+    } catch (OutOfBuffers e) {
+      fail(e.forClient(exchange, hasMessage || !takesOneMessage()).getStatus(), null);
     } catch (StatusRuntimeException e) {
       fail(e.getStatus(), e.getTrailers());
     } catch (RuntimeException e) {
@@ -287,8 +286,8 @@ final class Relay extends ClientCall.Listener<byte[]>
         () -> {
           progress();
           reserve(bytes);
-          client.read(data, this);
           buffers.holdRequest(memory.uncounted());
+          client.read(data, this);
         });
     // gRPC does not signal readiness for calls with a single request message, so their data is
     // consumed immediately. The maximum message size bounds it.
@@ -312,12 +311,13 @@ final class Relay extends ClientCall.Listener<byte[]>
     if (hasMessage && takesOneMessage()) {
       throw wrongCount("several messages");
     }
-    hasMessage = true;
+
     memory.add(Math.max(0, message.length - partBytes)); // It may have been compressed.
     partBytes = 0;
     if (takesOneMessage()) {
       memory.shrinkTo(message.length);
     }
+    hasMessage = true;
     call().sendMessage(message);
   }
 
@@ -344,6 +344,20 @@ final class Relay extends ClientCall.Listener<byte[]>
             throw slowBody();
           }
         });
+  }
+
+  /**
+   * Without a descriptor, a call that stays open after a response message is taken for a stream.
+   */
+  @Override
+  public void onDrain() {
+    MethodType type = target.method().getType();
+    boolean isStream =
+        CallRules.streamsResponses(type)
+            || (type == MethodType.UNKNOWN && hasResponseMessage && !isPaused);
+    if (!isFinished && isStream && client.prepareInterruption()) {
+      fail(Status.UNAVAILABLE.withDescription("the gateway is shutting down"), null);
+    }
   }
 
   @Override
@@ -381,7 +395,7 @@ final class Relay extends ClientCall.Listener<byte[]>
   public void onReady() {
     if (!takesOneMessage()) {
       memory.shrinkTo(partBytes); // Only a partial message of a stream is still held.
-      buffers.holdRequest(memory.uncounted());
+      guarded(() -> buffers.holdRequest(memory.uncounted()));
     }
     int bytes = unconsumed;
     unconsumed = 0;
@@ -397,6 +411,7 @@ final class Relay extends ClientCall.Listener<byte[]>
 
   @Override
   public void onMessage(byte[] message) {
+    hasResponseMessage = true;
     progress();
     guarded(
         () -> {

@@ -1,6 +1,6 @@
 package io.quorate.gateway.internal.call;
 
-import io.grpc.Status;
+import io.quorate.gateway.internal.http.OutOfBuffers;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -37,11 +37,7 @@ public final class RequestMemory {
       bytes += more;
       long used = counted() > before ? usedBytes.addAndGet(counted() - before) : 0;
       if (used > limitBytes && (used != counted() || used > SOLE_REQUEST_BYTES_MAX)) {
-        throw Status.UNAVAILABLE
-            .withDescription(
-                "large requests hold more than %d bytes (expected: another attempt later)"
-                    .formatted(limitBytes))
-            .asRuntimeException();
+        throw new OutOfBuffers("large requests hold more than %d bytes".formatted(limitBytes));
       }
     }
 

@@ -7,10 +7,13 @@ import io.quorate.gateway.internal.edge.Proxies;
 import io.quorate.gateway.internal.guard.Callers;
 import io.quorate.gateway.internal.guard.GuardRules;
 import io.quorate.gateway.internal.http.HttpLimits;
+import io.quorate.gateway.internal.http.Shutdown;
 import io.quorate.gateway.internal.http.TlsFiles;
 import io.quorate.gateway.internal.http.TlsIdentity;
+import io.quorate.resilience.internal.DurationText;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -42,6 +45,21 @@ final class EdgeFields {
         fields.optional("docs").flatMap(each -> docs(each, callers)),
         fields.optional("proxies").map(EdgeFields::proxies),
         FeatureFields.read(fields));
+  }
+
+  static Shutdown shutdown(YamlValue value) {
+    YamlFields fields = value.fields("delay", "drain");
+    return new Shutdown(
+        fields
+            .parse(
+                "delay",
+                text ->
+                    DurationText.parse(text)
+                        .filter(Duration::isZero)
+                        .orElseGet(() -> RouteFields.duration(text)))
+            .orElse(Shutdown.DEFAULTS.delay()),
+        fields.parse("drain", RouteFields::duration).orElse(Shutdown.DEFAULTS.drain()),
+        true);
   }
 
   private static Cors.Config cors(YamlValue value) {

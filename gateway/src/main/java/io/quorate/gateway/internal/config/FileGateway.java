@@ -1,6 +1,7 @@
 package io.quorate.gateway.internal.config;
 
 import io.grpc.ClientInterceptor;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.opentelemetry.api.OpenTelemetry;
@@ -11,9 +12,12 @@ import io.quorate.gateway.internal.edge.RequestMeters;
 import io.quorate.gateway.internal.edge.StatusPages;
 import io.quorate.gateway.internal.http.Exchange;
 import io.quorate.gateway.internal.http.HttpServer;
+import io.quorate.gateway.internal.http.Shutdown;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +33,9 @@ public final class FileGateway implements AutoCloseable {
   private final HttpServer server;
   private final RequestMemory memory;
   private volatile @Nullable Serving serving;
+  private volatile GatewayFile active;
+  private volatile boolean isReloadRejected;
+  private final AtomicBoolean isStopping = new AtomicBoolean();
 
   /** The handler chain for one revision of the routes. */
   private record Serving(LiveRoutes.Revision revision, Exchange.Handler handler) {}
@@ -42,12 +49,26 @@ public final class FileGateway implements AutoCloseable {
     this.routes = routes;
     this.memory = new RequestMemory(edge.limits().memoryBytes());
     this.server = edge.start(meters, this::handle);
+    active = file;
     if (status != null) {
-      status.serving(true);
+      observe(status.meters());
+      status.serving(routes::isReady);
     }
   }
 
+  private void observe(MeterRegistry registry) {
+    Gauge.builder("quorate.gateway.config.rejected", () -> isReloadRejected ? 1 : 0)
+        .register(registry);
+    Gauge.builder("quorate.gateway.config.checksum", () -> active.checksum()).register(registry);
+    Gauge.builder("quorate.gateway.endpoints.ejected", routes::ejectedEndpoints).register(registry);
+    Gauge.builder("quorate.gateway.registry.stale", routes::staleViews).register(registry);
+  }
+
   private Exchange.Listener handle(Exchange exchange) {
+    if (isStopping.get()) {
+      exchange
+          .closeAfterResponse(); // A busy connection cannot be closed safely between its requests.
+    }
     LiveRoutes.Revision revision = routes.revision();
     Serving now = serving;
     if (now == null || now.revision.number() != revision.number()) {
@@ -109,26 +130,50 @@ public final class FileGateway implements AutoCloseable {
    * @throws GatewayConfigException if the file is invalid; nothing changes in that case
    */
   public void change(Path path) {
+    try {
+      apply(path);
+      isReloadRejected = false;
+    } catch (GatewayConfigException e) {
+      isReloadRejected = true;
+      throw e;
+    }
+  }
+
+  private void apply(Path path) {
     GatewayFile file = GatewayFile.read(path);
     if (!file.edge().isReachedLike(edge)) {
       throw new GatewayConfigException(
           path + ": listen, status, tls or limits have changed (expected: a restart for these)");
     }
     routes.change(file);
+    active = file;
     warn(file);
   }
 
   @Override
   public void close() {
     if (status != null) {
-      status.serving(false);
+      status.stopping();
     }
     routes.builtin().drain();
-    server.drain();
+    Shutdown shutdown = active.shutdown();
+    if (!isStopping.getAndSet(true) && shutdown.delay().isPositive()) {
+      delay(shutdown.delay());
+    }
+    server.drain(shutdown);
     routes.close(); // Upstream connections run on the server's event loops.
     server.close();
     if (status != null) {
       status.close();
+    }
+  }
+
+  private static void delay(Duration delay) {
+    LOG.info("gateway.shutdown.delayed delay={}", delay);
+    try {
+      Thread.sleep(delay);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 }

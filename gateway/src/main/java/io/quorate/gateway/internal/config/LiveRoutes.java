@@ -10,6 +10,7 @@ import io.grpc.ClientInterceptors;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.core.internal.Passwords;
 import io.quorate.core.retry.Retry;
+import io.quorate.core.time.Ticker;
 import io.quorate.core.time.Timers;
 import io.quorate.gateway.GatewayConfigException;
 import io.quorate.gateway.internal.builtin.BuiltinServices;
@@ -25,6 +26,7 @@ import io.quorate.gateway.internal.json.JsonSettings;
 import io.quorate.gateway.internal.proxy.HttpRoute;
 import io.quorate.gateway.internal.proxy.HttpRoutes;
 import io.quorate.gateway.internal.proxy.HttpUpstreams;
+import io.quorate.registry.Freshness;
 import io.quorate.resilience.PolicyConfig;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,6 +72,8 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
   private final Timers timers = Timers.system("quorate-gateway");
   private final ReentrantLock lock = new ReentrantLock();
   private final BuiltinServices builtin = new BuiltinServices();
+  private final RegistryViews views = new RegistryViews();
+  private final Readiness readiness = new Readiness(Ticker.system());
   private volatile @Nullable Revision revision;
 
   // The following fields are guarded by the lock.
@@ -97,7 +101,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
   }
 
   LiveRoutes(MeterRegistry meters, List<ClientInterceptor> filters, Duration refreshInterval) {
-    this.upstreams = new Upstreams(timers, meters);
+    this.upstreams = new Upstreams(timers, meters, views);
     this.httpUpstreams = new HttpUpstreams(meters);
     this.descriptors = new Descriptors(upstreams);
     this.filters =
@@ -110,6 +114,20 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
   @Override
   public RouteTable get() {
     return revision().table;
+  }
+
+  boolean isReady() {
+    return revision != null
+        && readiness.update(
+            views.count(Freshness.Unknown.class::isInstance) == 0, get().unknown().isEmpty());
+  }
+
+  long staleViews() {
+    return views.count(each -> !(each instanceof Freshness.Live));
+  }
+
+  long ejectedEndpoints() {
+    return upstreams.ejectedEndpoints() + httpUpstreams.ejectedEndpoints();
   }
 
   BuiltinServices builtin() {
@@ -146,6 +164,8 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
   private void build(GatewayFile file, int attempt, int number) {
     Optional<RegistryAccess> etcd =
         checked("etcd.tls", () -> file.etcd().map(RegistryAccess::load));
+    var unused = isReady(); // The previous routes count, whether or not a load balancer has asked.
+    guards.shareLimitsIn(file.redis());
     Set<ChannelKey> keys = new HashSet<>();
     RouteTable.Builder routes = services(file, keys, number != generation);
     HttpRoutes http =
@@ -154,6 +174,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
     RouteTable table = routes.fallback(http::handle, http.lines()).build();
     AccessControl docs = guards.of(file.edge().docsRules());
 
+    views.follow(file, () -> upstreams.registry(etcd.orElseThrow()));
     revision = new Revision(revision == null ? 1 : revision().number + 1, file.edge(), table, docs);
     builtin.serve(file.services().stream().map(ServiceRoute::name).collect(Collectors.toSet()));
     generation = number;
@@ -323,6 +344,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
       isClosed = true;
       timers.close();
       httpUpstreams.close();
+      guards.close();
       upstreams.close();
     } finally {
       lock.unlock();

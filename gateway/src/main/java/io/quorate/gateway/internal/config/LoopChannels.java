@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.netty.channel.EventLoop;
 import io.quorate.gateway.internal.call.Backend;
 import io.quorate.gateway.internal.call.ClientDeadline;
+import io.quorate.gateway.internal.call.EndpointCalls;
 import io.quorate.gateway.internal.http.BufferBudget;
 import io.quorate.gateway.internal.http.Exchange;
 import java.util.Map;
@@ -28,6 +29,7 @@ final class LoopChannels extends Channel {
   private final BiFunction<EventLoop, @Nullable BufferBudget, ManagedChannel> open;
   private final Map<EventLoop, ManagedChannel> channels = new ConcurrentHashMap<>();
   private final EventLoop control;
+  private final EndpointCalls calls;
   private final String authority;
   private final AtomicInteger inFlight = new AtomicInteger();
 
@@ -38,11 +40,18 @@ final class LoopChannels extends Channel {
    * @param control the event loop for the gateway's own calls, such as reflection
    */
   LoopChannels(
-      BiFunction<EventLoop, @Nullable BufferBudget, ManagedChannel> open, EventLoop control) {
+      BiFunction<EventLoop, @Nullable BufferBudget, ManagedChannel> open,
+      EventLoop control,
+      EndpointCalls calls) {
+    this.calls = calls;
     this.open = open;
     // Open one channel eagerly, so that an invalid target is rejected when it is configured.
     authority = on(control, null).authority();
     this.control = control;
+  }
+
+  EndpointCalls calls() {
+    return calls;
   }
 
   int inFlight() {

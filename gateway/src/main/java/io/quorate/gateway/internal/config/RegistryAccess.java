@@ -8,6 +8,8 @@ import io.quorate.gateway.internal.http.ClientTls;
 import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.Registry;
 import io.quorate.registry.RegistryConfig;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,11 +26,14 @@ record RegistryAccess(
     Optional<ClientTls> tls,
     Optional<String> user,
     String password,
-    String namespace) {
+    String namespace,
+    Optional<Path> directory,
+    Optional<String> zone) {
 
   /** Reads a list of members, or a mapping with {@code members} and further settings. */
   static RegistryAccess read(YamlValue value) {
-    YamlFields fields = value.fieldsOrFirst("members", "tls", "user", "password", "namespace");
+    YamlFields fields =
+        value.fieldsOrFirst("members", "tls", "user", "password", "namespace", "directory", "zone");
     fields.requireBothOrNone("user", "password");
     List<YamlValue> members = fields.required("members").items();
     Optional<UpstreamTls> files = fields.optional("tls").map(UpstreamTls::read);
@@ -49,7 +54,9 @@ record RegistryAccess(
         Optional.empty(),
         fields.text("user"),
         fields.text("password").orElse(""),
-        fields.parse("namespace", defaults::namespace).orElse(defaults).namespace());
+        fields.parse("namespace", defaults::namespace).orElse(defaults).namespace(),
+        fields.optional("directory").map(RegistryAccess::directory),
+        fields.text("zone"));
   }
 
   /**
@@ -59,7 +66,20 @@ record RegistryAccess(
    */
   RegistryAccess load() {
     return new RegistryAccess(
-        members, files, files.map(UpstreamTls::load), user, password, namespace);
+        members, files, files.map(UpstreamTls::load), user, password, namespace, directory, zone);
+  }
+
+  RegistryAccess withoutCache() {
+    return new RegistryAccess(
+        members, files, tls, user, password, namespace, Optional.empty(), zone);
+  }
+
+  private static Path directory(YamlValue value) {
+    Path path = value.parse(text -> value.path());
+    if (Files.exists(path) && !Files.isDirectory(path)) {
+      throw value.wrong("a directory");
+    }
+    return path;
   }
 
   Registry connect() {
@@ -68,9 +88,11 @@ record RegistryAccess(
       SslContext context = tls.get().context(GrpcSslContexts.forClient());
       address = address.credentials(NettySslContextChannelCredentials.create(context));
     }
+    RegistryConfig config = RegistryConfig.defaults().namespace(namespace);
+    config = directory.map(config::directory).orElse(config);
+    config = zone.map(config::zone).orElse(config);
     return Registry.connect(
-        user.isPresent() ? address.user(user.get(), password) : address,
-        RegistryConfig.defaults().namespace(namespace));
+        user.isPresent() ? address.user(user.get(), password) : address, config);
   }
 
   /** Leaves out the password. */

@@ -14,6 +14,8 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.quorate.core.internal.Passwords;
 import io.quorate.core.time.Timers;
+import io.quorate.gateway.internal.balance.EndpointBalancer;
+import io.quorate.gateway.internal.balance.ServiceConnection;
 import io.quorate.gateway.internal.call.ClientDeadline;
 import io.quorate.gateway.internal.call.EndpointCalls;
 import io.quorate.gateway.internal.call.UpstreamErrors;
@@ -76,7 +78,7 @@ final class Upstreams implements AutoCloseable {
     }
   }
 
-  private static final String BREAKER = "quorate_breaker";
+  private static final String BALANCER = EndpointBalancer.register();
   private static final String SUBSETTING = "random_subsetting_experimental";
 
   /**
@@ -112,6 +114,7 @@ final class Upstreams implements AutoCloseable {
 
   private final Timers timers;
   private final MeterRegistry meters;
+  private final RegistryViews views;
   private final Map<ChannelKey, LoopChannels> channels = new ConcurrentHashMap<>();
 
   /** Channels that no route uses any more, and that wait to be shut down. */
@@ -124,7 +127,8 @@ final class Upstreams implements AutoCloseable {
    *
    * @param meters receives the metrics of the routes' policies
    */
-  Upstreams(Timers timers, MeterRegistry meters) {
+  Upstreams(Timers timers, MeterRegistry meters, RegistryViews views) {
+    this.views = views;
     this.timers = timers;
     this.meters = meters;
     reconnect();
@@ -155,7 +159,7 @@ final class Upstreams implements AutoCloseable {
     Registry registry = key.etcd().map(this::registry).orElse(null);
     EndpointCalls calls = new EndpointCalls(name, policy.orElse(null));
     return new LoopChannels(
-        (loop, budget) -> open(key, calls, registry, loop, budget), control.next());
+        (loop, budget) -> open(key, calls, registry, loop, budget), control.next(), calls);
   }
 
   private static ManagedChannel open(
@@ -183,12 +187,12 @@ final class Upstreams implements AutoCloseable {
     if (key.policy().isPresent()) {
       builder.maxRetryAttempts(1).maxHedgedAttempts(1); // The policy retries.
     }
-    Sockets.connectOn(loop, budget, builder);
+    Sockets.connectOn(loop, budget, ServiceConnection::new, builder);
     if (registry != null) {
       builder.setNameResolverArg(RegistryNameResolverProvider.REGISTRY, registry);
       builder.setNameResolverArg(RegistryNameResolverProvider.SERVICE_CONFIG, balancing(registry));
     } else {
-      builder.defaultLoadBalancingPolicy(BREAKER);
+      builder.defaultLoadBalancingPolicy(BALANCER);
     }
     return builder.build();
   }
@@ -203,14 +207,14 @@ final class Upstreams implements AutoCloseable {
   }
 
   /**
-   * Returns the registry's usual load balancing, with {@link #BREAKER} in place of outlier
+   * Returns the registry's usual load balancing, with {@link #BALANCER} in place of outlier
    * detection.
    */
   private static Map<String, ?> balancing(Registry registry) {
     Map<String, String> zone =
         Map.of("zone", Objects.requireNonNullElse(registry.config().zone(), ""));
     Map<String, ?> policy =
-        Map.of(BREAKER, Map.of("childPolicy", List.of(Map.of("registry_least_loaded", zone))));
+        Map.of(BALANCER, Map.of("childPolicy", List.of(Map.of("registry_least_loaded", zone))));
     if (LoadBalancerRegistry.getDefaultRegistry().getProvider(SUBSETTING) != null) {
       policy = Map.of(SUBSETTING, Map.of("subsetSize", 50.0, "childPolicy", List.of(policy)));
     }
@@ -228,20 +232,28 @@ final class Upstreams implements AutoCloseable {
       throws IOException, InterruptedException {
     String[] names =
         place.substring(GatewayFile.REGISTRY.length()).replaceFirst("^/+", "").split("/", 2);
-    try {
-      String entry =
-          registry(etcd.orElseThrow().load())
-              .configuration(names[0])
-              .entries()
-              .get(REGISTRY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-              .get(names[names.length - 1]);
-      if (entry == null) {
-        throw new IllegalArgumentException(place + ": no such entry");
-      }
-      return Base64.getMimeDecoder().decode(entry);
-    } catch (ExecutionException | TimeoutException e) {
-      throw new IOException(place + ": the registry does not answer: " + e, e);
+    String entry =
+        entries(registry(etcd.orElseThrow().load()), names[0], place).get(names[names.length - 1]);
+    if (entry == null) {
+      throw new IllegalArgumentException(place + ": no such entry");
     }
+    return Base64.getMimeDecoder().decode(entry);
+  }
+
+  private Map<String, String> entries(Registry registry, String name, String place)
+      throws IOException, InterruptedException {
+    try {
+      return registry.configuration(name).entries().get(REGISTRY_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      return views
+          .lastKnown(registry, name)
+          .orElseThrow(() -> new IOException(place + ": the registry does not answer: " + e, e));
+    }
+  }
+
+  /** Thread-safe. */
+  long ejectedEndpoints() {
+    return channels.values().stream().flatMap(each -> each.calls().ejected()).distinct().count();
   }
 
   /**

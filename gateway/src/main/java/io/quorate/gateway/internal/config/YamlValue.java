@@ -49,12 +49,11 @@ final class YamlValue {
   }
 
   /**
-   * Reads a file.
+   * Parses the text of a file.
    *
    * @param environment the values for {@code !env NAME}
    */
-  static YamlValue read(Path file, Map<String, String> environment) {
-    String text = TextFile.read(file);
+  static YamlValue parse(Path file, String text, Map<String, String> environment) {
     try {
       Node root =
           new Compose(LoadSettings.builder().setLabel(file.toString()).build())

@@ -13,8 +13,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
-/** Serves {@code /health} for load balancers and {@code /metrics} for Prometheus. */
+/**
+ * Serves {@code /health} and {@code /ready} for load balancers and {@code /metrics} for Prometheus.
+ */
 public final class StatusPages implements AutoCloseable {
   private final PrometheusMeterRegistry meters =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -22,6 +25,7 @@ public final class StatusPages implements AutoCloseable {
   private final HttpServer server;
   private final AtomicBoolean hasJvmMeters = new AtomicBoolean();
   private volatile boolean isServing;
+  private volatile BooleanSupplier isLoaded = () -> false;
 
   /**
    * Starts listening.
@@ -34,15 +38,23 @@ public final class StatusPages implements AutoCloseable {
     } catch (IOException e) {
       throw new IOException("status: " + address + ": " + e.getMessage(), e);
     }
-    server.createContext("/health", this::health);
+    server.createContext("/health", exchange -> check(exchange, isServing, "not serving"));
+    server.createContext(
+        "/ready", exchange -> check(exchange, isServing && isLoaded.getAsBoolean(), "not ready"));
     server.createContext("/metrics", this::metrics);
     server.setExecutor(Thread::startVirtualThread);
     server.start();
   }
 
-  /** Sets whether the gateway accepts new connections; initially it does not. */
-  public void serving(boolean value) {
-    isServing = value;
+  /** Reports that the gateway accepts connections. It is ready once its routes have loaded too. */
+  public void serving(BooleanSupplier loaded) {
+    isLoaded = loaded;
+    isServing = true;
+  }
+
+  /** Fails both checks from now on. */
+  public void stopping() {
+    isServing = false;
   }
 
   /** Registers the JVM's meters at the first scrape, so that they do not delay the start. */
@@ -55,12 +67,9 @@ public final class StatusPages implements AutoCloseable {
     respond(exchange, 200, "text/plain; version=0.0.4; charset=utf-8", meters.scrape());
   }
 
-  private void health(HttpExchange exchange) throws IOException {
-    if (isServing) {
-      respond(exchange, 200, "text/plain", "ok\n");
-    } else {
-      respond(exchange, 503, "text/plain", "not serving\n");
-    }
+  private static void check(HttpExchange exchange, boolean isOk, String otherwise)
+      throws IOException {
+    respond(exchange, isOk ? 200 : 503, "text/plain", (isOk ? "ok" : otherwise) + "\n");
   }
 
   /** Returns the registry that {@code /metrics} exposes. */

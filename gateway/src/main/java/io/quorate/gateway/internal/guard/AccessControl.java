@@ -10,6 +10,7 @@ import io.quorate.gateway.internal.status.PercentText;
 import io.quorate.resilience.Importance;
 import io.quorate.resilience.RateLimitDecision;
 import io.quorate.resilience.RateLimiter;
+import io.quorate.resilience.SharedRateLimiter;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -54,14 +55,20 @@ public final class AccessControl {
   private final @Nullable String importance;
   private final @Nullable TokenVerifier tokens;
   private final @Nullable RateLimiter limiter;
+  private final @Nullable SharedRateLimiter sharedLimiter;
 
   /** Created by {@link Guards}. */
-  AccessControl(GuardRules rules, @Nullable TokenVerifier tokens, @Nullable RateLimiter limiter) {
+  AccessControl(
+      GuardRules rules,
+      @Nullable TokenVerifier tokens,
+      @Nullable RateLimiter limiter,
+      @Nullable SharedRateLimiter sharedLimiter) {
     this.rules = rules;
     this.importance =
         rules.importance().map(each -> each.name().toLowerCase(Locale.ROOT)).orElse(null);
     this.tokens = tokens;
     this.limiter = limiter;
+    this.sharedLimiter = sharedLimiter;
   }
 
   private static Metadata.Key<String> key(String name) {
@@ -89,7 +96,8 @@ public final class AccessControl {
 
   /**
    * Admits a call, or fails with a {@link StatusRuntimeException}. Must be called on the exchange's
-   * event loop. The result is already complete unless a token has to be verified.
+   * event loop. The result is already complete unless a token has to be verified, or the limit is
+   * shared.
    *
    * @param headers the upstream request's headers, to which the caller's name is added
    */
@@ -104,8 +112,7 @@ public final class AccessControl {
     }
     try {
       if (!rules.needsCaller()) {
-        admit(exchange, byCertificate(exchange), headers);
-        return admitted;
+        return admit(exchange, byCertificate(exchange), headers);
       }
       String authorization = headers.get(AUTHORIZATION);
       Optional<String> cookie = rules.callers().cookie();
@@ -118,10 +125,9 @@ public final class AccessControl {
         headers.discardAll(AUTHORIZATION);
         headers.put(AUTHORIZATION, authorization);
         return byToken(tokens, authorization)
-            .thenAcceptAsync(caller -> admit(exchange, caller, headers), exchange.eventLoop());
+            .thenComposeAsync(caller -> admit(exchange, caller, headers), exchange.eventLoop());
       }
-      admit(exchange, byKey(key), headers);
-      return admitted;
+      return admit(exchange, byKey(key), headers);
     } catch (StatusRuntimeException refusal) {
       return CompletableFuture.failedFuture(refusal);
     }
@@ -172,7 +178,8 @@ public final class AccessControl {
     }
   }
 
-  private void admit(Exchange exchange, @Nullable Caller caller, Metadata headers) {
+  private CompletableFuture<Void> admit(
+      Exchange exchange, @Nullable Caller caller, Metadata headers) {
     if (caller != null) {
       exchange.authenticated(caller.name());
       if (!caller.scopes().containsAll(rules.scopes())) {
@@ -182,14 +189,24 @@ public final class AccessControl {
       rules.callers().claims().add(caller, headers);
     }
     if (limiter == null) {
-      return;
+      return admitted;
     }
     String bucket = caller == null ? address(exchange.client()) : caller.name();
     // A forwarded preflight must not use up the limit of the request that it announces.
     boolean isPreflight =
         exchange.method().equals("OPTIONS")
             && exchange.request().contains("access-control-request-method");
-    RateLimitDecision decision = limiter.decide(isPreflight ? "preflight " + bucket : bucket, 1);
+    String key = isPreflight ? "preflight " + bucket : bucket;
+    SharedRateLimiter shared = sharedLimiter;
+    if (shared != null) {
+      return CompletableFuture.runAsync(
+          () -> enforce(shared.decide(key, 1)), Thread::startVirtualThread);
+    }
+    enforce(limiter.decide(key, 1));
+    return admitted;
+  }
+
+  private void enforce(RateLimitDecision decision) {
     if (!decision.isAllowed()) {
       Rate rate = rules.limit().orElseThrow().rate();
       String why = "more than %d calls in %d s".formatted(rate.calls(), rate.period().toSeconds());

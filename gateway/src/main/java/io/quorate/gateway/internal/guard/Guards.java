@@ -1,10 +1,17 @@
 package io.quorate.gateway.internal.guard;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.gateway.internal.guard.GuardRules.Limit;
 import io.quorate.resilience.RateLimiter;
+import io.quorate.resilience.SharedRateLimiter;
+import java.net.URLEncoder;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -12,8 +19,19 @@ import java.util.Set;
  * buckets and the cached keys of issuers. Not thread-safe.
  */
 public final class Guards {
+  private record SharedLimit(Limit limit, RedisAccess redis) {}
+
   private final Map<Limit, RateLimiter> limiters = new HashMap<>();
+  private final Map<SharedLimit, SharedRateLimiter> shared = new HashMap<>();
+  private final Map<RedisAccess, RedisConnections> connections = new HashMap<>();
   private final Map<TokenIssuer, IssuerKeys> keys = new HashMap<>();
+
+  private Optional<RedisAccess> redis = Optional.empty();
+
+  /** Sets the Redis for the access controls that are created from now on. */
+  public void shareLimitsIn(Optional<RedisAccess> store) {
+    redis = store;
+  }
 
   /**
    * Returns an access control that enforces these rules.
@@ -28,7 +46,37 @@ public final class Guards {
     return new AccessControl(
         rules,
         issuers.isEmpty() ? null : new TokenVerifier(issuers),
-        rules.limit().map(this::limiter).orElse(null));
+        rules.limit().map(this::limiter).orElse(null),
+        rules
+            .limit()
+            .flatMap(
+                limit ->
+                    redis.map(
+                        each -> shared.computeIfAbsent(new SharedLimit(limit, each), this::share)))
+            .orElse(null));
+  }
+
+  /**
+   * The name includes the rate, so that a changed limit starts with full buckets, as a local one
+   * does.
+   */
+  private SharedRateLimiter share(SharedLimit key) {
+    Rate rate = key.limit.rate();
+    String name =
+        key.redis.prefix()
+            + ":"
+            + URLEncoder.encode(key.limit.owner(), UTF_8)
+            + ":"
+            + rate.calls()
+            + "/"
+            + rate.period().toSeconds();
+    return SharedRateLimiter.of(
+        name,
+        rate.calls(),
+        rate.period(),
+        rate.calls(),
+        connections.computeIfAbsent(key.redis, RedisConnections::new)::run,
+        limiter(key.limit));
   }
 
   private RateLimiter limiter(Limit limit) {
@@ -47,5 +95,19 @@ public final class Guards {
     }
     limiters.keySet().retainAll(limits);
     keys.keySet().retainAll(issuers);
+    shared
+        .keySet()
+        .removeIf(key -> !limits.contains(key.limit) || !redis.equals(Optional.of(key.redis)));
+    for (RedisAccess each : List.copyOf(connections.keySet())) {
+      if (!redis.equals(Optional.of(each))) {
+        requireNonNull(connections.remove(each)).close();
+      }
+    }
+  }
+
+  /** Closes the connections to Redis. */
+  public void close() {
+    shareLimitsIn(Optional.empty());
+    keep(Set.of());
   }
 }

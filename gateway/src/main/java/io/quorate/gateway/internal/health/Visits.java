@@ -67,6 +67,11 @@ public final class Visits {
         new Visit(health.apply(endpoint), () -> all.stream().map(health), isClientSlower));
   }
 
+  /** Returns whether no endpoint has been selected yet. */
+  public boolean isFirst() {
+    return latest.get() == null;
+  }
+
   private boolean hasTried(EndpointHealth endpoint) {
     for (Link link = latest.get(); link != null; link = link.earlier()) {
       if (link.visit().endpoint().equals(endpoint)) {
@@ -77,7 +82,7 @@ public final class Visits {
   }
 
   private boolean isAdmitted(Visit visit) {
-    return !visit.wasEjected() || (latest.get() == null && visit.endpoint().admits(visit));
+    return !visit.wasEjected() || (isFirst() && visit.endpoint().admits(visit));
   }
 
   private <E> Choice<E> begin(Choice<E> choice) {

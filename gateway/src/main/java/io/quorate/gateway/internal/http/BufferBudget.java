@@ -1,8 +1,9 @@
 package io.quorate.gateway.internal.http;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
+import io.netty.channel.EventLoop;
 import io.netty.util.internal.PlatformDependent;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +25,7 @@ public final class BufferBudget {
   public enum Level {
     /** Reads and write queues become small, and HTTP/2 windows shrink. */
     BACK_PRESSURE(2),
-    /** Transfers that are known to be large get 503 before they begin. */
+    /** Transfers that are known to be large wait or get 503 before they begin. */
     REFUSE_LARGE(6),
     /** A request fails if it needs more memory and back-pressure cannot prevent that. */
     REFUSE_GROWTH(7),
@@ -41,6 +42,7 @@ public final class BufferBudget {
   private final long limitBytes;
   private final AtomicLong usedBytes = new AtomicLong();
   private final LogThrottle refusals = new LogThrottle();
+  private final Map<EventLoop, BudgetQueue> queues = new ConcurrentHashMap<>();
 
   /** Creates an unused budget. */
   public BufferBudget(long limitBytes) {
@@ -79,16 +81,19 @@ public final class BufferBudget {
     return usedBytes.get() + moreBytes <= limitBytes / 8 * level.eighths;
   }
 
+  /** Returns the requests of one event loop that wait for room. */
+  public BudgetQueue queue(EventLoop loop) {
+    return queues.computeIfAbsent(loop, BudgetQueue::new);
+  }
+
   /** Logs that a request is refused, and returns the error for its client. */
-  public StatusRuntimeException refuse() {
+  public OutOfBuffers refuse() {
     long count = refusals.count();
     if (count > 0) {
       LOG.warn(
           "gateway.buffers.exhausted limit={} used={} count={}", limitBytes, usedBytes(), count);
     }
-    return Status.UNAVAILABLE
-        .withDescription("the gateway's buffers are full (expected: another attempt later)")
-        .asRuntimeException();
+    return new OutOfBuffers("the gateway's buffers are full");
   }
 
   /** The bytes charged to one owner, which must release them all. Confined to one thread. */

@@ -6,5 +6,8 @@ enum Drain {
   ANNOUNCE,
 
   /** Closes the connection as soon as it has no request. */
-  CLOSE
+  CLOSE;
+
+  /** Ends the long streams of a connection within a time. */
+  record EndStreams(long withinNanos) {}
 }

@@ -14,6 +14,8 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +61,9 @@ public abstract sealed class Exchange implements Response permits Http1Exchange,
 
     /** Almost nothing of the body has arrived for {@link HttpLimits#idle}. */
     default void onStall() {}
+
+    /** The gateway is shutting down, and a stream without a natural end should end now. */
+    default void onDrain() {}
 
     /** Ignores the rest of a request whose response has been sent. */
     Listener ANSWERED = new Listener() {};
@@ -146,6 +151,11 @@ public abstract sealed class Exchange implements Response permits Http1Exchange,
   /** Returns the HTTP method. */
   public String method() {
     return method;
+  }
+
+  /** Returns whether the method is GET or HEAD, so that repeating the request does no harm. */
+  public boolean isReadOnly() {
+    return method.equals("GET") || method.equals("HEAD");
   }
 
   /** Returns the path without the query; bytes other than visible ASCII are percent-encoded. */
@@ -380,6 +390,23 @@ public abstract sealed class Exchange implements Response permits Http1Exchange,
    */
   public boolean tryReserveDownload() {
     return unsent.tryReserve();
+  }
+
+  /** Asks an HTTP/1.1 client to use a new connection for its next request. */
+  public void closeAfterResponse() {}
+
+  /**
+   * Schedules {@link Listener#onDrain} at a random time, so that clients do not reconnect together.
+   * A recent request may still complete by itself, so it first gets half of the period.
+   */
+  void drainWithin(long nanos) {
+    long earliest = Math.max(0, nanos / 2 - waits.ageNanos());
+    var unused =
+        eventLoop()
+            .schedule(
+                () -> listener.onDrain(),
+                ThreadLocalRandom.current().nextLong(earliest, nanos + 1),
+                TimeUnit.NANOSECONDS);
   }
 
   void deliver(ByteBuf data) {

@@ -67,7 +67,8 @@ final class Http1Exchange extends Exchange {
     return isTunnel;
   }
 
-  void closeAfterResponse() {
+  @Override
+  public void closeAfterResponse() {
     isKeptAlive = false;
   }
 

@@ -178,6 +178,8 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
       context.close();
     } else if (event == Drain.CLOSE && current != null) {
       current.closeAfterResponse();
+    } else if (event instanceof Drain.EndStreams end && current != null) {
+      current.drainWithin(end.withinNanos());
     }
   }
 

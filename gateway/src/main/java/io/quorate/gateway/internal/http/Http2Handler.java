@@ -31,6 +31,7 @@ import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.SequencedSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** An HTTP/2 connection: an {@link Exchange} for each stream. */
@@ -153,13 +154,17 @@ final class Http2Handler extends Http2ConnectionHandler {
     if (empty.tick(connection().numActiveStreams() == 0)) {
       closeAfterStreams();
     }
+    forEachExchange(Http2Exchange::tick);
+  }
+
+  private void forEachExchange(Consumer<Http2Exchange> action) {
     try {
       connection()
           .forEachActiveStream(
               stream -> {
                 Http2Exchange exchange = stream.getProperty(key);
                 if (exchange != null) {
-                  exchange.tick();
+                  action.accept(exchange);
                 }
                 return true;
               });
@@ -175,11 +180,14 @@ final class Http2Handler extends Http2ConnectionHandler {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event == Drain.ANNOUNCE && !connection().goAwaySent()) {
+      gracefulShutdownTimeoutMillis(-1); // The server's drain may be longer than Netty's 30 s.
       goAway(Integer.MAX_VALUE);
       encoder().writePing(context, false, DRAIN_PING, context.newPromise());
       flushSoon();
     } else if (event == Drain.CLOSE) {
       closeAfterStreams();
+    } else if (event instanceof Drain.EndStreams end) {
+      forEachExchange(exchange -> exchange.drainWithin(end.withinNanos()));
     }
   }
 

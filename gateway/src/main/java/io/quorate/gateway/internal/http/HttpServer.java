@@ -6,9 +6,9 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.ChannelGroupFuture;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import io.quorate.core.time.Ticker;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -25,7 +25,6 @@ import org.slf4j.LoggerFactory;
 public final class HttpServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
   private static final int REFRESH_SECONDS = 5;
-  private static final int DRAIN_SECONDS = 10;
 
   /**
    * How long a shutdown waits for requests that clients have sent but that have not arrived yet.
@@ -138,24 +137,38 @@ public final class HttpServer implements AutoCloseable {
     return (InetSocketAddress) channel.localAddress();
   }
 
-  /** Closes each connection after its requests, or after 10 s. The event loops keep running. */
-  public void drain() {
-    if (!isClosed.getAndSet(true)) {
-      channel.close().syncUninterruptibly();
-      broadcast(Drain.ANNOUNCE).awaitUninterruptibly(IN_TRANSIT_MILLIS);
-      broadcast(Drain.CLOSE).awaitUninterruptibly(DRAIN_SECONDS * 1_000L - IN_TRANSIT_MILLIS);
+  /**
+   * Closes each connection after its requests, waiting at most for the drain. The event loops keep
+   * running.
+   */
+  public void drain(Shutdown shutdown) {
+    if (isClosed.getAndSet(true)) {
+      return;
     }
+    long nanos = shutdown.drain().toNanos();
+    long endNanos = Ticker.system().nanos() + nanos;
+    channel.close().syncUninterruptibly();
+    if (shutdown.endsStreams()) {
+      broadcast(new Drain.EndStreams(nanos / 10 * 8), 0);
+    }
+    broadcast(
+        Drain.ANNOUNCE, Math.min(nanos / 2, TimeUnit.MILLISECONDS.toNanos(IN_TRANSIT_MILLIS)));
+    broadcast(Drain.CLOSE, endNanos - nanos / 10 - Ticker.system().nanos());
+    // Some streams have begun during the drain.
+    broadcast(
+        shutdown.endsStreams() ? new Drain.EndStreams(0) : Drain.CLOSE,
+        endNanos - Ticker.system().nanos());
   }
 
-  private ChannelGroupFuture broadcast(Drain event) {
+  private void broadcast(Object event, long waitNanos) {
     connections.forEach(connection -> connection.pipeline().fireUserEventTriggered(event));
-    return connections.newCloseFuture();
+    connections.newCloseFuture().awaitUninterruptibly(waitNanos, TimeUnit.NANOSECONDS);
   }
 
   /** Drains the connections and stops the event loops. */
   @Override
   public void close() {
-    drain();
+    drain(Shutdown.DEFAULTS);
     loops
         .shutdownGracefully(0, Duration.ofSeconds(5).toMillis(), TimeUnit.MILLISECONDS)
         .syncUninterruptibly();

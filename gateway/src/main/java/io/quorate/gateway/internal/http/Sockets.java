@@ -3,6 +3,7 @@ package io.quorate.gateway.internal.http;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -10,9 +11,12 @@ import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannelConfig;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Selects the transport: epoll on Linux, which is cheaper, and the JDK's NIO elsewhere. */
@@ -25,6 +29,9 @@ public final class Sockets {
   private static final int TCP_CLOSE_WAIT = 8;
 
   private static final long UNSENT_BYTES_MAX = 64 << 10;
+
+  /** The time after which a gRPC service's host counts as dead if it acknowledges no packet. */
+  private static final int DEAD_SECONDS = 60;
 
   private Sockets() {}
 
@@ -48,12 +55,23 @@ public final class Sockets {
    * no budget.
    */
   public static void connectOn(
-      EventLoop loop, @Nullable BufferBudget budget, NettyChannelBuilder builder) {
+      EventLoop loop,
+      @Nullable BufferBudget budget,
+      Supplier<ChannelHandler> observers,
+      NettyChannelBuilder builder) {
     builder
         .eventLoopGroup(loop)
         .channelFactory(
             () -> {
               Channel channel = connecting();
+              channel.pipeline().addFirst(observers.get());
+              tune(
+                  channel,
+                  config ->
+                      config
+                          .setTcpKeepIdle(DEAD_SECONDS / 2)
+                          .setTcpKeepIntvl(DEAD_SECONDS / 6)
+                          .setTcpKeepCnt(3));
               if (budget != null) {
                 // One stalled stream keeps a whole read in memory, with the frames of other
                 // streams.
@@ -99,9 +117,18 @@ public final class Sockets {
    * budget, and would hide the receiver's progress from the idle timeouts.
    */
   static void limitUnsent(Channel channel) {
+    tune(channel, config -> config.setTcpNotSentLowAt(UNSENT_BYTES_MAX));
+  }
+
+  /** Bounds TCP's retransmissions, during which it sends no keepalives. Needs epoll. */
+  public static void closeIfUnacknowledged(Channel channel) {
+    tune(channel, config -> config.setTcpUserTimeout(DEAD_SECONDS * 1_000));
+  }
+
+  private static void tune(Channel channel, Consumer<EpollSocketChannelConfig> options) {
     if (channel instanceof EpollSocketChannel socket) {
       try {
-        socket.config().setTcpNotSentLowAt(UNSENT_BYTES_MAX);
+        options.accept(socket.config());
       } catch (ChannelException unsupported) {
         // Some sandboxed kernels lack the option, and the socket works without it.
       }

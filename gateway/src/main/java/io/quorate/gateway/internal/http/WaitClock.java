@@ -29,11 +29,17 @@ final class WaitClock {
   }
 
   private final Ticker ticker;
+  private final long begunNanos;
   private volatile Phase phase;
 
   WaitClock(Ticker ticker, boolean hasBody) {
     this.ticker = ticker;
-    phase = new Phase(hasBody ? CLIENT : RESPONSE, ticker.nanos(), 0);
+    begunNanos = ticker.nanos();
+    phase = new Phase(hasBody ? CLIENT : RESPONSE, begunNanos, 0);
+  }
+
+  long ageNanos() {
+    return ticker.nanos() - begunNanos;
   }
 
   void waitFor(boolean isClient) {

@@ -135,6 +135,15 @@ final class Attempt {
     return response != null && response.status().code() == 101;
   }
 
+  /** Returns whether the response is a WebSocket or an event stream, whose client reconnects. */
+  boolean isSubscription() {
+    return isTunnel()
+        || (exchange.isReadOnly()
+            && announcedBytes() == 0
+            && HttpHeaderValues.TEXT_EVENT_STREAM.contentEqualsIgnoreCase(
+                HttpUtil.getMimeType(requireNonNull(response))));
+  }
+
   private UpstreamConnection connection() {
     return requireNonNull(connection, "connection");
   }
@@ -145,6 +154,7 @@ final class Attempt {
 
   void onConnected() {
     isConnected = true;
+    call.sending();
     connection().write(request.bytes().toBuffer(), false, false);
     if (request.bodyBytes() != 0) {
       send(call.body().replay(), call.isRequestComplete());

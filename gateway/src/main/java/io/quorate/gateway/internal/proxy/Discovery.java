@@ -28,8 +28,9 @@ final class Discovery {
    * A server.
    *
    * @param name the name that its certificate must have
+   * @param isNear whether it is in the gateway's zone
    */
-  record Server(InetSocketAddress address, String name) {}
+  record Server(InetSocketAddress address, String name, boolean isNear) {}
 
   /** Receives the results, one at a time. */
   interface Listener {
@@ -49,6 +50,7 @@ final class Discovery {
 
   private final HttpTarget target;
   private final @Nullable ServiceView view;
+  private final @Nullable String zone;
   private final Resolver resolver;
   private final Duration refresh;
   private final Semaphore changes = new Semaphore(0);
@@ -63,6 +65,7 @@ final class Discovery {
   Discovery(HttpTarget target, @Nullable Registry registry, Resolver resolver, Duration refresh) {
     this.target = target;
     this.view = registry == null ? null : registry.view(target.service());
+    this.zone = registry == null ? null : registry.config().zone();
     this.resolver = resolver;
     this.refresh = refresh;
   }
@@ -103,7 +106,8 @@ final class Discovery {
     for (InetSocketAddress each : target.addresses()) {
       for (InetAddress address : current.computeIfAbsent(each.getHostString(), this::resolve)) {
         weights.put(
-            new Server(new InetSocketAddress(address, each.getPort()), each.getHostString()), 1);
+            new Server(new InetSocketAddress(address, each.getPort()), each.getHostString(), false),
+            1);
       }
     }
     if (view != null) {
@@ -117,7 +121,11 @@ final class Discovery {
           InetAddress[] addresses = current.computeIfAbsent(each.host(), this::resolve);
           // An instance is one server: its further addresses are only fallbacks.
           for (int i = 0; i < addresses.length; i++) {
-            Server server = new Server(new InetSocketAddress(addresses[i], port), target.service());
+            Server server =
+                new Server(
+                    new InetSocketAddress(addresses[i], port),
+                    target.service(),
+                    each.zone().equals(zone));
             weights.merge(server, i > 0 || snapshot.isHeld(each) ? 0 : each.weight(), Math::max);
           }
         }

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,7 +30,7 @@ public final class HttpUpstreams implements AutoCloseable {
   private record PolicyKey(HttpTarget target, PolicyConfig config) {}
 
   private final MeterRegistry meters;
-  private final Map<UpstreamKey, Upstream> upstreams = new HashMap<>();
+  private final Map<UpstreamKey, Upstream> upstreams = new ConcurrentHashMap<>();
   private final Map<PolicyKey, Policy> policies = new HashMap<>();
 
   /** Creates an owner whose policies report to the given meters. */
@@ -87,6 +88,11 @@ public final class HttpUpstreams implements AutoCloseable {
     Policy policy = Policy.of(key.target.text(), key.config);
     PolicyMeters.report(policy, meters);
     return policy;
+  }
+
+  /** Returns the number of endpoints that requests avoid. Thread-safe. */
+  public long ejectedEndpoints() {
+    return upstreams.values().stream().mapToLong(Upstream::ejectedEndpoints).sum();
   }
 
   /** Closes everything that the active table does not use. Requests in flight still complete. */

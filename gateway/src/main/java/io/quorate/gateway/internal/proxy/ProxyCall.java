@@ -62,6 +62,7 @@ final class ProxyCall implements Exchange.Listener {
   private int unconsumed;
 
   private boolean isRequestComplete;
+  private boolean isSent;
   private boolean hasResponse;
   private boolean isOver;
 
@@ -166,7 +167,7 @@ final class ProxyCall implements Exchange.Listener {
 
   private void refuseForMemory() {
     finish();
-    JsonError.send(exchange, exchange.buffers().refuse());
+    JsonError.send(exchange, exchange.buffers().refuse().forClient(exchange, isSent));
   }
 
   private HttpRoutes.Backend chooseVersion() {
@@ -308,6 +309,11 @@ final class ProxyCall implements Exchange.Listener {
     fail(UpstreamFailure.timeout());
   }
 
+  /** Records that an attempt has begun to write the request. */
+  void sending() {
+    isSent = true;
+  }
+
   /** Records that bytes have moved in either direction. */
   void progress() {
     if (idleTimer != null) {
@@ -431,6 +437,14 @@ final class ProxyCall implements Exchange.Listener {
   public void onStall() {
     if (!isOver && !hasResponse) {
       timeOut(true);
+    }
+  }
+
+  @Override
+  public void onDrain() {
+    if (!isOver && hasResponse && attempts.getFirst().isSubscription()) {
+      finish();
+      exchange.data(Unpooled.EMPTY_BUFFER, true);
     }
   }
 }

@@ -11,7 +11,6 @@ import io.quorate.gateway.internal.health.Visits;
 import io.quorate.gateway.internal.http.ClientTls;
 import io.quorate.gateway.internal.http.LogThrottle;
 import io.quorate.gateway.internal.status.PercentText;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,22 +30,18 @@ final class Upstream {
   /** How many endpoints a request tries at most if the rest are known to be down. */
   private static final int TRIES_WHEN_DOWN = 3;
 
-  /** 2³² divided by the golden ratio: its multiples are spread evenly over any range. */
-  private static final int GOLDEN = 0x9E3779B9;
-
   /**
    * The endpoints at one moment.
    *
    * @param primary those with a weight
+   * @param near the primary ones in the gateway's zone
    * @param candidates the primary ones, followed by the others
-   * @param sums the running totals of their weights; empty if the weights are equal
    */
-  @SuppressWarnings("ArrayRecordComponent") // Private, and never compared.
   private record Members(
       Map<Discovery.Server, Endpoint> all,
-      List<Endpoint> primary,
+      RoundRobin primary,
+      RoundRobin near,
       List<Endpoint> candidates,
-      long[] sums,
       String problem) {}
 
   private final HttpTarget target;
@@ -57,7 +52,8 @@ final class Upstream {
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final AtomicInteger turn = new AtomicInteger();
   private final LogThrottle failures = new LogThrottle();
-  private volatile Members members = new Members(Map.of(), List.of(), List.of(), new long[0], "");
+  private volatile Members members =
+      new Members(Map.of(), RoundRobin.EMPTY, RoundRobin.EMPTY, List.of(), "");
   private volatile boolean isClosed;
 
   Upstream(HttpTarget target, @Nullable ClientTls tls, Discovery discovery) {
@@ -81,19 +77,24 @@ final class Upstream {
               : new Endpoint(server.address(), tls, tlsName.orElse(server.name()), health));
     }
     boolean hasWeights = weights.values().stream().anyMatch(weight -> weight > 0);
-    var primary =
-        weights.entrySet().stream().filter(each -> each.getValue() > 0 || !hasWeights).toList();
-    long[] sums = primary.stream().mapToLong(Map.Entry::getValue).toArray();
-    boolean areEqual = Arrays.stream(sums).distinct().count() <= 1;
-    Arrays.parallelPrefix(sums, Long::sum);
-    List<Endpoint> weighted =
-        primary.stream().map(each -> requireNonNull(all.get(each.getKey()))).toList();
+    Map<Endpoint, Integer> primary = new LinkedHashMap<>();
+    Map<Endpoint, Integer> near = new LinkedHashMap<>();
+    weights.forEach(
+        (server, weight) -> {
+          Endpoint endpoint = requireNonNull(all.get(server));
+          if (weight > 0 || !hasWeights) {
+            primary.put(endpoint, weight);
+            if (server.isNear()) {
+              near.put(endpoint, weight);
+            }
+          }
+        });
     members =
         new Members(
             all,
-            weighted,
-            Stream.concat(weighted.stream(), all.values().stream()).distinct().toList(),
-            areEqual ? new long[0] : sums,
+            new RoundRobin(primary),
+            new RoundRobin(near),
+            Stream.concat(primary.keySet().stream(), all.values().stream()).distinct().toList(),
             problem);
     gone.values().forEach(Endpoint::close);
     if (isClosed) {
@@ -124,17 +125,12 @@ final class Upstream {
             && rest.stream().allMatch(each -> each.health().isEjected()))) {
       return null;
     }
-    return visits.select(() -> now.primary.get(draw(now)), rest, Endpoint::health);
+    RoundRobin balancer = now.near.hasHealthy() && visits.isFirst() ? now.near : now.primary;
+    return visits.select(() -> balancer.draw(turn.getAndIncrement()), rest, Endpoint::health);
   }
 
-  private int draw(Members now) {
-    int number = turn.getAndIncrement();
-    if (now.sums.length == 0) {
-      return Integer.remainderUnsigned(number, now.primary.size());
-    }
-    long point = (Integer.toUnsignedLong(number * GOLDEN) * now.sums[now.sums.length - 1]) >>> 32;
-    int found = Arrays.binarySearch(now.sums, point + 1);
-    return found < 0 ? -found - 1 : found;
+  long ejectedEndpoints() {
+    return members.candidates.stream().filter(each -> each.health().isEjected()).count();
   }
 
   /** Returns why {@link #pick} has found no endpoint at all. */

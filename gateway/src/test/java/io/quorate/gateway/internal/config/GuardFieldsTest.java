@@ -13,7 +13,6 @@ import io.quorate.gateway.internal.http.Exchange;
 import io.quorate.gateway.internal.http.HandlerServer;
 import io.quorate.gateway.internal.http.Head;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +41,7 @@ class GuardFieldsTest {
   }
 
   private YamlFields fields(String yaml) throws IOException {
-    return YamlValue.read(Files.writeString(file, "{" + yaml + "}"), Map.of())
+    return YamlValue.parse(file, "{" + yaml + "}", Map.of())
         .fields(GuardFields.NAMES.toArray(String[]::new));
   }
 

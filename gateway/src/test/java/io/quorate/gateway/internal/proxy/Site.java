@@ -1,6 +1,8 @@
 package io.quorate.gateway.internal.proxy;
 
+import static io.quorate.testsupport.Await.await;
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.gateway.Gateway;
 import java.io.IOException;
@@ -8,9 +10,11 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +51,32 @@ final class Site implements AutoCloseable {
   /** Configures one route for all requests, with the given fields. */
   void route(String fields) throws IOException {
     configure("routes: [{name: web, " + fields + "}]");
+  }
+
+  /** Configures the service {@code shop.Shop} on these ports, and waits for its descriptor. */
+  void shop(String settings, String fields, int... ports) throws IOException {
+    configure(
+        "%s\nservices: {name: shop.Shop, heartbeat: 1h, to: %s, %s}"
+            .formatted(
+                settings,
+                IntStream.of(ports).mapToObj(port -> "'127.0.0.1:" + port + "'").toList(),
+                fields));
+    await().until(() -> !gateway().routes().toString().contains("not known yet"));
+  }
+
+  /** Opens event streams together, and reads the first event of each. */
+  List<Wire> subscribe(int count) throws IOException {
+    List<Wire> all = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      all.add(connect().send(Subscriptions.WATCH));
+    }
+    for (Wire each : all) {
+      assertThat(each.head().status()).isEqualTo(200);
+      while (!each.chunk().contains("hello")) {
+        /* A heartbeat. */
+      }
+    }
+    return all;
   }
 
   Gateway gateway() {

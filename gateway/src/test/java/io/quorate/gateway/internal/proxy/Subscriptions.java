@@ -1,0 +1,93 @@
+package io.quorate.gateway.internal.proxy;
+
+import io.grpc.Attributes;
+import io.grpc.Server;
+import io.grpc.ServerTransportFilter;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.quorate.gateway.shop.CreateItemRequest;
+import io.quorate.gateway.shop.GetItemRequest;
+import io.quorate.gateway.shop.Item;
+import io.quorate.gateway.shop.ShopGrpc;
+import io.quorate.gateway.shop.WatchItemsRequest;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A gRPC service on loopback whose streams send one item and stay open. It records its POSTs. */
+final class Subscriptions extends ShopGrpc.ShopImplBase implements AutoCloseable {
+  static final String WATCH = Site.head("GET /v1/items:watch", "Accept: text/event-stream");
+
+  final Map<String, Integer> created = new ConcurrentHashMap<>();
+  final Set<StreamObserver<Item>> streams = ConcurrentHashMap.newKeySet();
+  final AtomicInteger connections = new AtomicInteger();
+  private final Server server;
+
+  Subscriptions(int streamsMax) throws IOException {
+    server =
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            .directExecutor()
+            .maxConcurrentCallsPerConnection(streamsMax)
+            .addTransportFilter(
+                new ServerTransportFilter() {
+                  @Override
+                  public Attributes transportReady(Attributes attributes) {
+                    connections.incrementAndGet();
+                    return attributes;
+                  }
+                })
+            .addService(this)
+            .addService(ProtoReflectionServiceV1.newInstance())
+            .build()
+            .start();
+  }
+
+  int port() {
+    return server.getPort();
+  }
+
+  /** Returns a request whose response has about that many bytes. */
+  static String post(String id, int bytes) {
+    String body = "{\"left\":" + bytes + "}";
+    return Site.head("POST /v1/items?request_id=" + id, "Content-Length: " + body.length()) + body;
+  }
+
+  @Override
+  public void createItem(CreateItemRequest request, StreamObserver<Item> response) {
+    created.merge(request.getRequestId(), 1, Integer::sum);
+    response.onNext(Item.newBuilder().setNote("x".repeat(request.getItem().getLeft())).build());
+    response.onCompleted();
+  }
+
+  @Override
+  public void getItem(GetItemRequest request, StreamObserver<Item> response) {
+    if (!request.getName().equals("items/slow")) {
+      response.onNext(Item.getDefaultInstance());
+      response.onCompleted();
+    }
+  }
+
+  @Override
+  public void watchItems(WatchItemsRequest request, StreamObserver<Item> response) {
+    ((ServerCallStreamObserver<Item>) response).setOnCancelHandler(() -> streams.remove(response));
+    if (request.getCount() >= 0) {
+      response.onNext(Item.newBuilder().setName("hello").build());
+    }
+    streams.add(response);
+  }
+
+  void broadcast(String note) {
+    streams.forEach(each -> each.onNext(Item.newBuilder().setNote(note).build()));
+  }
+
+  @Override
+  public void close() {
+    server.shutdownNow();
+  }
+}
