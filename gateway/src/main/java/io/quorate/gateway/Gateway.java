@@ -294,7 +294,10 @@ public final class Gateway implements AutoCloseable {
                   channel,
                   new UpstreamErrors(channel.authority(), HttpLimits.defaults().messageBytes())),
               filters);
-      Backend backend = new Backend(filtered, guards.of(GuardRules.none(service.getFullName())));
+      Backend backend =
+          new Backend(
+              ClientInterceptors.intercept(filtered, Backend.KEEPS_EXCHANGE),
+              guards.of(GuardRules.none(service.getFullName())));
       new RouteTable.Builder(JsonSettings.defaults()).add(service, backend, List.of());
       services.put(service, backend);
       return this;

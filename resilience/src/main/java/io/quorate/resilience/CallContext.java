@@ -45,7 +45,9 @@ final class CallContext {
 
   /** Writes the priority header. */
   static void write(Importance importance, Metadata headers) {
-    headers.discardAll(HEADER);
+    if (headers.containsKey(HEADER)) {
+      headers.discardAll(HEADER);
+    }
     if (importance != Importance.NORMAL) {
       headers.put(HEADER, importance.name().toLowerCase(Locale.ROOT));
     }

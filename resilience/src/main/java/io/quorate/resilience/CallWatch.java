@@ -9,12 +9,15 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Enforces the timeouts of calls in flight. Calls register in a lock-free table that a single timer
- * scans every {@link #PERIOD}, which is much cheaper than scheduling a timer for each call.
+ * scans every {@link #PERIOD}, which is much cheaper than scheduling a timer for each call. The
+ * timer sleeps while no call is due soon.
  */
 final class CallWatch {
   private static final Logger LOG = LoggerFactory.getLogger(CallWatch.class);
@@ -24,7 +27,7 @@ final class CallWatch {
 
   /** A registered call with a deadline. */
   abstract static class Watched {
-    /** The time from which scans invoke {@link #due}. */
+    /** The time from which scans invoke {@link #due}. Only that method may make it earlier. */
     volatile long dueNanos;
 
     private int slot;
@@ -45,8 +48,7 @@ final class CallWatch {
   /** A delay that never ends. No fixed time can serve, because a ticker's origin is arbitrary. */
   private static final long NEVER_NANOS = Long.MAX_VALUE / 2;
 
-  /** The number of consecutive empty scans after which the timer stops until the next call. */
-  private static final int EMPTY_SCANS_MAX = 100;
+  private static final Duration SLEEP = PERIOD.multipliedBy(20);
 
   private final Ticker ticker;
   private final Timers timers;
@@ -58,8 +60,8 @@ final class CallWatch {
 
   private final AtomicBoolean isScanning = new AtomicBoolean();
 
-  /** Confined to the timer thread. */
-  private int emptyScans;
+  /** When scanning resumes by itself; null if it does not. Written on the timer thread. */
+  private volatile @Nullable Long wakeNanos;
 
   CallWatch(Ticker ticker, Timers timers) {
     this(ticker, timers, TRIES, ConcurrentHashMap.newKeySet());
@@ -87,6 +89,13 @@ final class CallWatch {
       call.slot = NO_SLOT;
       overflow.add(call);
     }
+    Long wake = wakeNanos;
+    if (wake == null || call.dueNanos - wake < 0) {
+      resume();
+    }
+  }
+
+  private void resume() {
     if (!isScanning.get() && isScanning.compareAndSet(false, true)) {
       timers.after(PERIOD, this::scan);
     }
@@ -118,35 +127,45 @@ final class CallWatch {
 
   private void scan() {
     long now = ticker.nanos();
-    boolean isEmpty = overflow.isEmpty();
     for (int i = 0; i < SLOTS; i++) {
       Watched call = table.get(i);
       if (call != null) {
-        isEmpty = false;
         check(call, now);
       }
     }
     overflow.forEach(call -> check(call, now));
-    emptyScans = isEmpty ? emptyScans + 1 : 0;
-    if (emptyScans >= EMPTY_SCANS_MAX) {
-      emptyScans = 0;
-      isScanning.set(false);
-      // Check again after clearing the flag. A call that registered during this scan saw the timer
-      // as running and did not start it, so it would otherwise never time out.
-      if (!hasCalls() || !isScanning.compareAndSet(false, true)) {
-        return;
-      }
+    if (wakeNanos == null) {
+      wakeNanos = now + SLEEP.toNanos();
+      timers.after(SLEEP, this::wake);
     }
-    timers.after(PERIOD, this::scan);
+    // Cleared first: a call that registers during the search either is found or resumes the timer
+    // itself.
+    isScanning.set(false);
+    if (hasCall(call -> call.dueNanos - now < SLEEP.toNanos())) {
+      resume();
+    }
   }
 
-  private boolean hasCalls() {
+  private void wake() {
+    wakeNanos = null;
+    if (hasCall(call -> true)) {
+      resume();
+    }
+  }
+
+  private boolean hasCall(Predicate<Watched> condition) {
     for (int i = 0; i < SLOTS; i++) {
-      if (table.get(i) != null) {
+      Watched call = table.get(i);
+      if (call != null && condition.test(call)) {
         return true;
       }
     }
-    return !overflow.isEmpty();
+    for (Watched call : overflow) {
+      if (condition.test(call)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static void check(Watched call, long now) {

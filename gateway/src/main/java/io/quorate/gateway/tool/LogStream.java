@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -59,7 +60,12 @@ final class LogStream extends PrintStream {
               millis, second, second + Long.toString(1_000 + millis % 1_000).substring(1) + "Z ");
       last = stamp;
     }
-    writeBytes((stamp.text + line + "\n").getBytes(StandardCharsets.UTF_8));
+    byte[] time = stamp.text.getBytes(StandardCharsets.ISO_8859_1);
+    byte[] text = String.valueOf(line).getBytes(StandardCharsets.UTF_8);
+    byte[] all = Arrays.copyOf(time, time.length + text.length + 1);
+    System.arraycopy(text, 0, all, time.length, text.length);
+    all[all.length - 1] = '\n';
+    writeBytes(all);
   }
 
   /** Does nothing, because loggers call it after each line. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Backend(
     Channel channel, AccessControl guard, CallRules rules, Map<String, Backend> methods) {
-  private static final CallOptions.Key<Exchange> EXCHANGE = CallOptions.Key.create("exchange");
+  private static final CallOptions.Key<Relay> RELAY = CallOptions.Key.create("relay");
 
   /**
    * For use in front of an application's filters: keeps {@link #exchange} valid if they replace the
@@ -33,8 +33,7 @@ public record Backend(
         @Override
         public <Q, A> ClientCall<Q, A> interceptCall(
             MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-          return next.newCall(
-              method, options.withOption(EXCHANGE, requireNonNull(exchange(options))));
+          return next.newCall(method, options.withOption(RELAY, requireNonNull(relay(options))));
         }
       };
 
@@ -43,9 +42,12 @@ public record Backend(
    * is found through the executor, because a custom option is expensive to add to each call.
    */
   public static @Nullable Exchange exchange(CallOptions options) {
-    return options.getExecutor() instanceof Relay relay
-        ? relay.exchange()
-        : options.getOption(EXCHANGE);
+    Relay relay = relay(options);
+    return relay == null ? null : relay.exchange();
+  }
+
+  static @Nullable Relay relay(CallOptions options) {
+    return options.getExecutor() instanceof Relay relay ? relay : options.getOption(RELAY);
   }
 
   /** Folds the case of names: some servers ignore it, and no spelling may bypass a rule. */

@@ -1,7 +1,5 @@
 package io.quorate.gateway.internal.call;
 
-import io.grpc.ClientStreamTracer;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.quorate.gateway.internal.http.BufferBudget;
 import io.quorate.gateway.internal.http.BufferBudget.Level;
@@ -10,7 +8,6 @@ import io.quorate.gateway.internal.http.IdleTimer;
 import io.quorate.gateway.internal.http.OutOfBuffers;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CallBuffers {
   private static final int SMALL_BYTES = 16 << 10;
-  private static final int UNTRACKED_BYTES = 4 << 10;
+
   private static final Duration RELEASE_AFTER_IDLE = Duration.ofSeconds(3);
 
   private final Exchange exchange;
@@ -167,35 +164,5 @@ final class CallBuffers {
   void release() {
     request.set(0);
     releaseResponse();
-  }
-
-  /** Reports the progress of large messages, which gRPC assembles before the call sees them. */
-  static final class Tracers extends ClientStreamTracer.Factory {
-    private final LongConsumer onPartialMessage;
-
-    Tracers(LongConsumer onPartialMessage) {
-      this.onPartialMessage = onPartialMessage;
-    }
-
-    @Override
-    public ClientStreamTracer newClientStreamTracer(
-        ClientStreamTracer.StreamInfo info, Metadata headers) {
-      return new ClientStreamTracer() {
-        private long bytes;
-
-        @Override
-        public void inboundMessage(int number) {
-          bytes = 0;
-        }
-
-        @Override
-        public void inboundWireSize(long more) {
-          bytes += more;
-          if (bytes > UNTRACKED_BYTES) {
-            onPartialMessage.accept(bytes);
-          }
-        }
-      };
-    }
   }
 }

@@ -220,7 +220,8 @@ public final class EndpointCalls implements ClientInterceptor {
             }
 
             @Override
-            public void onClose(Status status, Metadata trailers) {
+            public void onClose(Status received, Metadata trailers) {
+              Status status = UpstreamErrors.excuseSize(received, trailers);
               isClosed = true;
               leave(occupied.getAndSet(null));
               report(outcomeOf(status));

@@ -2,16 +2,12 @@ package io.quorate.gateway.internal.call;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http2.Http2Headers;
-import io.netty.util.NetUtil;
 import io.quorate.gateway.internal.guard.TransactionHeaders;
 import io.quorate.gateway.internal.http.Exchange;
 import io.quorate.gateway.internal.http.Head;
 import io.quorate.gateway.internal.http.Http1Headers;
 import io.quorate.gateway.internal.status.PercentText;
-import java.net.Inet6Address;
-import java.net.InetAddress;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -48,12 +44,6 @@ final class HeaderTranslation {
       List.of(":", "grpc-", "quorate-", "tx-", "x-forwarded-");
 
   private static final Metadata.Key<String> COOKIE = key("cookie");
-  private static final Metadata.Key<String> FORWARDED = key("forwarded");
-  private static final Metadata.Key<String> HOST = key("x-forwarded-host");
-  private static final Metadata.Key<String> PORT = key("x-forwarded-port");
-  private static final Metadata.Key<String> SCHEME = key("x-forwarded-proto");
-  private static final Metadata.Key<String> USER_AGENT = key("x-forwarded-user-agent");
-  private static final Metadata.Key<String> VIA = key("via");
 
   private static final List<Metadata.Key<String>> TRANSPORT_KEYS =
       List.of(key("content-type"), key("grpc-encoding"), key("grpc-accept-encoding"));
@@ -103,9 +93,12 @@ final class HeaderTranslation {
     Metadata metadata = new Metadata();
     StringBuilder cookies = null;
     for (Map.Entry<CharSequence, CharSequence> header : exchange.request()) {
+      if (header.getKey().charAt(0) == ':') {
+        continue;
+      }
       String name = header.getKey().toString();
       boolean isAdmitted = admitsTransactions && TransactionHeaders.REQUEST.contains(name);
-      if (!isAdmitted && (name.startsWith(":") || isReserved(name))) {
+      if (!isAdmitted && isReserved(name)) {
         continue;
       }
       String value = header.getValue().toString();
@@ -124,29 +117,11 @@ final class HeaderTranslation {
     if (cookies != null) {
       metadata.put(COOKIE, cookies.toString());
     }
-    describeClient(exchange, metadata);
+    metadata.merge(ClientMetadata.of(exchange));
     return metadata;
   }
 
-  private static void describeClient(Exchange exchange, Metadata metadata) {
-    InetAddress client = exchange.client().getAddress();
-    String address = NetUtil.toAddressString(client);
-    metadata.put(
-        FORWARDED, client instanceof Inet6Address ? "for=\"[" + address + "]\"" : "for=" + address);
-    metadata.put(VIA, exchange.version() + " quorate");
-    metadata.put(SCHEME, exchange.scheme().toString());
-    metadata.put(PORT, exchange.port());
-    CharSequence host = exchange.host();
-    if (host != null) {
-      metadata.put(HOST, PercentText.ofHeader(host.toString()));
-    }
-    CharSequence agent = exchange.request().get(HttpHeaderNames.USER_AGENT);
-    if (agent != null) {
-      metadata.put(USER_AGENT, PercentText.ofHeader(agent.toString()));
-    }
-  }
-
-  private static Metadata.Key<String> key(String name) {
+  static Metadata.Key<String> key(String name) {
     return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
   }
 

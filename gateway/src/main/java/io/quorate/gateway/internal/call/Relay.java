@@ -36,6 +36,8 @@ final class Relay extends ClientCall.Listener<byte[]>
     implements Exchange.Listener, ClientProtocol.Messages, Executor {
   private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
   private static final AsciiString TIMEOUT = AsciiString.cached("grpc-timeout");
+  private static final CallOptions OPTIONS =
+      CallOptions.DEFAULT.withStreamTracerFactory(CallTracers.INSTANCE);
 
   private final Exchange exchange;
   private final ClientProtocol client;
@@ -99,11 +101,7 @@ final class Relay extends ClientCall.Listener<byte[]>
     if (idle != null) {
       idleTimer = new IdleTimer(exchange.eventLoop(), idle, this::expectsData, this::expireIdle);
     }
-    CallOptions options =
-        withDeadline(
-            CallOptions.DEFAULT
-                .withExecutor(this)
-                .withStreamTracerFactory(new CallBuffers.Tracers(this::onPartialMessage)));
+    CallOptions options = withDeadline(OPTIONS.withExecutor(this));
     Optional<Importance> importance = target.backend().guard().importance();
     if (importance.isPresent()) {
       options = options.withOption(PolicyInterceptor.IMPORTANCE, importance.get());
@@ -184,7 +182,7 @@ final class Relay extends ClientCall.Listener<byte[]>
     }
   }
 
-  private void onPartialMessage(long bytes) {
+  void onPartialMessage(long bytes) {
     execute(
         () ->
             guarded(

@@ -4,7 +4,6 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
-import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -25,48 +24,10 @@ import org.slf4j.LoggerFactory;
  * that the service itself has sent pass unchanged.
  */
 public final class UpstreamErrors implements ClientInterceptor {
-  /**
-   * For use beneath a policy: gives the size errors of a single call a code that does not count
-   * against the service. Otherwise one client could open the circuit breaker for all.
-   */
-  public static final ClientInterceptor SIZE_IS_NO_FAILURE =
-      new ClientInterceptor() {
-        @Override
-        public <Q, A> ClientCall<Q, A> interceptCall(
-            MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-          return new ClosingCall<>(
-              next.newCall(method, options),
-              (status, trailers, listener) ->
-                  listener.onClose(
-                      status.isOk() || trailers.containsKey(RECEIVED) || sizeError(status) == null
-                          ? status
-                          : Status.OUT_OF_RANGE
-                              .withDescription(status.getDescription())
-                              .withCause(status.getCause()),
-                      trailers));
-        }
-      };
 
   /** Marks the trailers that have come over the wire; gRPC reports its own errors without them. */
-  private static final Metadata.Key<String> RECEIVED =
+  static final Metadata.Key<String> RECEIVED =
       Metadata.Key.of("quorate-received", Metadata.ASCII_STRING_MARSHALLER);
-
-  private static final ClientStreamTracer.Factory MARKER =
-      new ClientStreamTracer.Factory() {
-        private final ClientStreamTracer tracer =
-            new ClientStreamTracer() {
-              @Override
-              public void inboundTrailers(Metadata trailers) {
-                trailers.put(RECEIVED, "");
-              }
-            };
-
-        @Override
-        public ClientStreamTracer newClientStreamTracer(
-            ClientStreamTracer.StreamInfo info, Metadata headers) {
-          return tracer;
-        }
-      };
 
   private static final Logger LOG = LoggerFactory.getLogger(UpstreamErrors.class);
   private static final int REASON_CHARS_MAX = 500;
@@ -89,8 +50,11 @@ public final class UpstreamErrors implements ClientInterceptor {
   @Override
   public <Q, A> ClientCall<Q, A> interceptCall(
       MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+    // Only the calls that a filter makes itself have no tracer yet.
+    boolean isTraced = options.getStreamTracerFactories().contains(CallTracers.INSTANCE);
     return new ClosingCall<>(
-        next.newCall(method, options.withStreamTracerFactory(MARKER)),
+        next.newCall(
+            method, isTraced ? options : options.withStreamTracerFactory(CallTracers.INSTANCE)),
         (status, trailers, listener) -> {
           if (status.isOk()) {
             trailers.discardAll(RECEIVED);
@@ -106,6 +70,16 @@ public final class UpstreamErrors implements ClientInterceptor {
           log(method, replaced.getCode(), status);
           listener.onClose(replaced, new Metadata());
         });
+  }
+
+  /**
+   * Gives the size errors of a single call a code that does not count against the service.
+   * Otherwise one client could open the circuit breaker for all.
+   */
+  static Status excuseSize(Status status, Metadata trailers) {
+    return status.isOk() || trailers.containsKey(RECEIVED) || sizeError(status) == null
+        ? status
+        : Status.OUT_OF_RANGE.withDescription(status.getDescription()).withCause(status.getCause());
   }
 
   private @Nullable Status oversized(Status status, Metadata trailers) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.grpc.Channel;
 import io.grpc.LoadBalancerRegistry;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.NameResolverRegistry;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
@@ -172,7 +173,7 @@ final class Upstreams implements AutoCloseable {
     String target = isList ? AddressList.URI_FOR_GRPC : withoutUnusedPassword(key.target());
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget(target)
-            .intercept(new ClientDeadline.Restoring(), UpstreamErrors.SIZE_IS_NO_FAILURE, calls)
+            .intercept(new ClientDeadline.Restoring(), calls)
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
             .flowControlWindow(BufferBudget.serviceWindow(key.limits().bufferBytes()))
             .maxInboundMetadataSize(METADATA_BYTES_MAX)
@@ -181,6 +182,7 @@ final class Upstreams implements AutoCloseable {
         .map(tls -> tls.context(GrpcSslContexts.forClient()))
         .ifPresentOrElse(builder::sslContext, builder::usePlaintext);
     key.tls().flatMap(ClientTls::name).ifPresent(builder::overrideAuthority);
+    keepTimeoutUnindexed(builder);
     if (isList) {
       new AddressList(key.target()).installIn(builder);
     }
@@ -195,6 +197,19 @@ final class Upstreams implements AutoCloseable {
       builder.defaultLoadBalancingPolicy(BALANCER);
     }
     return builder.build();
+  }
+
+  /**
+   * Each call has another timeout, which would push the constant headers out of the HPACK table.
+   */
+  private static void keepTimeoutUnindexed(NettyChannelBuilder builder) {
+    try {
+      NettyChannelBuilder.class
+          .getMethod("neverIndexMetadataKey", Metadata.Key.class)
+          .invoke(builder, Metadata.Key.of("grpc-timeout", Metadata.ASCII_STRING_MARSHALLER));
+    } catch (ReflectiveOperationException e) {
+      // Only recent versions of gRPC have the method.
+    }
   }
 
   /** A channel logs its target. Unlike an application's own resolver, DNS needs no password. */

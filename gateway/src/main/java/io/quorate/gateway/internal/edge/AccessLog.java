@@ -3,13 +3,11 @@ package io.quorate.gateway.internal.edge;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
-import io.netty.util.NetUtil;
 import io.opentelemetry.api.trace.Span;
 import io.quorate.core.time.Ticker;
 import io.quorate.gateway.internal.http.Exchange;
 import io.quorate.gateway.internal.http.RequestLabels;
 import io.quorate.gateway.internal.http.Response;
-import io.quorate.gateway.internal.status.PercentText;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -18,8 +16,6 @@ import org.slf4j.Logger;
  * the log if that is enabled.
  */
 final class AccessLog implements Exchange.Handler {
-  /** Enough for most lines, so that their buffer need not grow. */
-  private static final int LINE_CHARS = 256;
 
   private final Logger log;
   private final Ticker ticker;
@@ -117,37 +113,8 @@ final class AccessLog implements Exchange.Handler {
         RequestSpans.end(span, exchange.method(), labels, why);
       }
       if (log.isInfoEnabled()) {
-        log.info(line(labels, nanos, why));
+        log.info(AccessLine.of(exchange, labels, why).complete(bytes, nanos / 1_000, id));
       }
     }
-
-    /** Values are escaped, so that none can end the line or look like another field. */
-    private String line(RequestLabels labels, long nanos, String why) {
-      StringBuilder line = new StringBuilder(LINE_CHARS).append("gateway.access");
-      line.append(" client=").append(NetUtil.toAddressString(exchange.client().getAddress()));
-      line.append(" method=").append(PercentText.ofBytes(exchange.method()));
-      line.append(" path=").append(exchange.path());
-      line.append(" call=").append(labels.call());
-      line.append(" status=").append(status);
-      line.append(" grpc=").append(labels.grpcStatus());
-      line.append(" bytes=").append(bytes);
-      line.append(" micros=").append(nanos / 1_000);
-      line.append(" end=").append(why);
-      line.append(" route=").append(escaped(labels.route()));
-      line.append(" version=").append(labels.version());
-      line.append(" caller=").append(escaped(exchange.caller()));
-      line.append(" request_id=").append(id);
-      return line.toString();
-    }
-  }
-
-  private static String escaped(String text) {
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (c <= ' ' || c > '~' || c == '%') {
-        return PercentText.ofBytes(PercentText.encode(text));
-      }
-    }
-    return text;
   }
 }

@@ -8,6 +8,8 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.Attribute;
+import io.netty.util.AttributeKey;
 import io.quorate.core.time.Ticker;
 import io.quorate.gateway.internal.status.PercentText;
 import java.net.InetSocketAddress;
@@ -194,6 +196,11 @@ public abstract sealed class Exchange implements Response permits Http1Exchange,
   /** Returns the event loop of this request. */
   public EventLoop eventLoop() {
     return connection.eventLoop();
+  }
+
+  /** Returns a value that the requests of this connection share. */
+  public <T> Attribute<T> ofConnection(AttributeKey<T> key) {
+    return connection.attr(key);
   }
 
   /** Returns whether the connection to the gateway uses TLS. */

@@ -66,10 +66,15 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
       return;
     }
     ByteBuf batch = context.alloc().directBuffer(capacity);
+    // Joined on the heap first, because each copy to direct memory has a fixed cost.
+    byte[] joined = new byte[bytes];
+    int end = 0;
     for (ByteBuf part : parts) {
-      batch.writeBytes(part, part.readerIndex(), part.readableBytes());
-      part.release();
+      int length = part.readableBytes();
+      part.getBytes(part.readerIndex(), joined, end, length).release();
+      end += length;
     }
+    batch.writeBytes(joined);
     ChannelPromise written =
         promises.size() == 1
             ? promises.getFirst()
