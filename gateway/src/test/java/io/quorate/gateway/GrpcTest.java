@@ -10,6 +10,7 @@ import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.quorate.gateway.shop.GetItemRequest;
 import io.quorate.gateway.shop.Item;
@@ -17,10 +18,12 @@ import io.quorate.gateway.shop.ShopGrpc;
 import io.quorate.gateway.shop.WatchItemsRequest;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -117,5 +120,36 @@ class GrpcTest {
 
     slow.call.cancel("enough", null);
     assertThat(shop.service.cancelled.await(60, TimeUnit.SECONDS)).isTrue();
+  }
+
+  /**
+   * Some responses exceed the window of their stream, and together they exceed that of the
+   * connection.
+   */
+  @Test
+  void small_responses_survive_narrow_windows() throws Exception {
+    try (Shop own = new Shop()) {
+      ManagedChannel narrow =
+          NettyChannelBuilder.forAddress("127.0.0.1", own.port())
+              .usePlaintext()
+              .flowControlWindow(1_000)
+              .build();
+      try {
+        List<String> names =
+            IntStream.range(0, 2_000).mapToObj(i -> i + "x".repeat(700 + i % 400)).toList();
+        var responses =
+            names.stream()
+                .map(
+                    name ->
+                        ShopGrpc.newFutureStub(narrow)
+                            .getItem(GetItemRequest.newBuilder().setName(name).build()))
+                .toList();
+        for (int i = 0; i < names.size(); i++) {
+          assertThat(responses.get(i).get().getName()).isEqualTo(names.get(i));
+        }
+      } finally {
+        narrow.shutdownNow();
+      }
+    }
   }
 }

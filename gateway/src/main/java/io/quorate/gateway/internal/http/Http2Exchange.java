@@ -3,9 +3,11 @@ package io.quorate.gateway.internal.http;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.quorate.core.time.Ticker;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,8 @@ final class Http2Exchange extends Exchange {
   private @Nullable Linger linger;
   private final Http2Stream stream;
 
+  private @Nullable Http2Headers heldHead;
+  private @Nullable ByteBuf heldBody;
   private boolean hasResponseBegun;
   private boolean isResponseComplete;
 
@@ -136,6 +140,58 @@ final class Http2Exchange extends Exchange {
     }
   }
 
+  void writeHeld() {
+    Http2Headers head = heldHead;
+    ByteBuf data = heldBody;
+    heldHead = null;
+    heldBody = null;
+    if (head != null) {
+      writeHeaders(head, false);
+    }
+    if (data != null) {
+      writeData(data, false);
+    }
+  }
+
+  private void writeData(ByteBuf data, boolean isEnd) {
+    if (isResponseComplete) {
+      data.release();
+      return;
+    }
+    int bytes = data.readableBytes();
+    unsent.add(bytes);
+    ChannelFuture write =
+        owner.encoder().writeData(context, stream.id(), data, 0, isEnd, context.newPromise());
+    written(write, isEnd);
+    write.addListener(
+        sent -> {
+          unsent.remove(bytes);
+          if (sent.isSuccess() && isWritable()) {
+            listener.onWritable();
+          }
+        });
+  }
+
+  private void writeSmall(Http2Headers head, ByteBuf data, Http2Headers trailers) {
+    heldHead = null;
+    heldBody = null;
+    int bytes = data.readableBytes();
+    unsent.add(bytes);
+    ChannelPromise write =
+        context
+            .newPromise()
+            .addListener(
+                sent -> {
+                  unsent.remove(bytes);
+                  data.release();
+                });
+    owner
+        .encoder()
+        .flowController()
+        .addFlowControlled(stream, new SmallResponse(owner, stream, head, data, trailers, write));
+    written(write, true);
+  }
+
   private void writeHeaders(Http2Headers headers, boolean isEnd) {
     if (!isResponseComplete) {
       written(
@@ -212,36 +268,52 @@ final class Http2Exchange extends Exchange {
       if (isBodiless && !isEnd && !isResponseComplete) {
         eventLoop().execute(Http2Exchange.this::cancelUnlessDone);
       }
-      writeHeaders(date.addTo(headers), isEnd || isBodiless);
+      if (isEnd || isBodiless) {
+        writeHeaders(date.addTo(headers), true);
+      } else {
+        owner.hold(Http2Exchange.this);
+        heldHead = date.addTo(headers);
+        owner.flushSoon();
+      }
     }
 
     @Override
     public void data(ByteBuf data, boolean isEnd) {
-      if (isResponseComplete) {
-        data.release();
-        return;
+      // The headers must not wait for flow control.
+      if (heldHead != null
+          && heldBody == null
+          && !isEnd
+          && !isResponseComplete
+          && data.readableBytes() <= Math.min(SmallResponse.PART_BYTES_MAX, sendWindow())) {
+        heldBody = data;
+      } else {
+        writeHeld();
+        writeData(data, isEnd);
       }
-      int bytes = data.readableBytes();
-      unsent.add(bytes);
-      ChannelFuture write =
-          owner.encoder().writeData(context, stream.id(), data, 0, isEnd, context.newPromise());
-      written(write, isEnd);
-      write.addListener(
-          sent -> {
-            unsent.remove(bytes);
-            if (sent.isSuccess() && isWritable()) {
-              listener.onWritable();
-            }
-          });
+    }
+
+    private int sendWindow() {
+      Http2RemoteFlowController flow = owner.encoder().flowController();
+      return Math.min(
+          flow.windowSize(stream), flow.windowSize(owner.connection().connectionStream()));
     }
 
     @Override
     public void trailers(Http2Headers trailers) {
-      writeHeaders(trailers, true);
+      if (heldHead != null
+          && heldBody != null
+          && !isResponseComplete
+          && SmallResponse.fits(owner, heldHead, trailers)) {
+        writeSmall(heldHead, heldBody, trailers);
+      } else {
+        writeHeld();
+        writeHeaders(trailers, true);
+      }
     }
 
     @Override
     public void reset() {
+      writeHeld();
       if (!isResponseComplete) {
         isResponseComplete = true;
         sendReset(Http2Error.INTERNAL_ERROR);

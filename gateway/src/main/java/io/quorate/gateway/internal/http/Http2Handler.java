@@ -112,6 +112,9 @@ final class Http2Handler extends Http2ConnectionHandler {
   private final IdleTracker empty = new IdleTracker();
   private boolean isClosing;
 
+  /** The one response that may still turn out to be a {@link SmallResponse}. */
+  private @Nullable Http2Exchange holding;
+
   private @Nullable ChannelHandlerContext context;
   private @Nullable TurnFlush flush;
 
@@ -145,7 +148,13 @@ final class Http2Handler extends Http2ConnectionHandler {
   @Override
   public void handlerAdded(ChannelHandlerContext context) throws Exception {
     this.context = context;
-    flush = new TurnFlush(context.executor(), () -> flush(context));
+    flush =
+        new TurnFlush(
+            context.executor(),
+            () -> {
+              hold(null);
+              flush(context);
+            });
     super.handlerAdded(context);
     IdleTracker.watch(context.channel(), server.limits().idle(), this::tick);
   }
@@ -208,6 +217,15 @@ final class Http2Handler extends Http2ConnectionHandler {
     }
   }
 
+  /** Lets a response hold back its beginning until the end of this turn, or the next response. */
+  void hold(@Nullable Http2Exchange next) {
+    Http2Exchange previous = holding;
+    holding = next;
+    if (previous != null) {
+      previous.writeHeld();
+    }
+  }
+
   void linger(Http2Exchange exchange) {
     lingering.add(exchange);
     keepStreamFree();
@@ -251,7 +269,7 @@ final class Http2Handler extends Http2ConnectionHandler {
     }
   }
 
-  private static long sizeOf(Http2Headers headers) {
+  static long sizeOf(Http2Headers headers) {
     long bytes = 0;
     for (Map.Entry<CharSequence, CharSequence> header : headers) {
       bytes += header.getKey().length() + header.getValue().length() + HEADER_OVERHEAD_BYTES;
