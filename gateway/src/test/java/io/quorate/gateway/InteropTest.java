@@ -3,11 +3,12 @@ package io.quorate.gateway;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
+import com.google.protobuf.Descriptors.FileDescriptor;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.ServerBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
-import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.grpc.testing.integration.AbstractInteropTest;
 import io.quorate.harness.Ports;
 import java.io.IOException;
@@ -52,8 +53,7 @@ class InteropTest {
     protected ServerBuilder<?> getServerBuilder() {
       return NettyServerBuilder.forAddress(
               new InetSocketAddress(InetAddress.getLoopbackAddress(), servicePort))
-          .maxInboundMessageSize(MAX_MESSAGE_SIZE)
-          .addService(ProtoReflectionServiceV1.newInstance());
+          .maxInboundMessageSize(MAX_MESSAGE_SIZE);
     }
 
     @Override
@@ -63,8 +63,8 @@ class InteropTest {
             Shop.start(
                 Files.writeString(
                     file,
-                    "{listen: '127.0.0.1:0', limits: {message: 16MiB}, services: {to: '127.0.0.1:%d', %s}}"
-                        .formatted(servicePort, route)));
+                    "{listen: '127.0.0.1:0', limits: {message: 16MiB}, services: [%s]}"
+                        .formatted(route.replace("TO", "to: '127.0.0.1:" + servicePort + "'"))));
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -98,7 +98,16 @@ class InteropTest {
   }
 
   @TestFactory
-  Stream<DynamicTest> the_suite_passes_on_each_kind_of_route(@TempDir Path files) {
+  Stream<DynamicTest> the_suite_passes_on_each_kind_of_route(@TempDir Path files)
+      throws IOException {
+    // The suite checks every call that its server receives, so the gateway must not use reflection.
+    FileDescriptor schema = io.grpc.testing.integration.Test.getDescriptor();
+    FileDescriptorSet.Builder descriptors = FileDescriptorSet.newBuilder();
+    schema.getDependencies().forEach(each -> descriptors.addFile(each.toProto()));
+    Files.write(
+        files.resolve("test.pb"), descriptors.addFile(schema.toProto()).build().toByteArray());
+    String any = "{name: '*', TO, timeout: none}";
+    String named = any + ", {name: grpc.testing.TestService, TO, descriptors: test.pb, ";
     List<Method> tests =
         Stream.of(AbstractInteropTest.class.getMethods())
             .filter(
@@ -109,10 +118,7 @@ class InteropTest {
             .sorted(Comparator.comparing(Method::getName))
             .toList();
     assertThat(tests).hasSizeGreaterThan(30);
-    return Stream.of(
-            "name: '*', timeout: none",
-            "name: grpc.testing.TestService, timeout: none",
-            "name: grpc.testing.TestService, policy: timeout=2h")
+    return Stream.of(any, named + "timeout: none}", named + "policy: timeout=2h}")
         .flatMap(
             route ->
                 tests.stream()

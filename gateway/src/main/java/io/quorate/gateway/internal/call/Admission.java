@@ -42,6 +42,7 @@ final class Admission implements Exchange.Listener, BudgetQueue.Waiter {
   private long waitingSinceNanos;
   private boolean isComplete;
   private boolean isCancelled;
+  private boolean isDraining;
   private Exchange.@Nullable Listener next;
 
   private Admission(
@@ -105,7 +106,13 @@ final class Admission implements Exchange.Listener, BudgetQueue.Waiter {
       start(0);
       return;
     }
-    Duration timeout = target.rules().timeoutOf(target.method().getType()).orElse(WAIT_MAX);
+    // A call that is sent just before its deadline would be executed, and yet time out.
+    Duration timeout =
+        target
+            .rules()
+            .timeoutOf(target.method().getType())
+            .map(whole -> whole.dividedBy(2))
+            .orElse(WAIT_MAX);
     waitingSinceNanos = Ticker.system().nanos();
     waitTimer =
         exchange
@@ -140,6 +147,9 @@ final class Admission implements Exchange.Listener, BudgetQueue.Waiter {
       relay.onCancel();
     } else if (isComplete) {
       relay.onEnd();
+    }
+    if (isDraining && !isCancelled) {
+      relay.onDrain();
     }
   }
 
@@ -212,6 +222,7 @@ final class Admission implements Exchange.Listener, BudgetQueue.Waiter {
 
   @Override
   public void onDrain() {
+    isDraining = true;
     if (next != null) {
       next.onDrain();
     }

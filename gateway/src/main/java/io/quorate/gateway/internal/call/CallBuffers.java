@@ -19,14 +19,17 @@ import org.jspecify.annotations.Nullable;
  * while it receives response data. It releases the reservation once it is idle, so that idle
  * streams do not use up the budget.
  *
- * <p>A call that cannot be repeated should not learn too late that its response does not fit. It
- * reserves the size of the method's latest response before it is sent, and may use more of the
- * budget afterwards.
+ * <p>A call that cannot be repeated should not learn too late that its response does not fit. If
+ * the method's latest response was large, the call waits while the budget is nearly full. It holds
+ * no reservation while the service works, because that would limit the concurrency of slow methods.
  */
 final class CallBuffers {
   private static final int SMALL_BYTES = 16 << 10;
 
   private static final Duration RELEASE_AFTER_IDLE = Duration.ofSeconds(3);
+
+  /** A unary call that has waited reserves for this long, so that the queue empties in steps. */
+  private static final Duration RELEASE_AFTER_TURN = Duration.ofMillis(100);
 
   private final Exchange exchange;
   private final BufferBudget budget;
@@ -63,6 +66,11 @@ final class CallBuffers {
         isStream ? windowBytes + SMALL_BYTES : exchange.isReadOnly() ? 0 : 2 * latestBytes.get();
     if (bytes == 0) {
       return !budget.exceeds(Level.REFUSE_ALL);
+    }
+    if (!isStream && !isFirst) {
+      boolean fits = response.tryReserve(bytes, Level.REFUSE_LARGE);
+      response.set(0);
+      return fits;
     }
     return (isFirst || budget.queue(exchange.eventLoop()).isEmpty())
         && tryReserve(bytes, Level.REFUSE_LARGE);
@@ -146,7 +154,7 @@ final class CallBuffers {
       idleTimer =
           new IdleTimer(
               exchange.eventLoop(),
-              RELEASE_AFTER_IDLE,
+              windowBytes > 0 ? RELEASE_AFTER_IDLE : RELEASE_AFTER_TURN,
               () -> partialBytes == 0 && exchange.isWritable(),
               this::releaseResponse);
     }

@@ -129,8 +129,14 @@ final class Upstream {
     return visits.select(() -> balancer.draw(turn.getAndIncrement()), rest, Endpoint::health);
   }
 
+  /** Ignores other zones while they get no request, which is the only way to end an ejection. */
   long ejectedEndpoints() {
-    return members.candidates.stream().filter(each -> each.health().isEjected()).count();
+    Members now = members;
+    boolean usesAllZones = !now.near.hasHealthy();
+    return now.all.entrySet().stream()
+        .filter(each -> usesAllZones || each.getKey().isNear())
+        .filter(each -> each.getValue().health().isEjected())
+        .count();
   }
 
   /** Returns why {@link #pick} has found no endpoint at all. */

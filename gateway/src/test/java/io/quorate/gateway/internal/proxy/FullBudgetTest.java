@@ -5,11 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,16 +58,34 @@ class FullBudgetTest {
   }
 
   @Test
-  void posts_with_large_responses_take_turns() throws Exception {
+  void a_post_with_a_large_response_waits_for_room() throws Exception {
     try (Subscriptions service = new Subscriptions(1_000);
-        Site site = new Site(files);
-        ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
+        Site site = new Site(files)) {
       site.shop(LIMITS, "timeout: none", service.port());
-      Callable<Integer> post =
-          () -> site.connect().send(Subscriptions.post("large", 100_000)).read().status();
-      assertThat(post.call()).isEqualTo(200);
-      assertThat(clients.invokeAll(Collections.nCopies(50, post)))
-          .allMatch(each -> each.resultNow() == 200);
+      String post = Subscriptions.post("large", 100_000);
+      assertThat(site.connect().send(post).read().status()).isEqualTo(200);
+      site.subscribe(16);
+      assertThat(site.connect().send(post).read().status()).isEqualTo(200);
+    }
+  }
+
+  @Test
+  void a_large_response_does_not_limit_the_concurrency_of_its_method() throws Exception {
+    try (Subscriptions service = new Subscriptions(1_000);
+        Site site = new Site(files)) {
+      site.shop(LIMITS, "timeout: none", service.port());
+      assertThat(site.connect().send(Subscriptions.post("large", 200_000)).read().status())
+          .isEqualTo(200);
+      service.gate = new CompletableFuture<>();
+      List<Wire> clients = new ArrayList<>();
+      for (int i = 0; i < 50; i++) {
+        clients.add(site.connect().send(Subscriptions.post("n" + i, 5)));
+      }
+      await().until(() -> service.created.size() == 51);
+      service.gate.complete(null);
+      for (Wire each : clients) {
+        assertThat(each.read().status()).isEqualTo(200);
+      }
     }
   }
 }

@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -27,6 +28,7 @@ final class Subscriptions extends ShopGrpc.ShopImplBase implements AutoCloseable
   final Map<String, Integer> created = new ConcurrentHashMap<>();
   final Set<StreamObserver<Item>> streams = ConcurrentHashMap.newKeySet();
   final AtomicInteger connections = new AtomicInteger();
+  volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
   private final Server server;
 
   Subscriptions(int streamsMax) throws IOException {
@@ -61,8 +63,13 @@ final class Subscriptions extends ShopGrpc.ShopImplBase implements AutoCloseable
   @Override
   public void createItem(CreateItemRequest request, StreamObserver<Item> response) {
     created.merge(request.getRequestId(), 1, Integer::sum);
-    response.onNext(Item.newBuilder().setNote("x".repeat(request.getItem().getLeft())).build());
-    response.onCompleted();
+    var unused =
+        gate.thenRun(
+            () -> {
+              response.onNext(
+                  Item.newBuilder().setNote("x".repeat(request.getItem().getLeft())).build());
+              response.onCompleted();
+            });
   }
 
   @Override
