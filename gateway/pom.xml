@@ -267,6 +267,10 @@
         </exclusion>
         <exclusion>
           <groupId>io.grpc</groupId>
+          <artifactId>grpc-census</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.grpc</groupId>
           <artifactId>grpc-opentelemetry</artifactId>
         </exclusion>
         <exclusion>

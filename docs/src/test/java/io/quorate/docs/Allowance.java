@@ -25,10 +25,6 @@ record Allowance(String rule, String where, String why) {
               "a file has one syntax for durations, inside and outside its policies"),
           new Allowance(
               "internals",
-              "io.quorate.gateway.internal.call.EndpointCalls",
-              "shares the health of endpoints among channels, which applications have no need for"),
-          new Allowance(
-              "internals",
               "io.quorate.raftsim.node.WatchedMachine",
               "reads a record that is opaque to applications, to recognize an unfinished restore"),
           new Allowance(

@@ -10,10 +10,8 @@ import io.quorate.gateway.internal.http.HttpLimits;
 import io.quorate.gateway.internal.http.Shutdown;
 import io.quorate.gateway.internal.http.TlsFiles;
 import io.quorate.gateway.internal.http.TlsIdentity;
-import io.quorate.resilience.internal.DurationText;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -50,14 +48,7 @@ final class EdgeFields {
   static Shutdown shutdown(YamlValue value) {
     YamlFields fields = value.fields("delay", "drain");
     return new Shutdown(
-        fields
-            .parse(
-                "delay",
-                text ->
-                    DurationText.parse(text)
-                        .filter(Duration::isZero)
-                        .orElseGet(() -> RouteFields.duration(text)))
-            .orElse(Shutdown.DEFAULTS.delay()),
+        fields.parse("delay", RouteFields::durationOrZero).orElse(Shutdown.DEFAULTS.delay()),
         fields.parse("drain", RouteFields::duration).orElse(Shutdown.DEFAULTS.drain()),
         true);
   }

@@ -49,6 +49,10 @@ final class RouteFields {
         : inherited;
   }
 
+  static Duration durationOrZero(String text) {
+    return DurationText.parse(text).filter(Duration::isZero).orElseGet(() -> duration(text));
+  }
+
   static Duration duration(String text) {
     return DurationText.parse(text)
         .filter(each -> each.toMillis() > 0 && each.compareTo(DURATION_MAX) < 0)
