@@ -56,6 +56,7 @@
     <module>benchmarks/greeting</module>
     <module>benchmarks</module>
     <module>docs/playground</module>
+    <module>docs/labs</module>
     <module>docs</module>
   </modules>
 
@@ -1324,6 +1325,7 @@
                 <excludeArtifact>quorate-benchmarks-kit</excludeArtifact>
                 <excludeArtifact>quorate-benchmarks-greeting</excludeArtifact>
                 <excludeArtifact>quorate-playground</excludeArtifact>
+                <excludeArtifact>quorate-labs</excludeArtifact>
                 <excludeArtifact>quorate-docs</excludeArtifact>
               </excludeArtifacts>
             </configuration>

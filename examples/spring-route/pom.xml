@@ -9,6 +9,7 @@
 
   <modules>
     <module>shop</module>
+    <module>crash-points</module>
     <module>kafka</module>
     <module>security</module>
   </modules>

@@ -27,7 +27,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
  * version, so another version starts from nothing.
  */
 final class Format {
-  private static final Set<String> SKIPPED = Set.of("target", "node_modules");
+  private static final Set<String> SKIPPED = Set.of("target", "node_modules", "my-labs");
 
   private final Formatter formatter = new Formatter();
   private final boolean apply;

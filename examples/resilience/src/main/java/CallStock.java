@@ -1,7 +1,4 @@
 import com.sun.net.httpserver.HttpServer;
-import io.github.resilience4j.bulkhead.Bulkhead;
-import io.github.resilience4j.decorators.Decorators;
-import io.github.resilience4j.ratelimiter.RateLimiter;
 import io.quorate.resilience.CallRefusedException;
 import io.quorate.resilience.Policy;
 import io.quorate.resilience.PolicyConfig;
@@ -17,8 +14,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A service responds with 503, then with 200, and then goes down.
- *
- * <p>resilience4j wraps the policy, so its rejections do not count as failures of the service.
  *
  * <p>Once the service is down, calls fail until the circuit breaker opens and rejects them.
  */
@@ -38,23 +33,21 @@ public class CallStock {
     var uri = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     Callable<HttpResponse<String>> get =
         () -> client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
-    var policy = Policy.of("stock", PolicyConfig.parse("window=10, windowMin=10")).idempotent();
+    var policy =
+        Policy.of("stock", PolicyConfig.parse("window=10, windowMin=10, openFirst=30s"))
+            .idempotent();
 
-    var response =
-        Decorators.ofCallable(() -> policy.call(get))
-            .withBulkhead(Bulkhead.ofDefaults("stock"))
-            .withRateLimiter(RateLimiter.ofDefaults("stock"))
-            .call();
+    var response = policy.call(get);
     System.out.println(response.statusCode() + " after " + requests + " requests");
 
     server.stop(0);
-    String stock;
-    do {
-      stock =
-          policy.callOrElse(
-              () -> get.call().body(),
-              reason -> reason instanceof CallRefusedException e ? "cached: " + e.reason() : null);
-    } while (stock == null);
-    System.out.println(stock);
+    for (int i = 0; i < 10; i++) {
+      policy.callOrElse(() -> get.call().body(), failure -> "cached");
+    }
+    try {
+      policy.call(get);
+    } catch (CallRefusedException refused) {
+      System.out.println("not sent: " + refused.reason());
+    }
   }
 }

@@ -9,6 +9,7 @@ import io.quorate.saga.Step;
 import io.quorate.saga.Steps;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -18,6 +19,9 @@ public class PlaceOrder {
 
   /** What the warehouse has reserved, by idempotency key: a repeated call changes nothing. */
   static final Map<String, String> reserved = new ConcurrentHashMap<>();
+
+  /** The tombstone of a reservation, which keeps a late call from making it again. */
+  static final String RELEASED = "(released)";
 
   /**
    * Defines the saga. Its pivot is the point of no return: the step before it has a compensation
@@ -29,11 +33,13 @@ public class PlaceOrder {
         steps.compensatable(
             "reserve-stock",
             (call, order) -> {
-              reserved.put(call.key(), order.item());
+              if (RELEASED.equals(reserved.putIfAbsent(call.key(), order.item()))) {
+                throw new Refusal("already released");
+              }
               System.out.println("  reserved " + order.item());
             },
             (call, order) -> {
-              reserved.remove(call.actionKey());
+              reserved.put(call.actionKey(), RELEASED);
               System.out.println("  released " + order.item());
             });
     var charge =
@@ -75,6 +81,10 @@ public class PlaceOrder {
             });
       }
     }
-    System.out.println("still reserved: " + reserved.values());
+    System.out.println("still reserved: " + stillReserved());
+  }
+
+  static List<String> stillReserved() {
+    return reserved.values().stream().filter(item -> !item.equals(RELEASED)).toList();
   }
 }

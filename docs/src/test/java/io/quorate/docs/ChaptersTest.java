@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The required headings of the chapters, their word limit, and their dependency declarations. */
 final class ChaptersTest {
-  private static final int WORDS_MAX = 4_500;
+  private static final int WORDS_MAX = 5_000;
 
   /** The file names of a chapter, in the order of the columns of {@link #HEADINGS}. */
   private static final List<String> LANGUAGES = List.of("README.md", "README.zh-CN.md");

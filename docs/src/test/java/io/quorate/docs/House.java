@@ -20,7 +20,8 @@ final class House {
       Path.of(System.getProperty("quorate.root", "..")).toAbsolutePath().normalize();
 
   /** Modules that are run or read, not depended on: they may use every other module. */
-  static final Set<String> APPLICATIONS = Set.of("cli", "demo", "benchmarks", "docs", "playground");
+  static final Set<String> APPLICATIONS =
+      Set.of("cli", "demo", "benchmarks", "docs", "playground", "labs");
 
   /**
    * The published modules, and for each the other modules it may depend on. A module that is not

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 /** Rules on words, in whatever kind of text file. */
 final class TextRules {
   private static final Set<String> SKIPPED =
-      Set.of(".git", "target", "node_modules", ".idea", ".vscode");
+      Set.of(".git", "target", "node_modules", "my-labs", ".idea", ".vscode");
   private static final Set<String> ENDINGS =
       Set.of(
           "java",

@@ -8,6 +8,8 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts calls at a rate that does not depend on their results, and retries those that time out.
@@ -26,7 +28,7 @@ final class Client {
   private record Retry(int dueMillis, int attempt) {}
 
   private final SimulatedPolicy policy;
-  private final Service service;
+  private final Consumer<Request> service;
   private final Jitter arrivals;
   private final Jitter backoffs;
 
@@ -39,8 +41,9 @@ final class Client {
   private int callsPerSecond = USUAL_PER_SECOND;
   private int attemptsMax = CONFIG.attempts();
   private int nextCallMillis;
+  private @Nullable RetryRule rule;
 
-  Client(SimulatedPolicy policy, Service service, Jitter arrivals, Jitter backoffs) {
+  Client(SimulatedPolicy policy, Consumer<Request> service, Jitter arrivals, Jitter backoffs) {
     this.policy = policy;
     this.service = service;
     this.arrivals = arrivals;
@@ -53,6 +56,11 @@ final class Client {
 
   void switchSurge(boolean isOn) {
     callsPerSecond = isOn ? SURGE_PER_SECOND : USUAL_PER_SECOND;
+  }
+
+  /** Replaces the built-in retries. */
+  void retryBy(RetryRule own) {
+    rule = own;
   }
 
   void switchRetries(boolean isOn) {
@@ -77,6 +85,9 @@ final class Client {
     if (nextCallMillis <= now) {
       int gapMillis = 1000 / callsPerSecond;
       nextCallMillis = now + arrivals.between(gapMillis / 2, gapMillis * 3 / 2);
+      if (rule != null) {
+        rule.onCall();
+      }
       if (trySend(1, now)) {
         sample.firstAttempts++;
       } else {
@@ -92,14 +103,17 @@ final class Client {
     }
     Request request = new Request(attempt, now, permit);
     sent.add(request);
-    service.receive(request);
+    service.accept(request);
     return true;
   }
 
   private void timeOut(Request request, int now, Sample sample) {
     request.isAwaited = false;
     request.permit.timedOut(nanos(now));
-    if (request.attempt < attemptsMax && policy.tryRetry(nanos(now))) {
+    if (rule != null) {
+      rule.onTimeout(request.attempt)
+          .ifPresent(backoff -> retries.add(new Retry(now + backoff, request.attempt + 1)));
+    } else if (request.attempt < attemptsMax && policy.tryRetry(nanos(now))) {
       int backoff = backoffs.between(0, BACKOFF_MILLIS << (request.attempt - 1));
       retries.add(new Retry(now + backoff, request.attempt + 1));
     } else {

@@ -34,7 +34,7 @@ public final class Overload implements Simulation {
   public Overload(int seed) {
     policy = new SimulatedPolicy(Client.CONFIG, seed);
     service = new Service(new Jitter(seed, 1));
-    client = new Client(policy, service, new Jitter(seed, 2), new Jitter(seed, 3));
+    client = new Client(policy, service::receive, new Jitter(seed, 2), new Jitter(seed, 3));
   }
 
   @Override

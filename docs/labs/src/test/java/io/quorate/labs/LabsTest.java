@@ -1,0 +1,127 @@
+package io.quorate.labs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.raft.StateMachine;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Each lab rejects its program, the plausible wrong repairs and an empty program, and accepts its
+ * solution.
+ */
+class LabsTest {
+  private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
+  private static final Path MODULE = ROOT.resolve("docs/labs");
+
+  @TempDir Path folder;
+
+  static Stream<Named<Lab<?>>> labs() {
+    return Lab.ALL.stream().map(lab -> Named.of(lab.name(), lab));
+  }
+
+  private String run(Lab<?> lab, int exitCode) throws InterruptedException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    int code = LabCommand.run(lab, ROOT, folder, 600, new PrintStream(out, true, UTF_8));
+    assertThat(code).as(out.toString(UTF_8)).isEqualTo(exitCode);
+    return out.toString(UTF_8);
+  }
+
+  private void apply(Lab<?> lab, Path patch) throws IOException {
+    String source = Files.readString(lab.original(ROOT));
+    for (String hunk : Stream.of(Files.readString(patch).split("(?m)^@@.*\n")).skip(1).toList()) {
+      assertThat(source).containsOnlyOnce(without('+', hunk));
+      source = source.replace(without('+', hunk), without('-', hunk));
+    }
+    Files.writeString(folder.resolve(lab.program() + ".java"), source);
+  }
+
+  private static String without(char sign, String hunk) {
+    return hunk.lines()
+        .filter(line -> line.charAt(0) != sign)
+        .map(line -> line.substring(1) + "\n")
+        .collect(joining());
+  }
+
+  @ParameterizedTest
+  @MethodSource("labs")
+  void the_program_fails_with_a_short_trace_until_its_copy_is_repaired(Lab<?> lab)
+      throws Exception {
+    String first = run(lab, 1);
+    assertThat(first.lines()).hasSizeBetween(8, 20);
+    assertThat(first).doesNotContain("Exception", "compile").isEqualTo(run(lab, 1));
+    apply(lab, MODULE.resolve("solutions/" + lab.name() + ".patch"));
+    assertThat(run(lab, 0)).contains("PASSED");
+  }
+
+  /** The first line of each patch is the diagnosis that it must get. */
+  @ParameterizedTest
+  @MethodSource("labs")
+  void wrong_repairs_fail(Lab<?> lab) throws Exception {
+    for (int number = 1; number <= 2; number++) {
+      Path patch =
+          MODULE.resolve("src/test/resources/repairs/" + lab.name() + "-" + number + ".patch");
+      apply(lab, patch);
+      assertThat(run(lab, 1)).contains(Files.readAllLines(patch).getFirst());
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("labs")
+  void a_program_that_does_nothing_fails(Lab<?> lab) {
+    StateMachine.View empty = out -> {};
+    Map<Class<?>, Object> results =
+        Map.of(
+            int.class,
+            Reservations.STOCK,
+            String.class,
+            "",
+            byte[].class,
+            new byte[0],
+            Optional.class,
+            Optional.empty(),
+            OptionalInt.class,
+            OptionalInt.empty(),
+            StateMachine.View.class,
+            empty);
+    Object idle =
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {lab.type()},
+            (self, method, arguments) -> results.get(method.getReturnType()));
+    assertThatThrownBy(() -> lab.check(() -> idle))
+        .isInstanceOf(Trace.Failure.class)
+        .hasMessageNotContaining("Exception");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "return payment;, return, does not compile",
+    "private final Set, private static final Set, handled: static",
+    "new HashSet<>(), null, at Payments.java:",
+    "labs.programs;, mine;, expected a public class"
+  })
+  void slips_are_explained(String before, String after, String explanation) throws Exception {
+    Lab<?> lab = Lab.ALL.getFirst();
+    Files.writeString(
+        folder.resolve("Payments.java"),
+        Files.readString(lab.original(ROOT)).replace(before, after));
+    assertThat(run(lab, 1)).contains(explanation);
+  }
+}
