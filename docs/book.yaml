@@ -33,19 +33,19 @@ navigation:
     kind: chapter
     pages:
       - { page: docs/foundations.md }
-      - { page: core/README.md, title: { en: Building blocks, zh: 基础组件 } }
-      - { page: docs/choosing-a-transaction.md }
+      - { page: core/README.md, title: { en: Core building blocks, zh: Core 基础组件 } }
   - title: { en: Patterns, zh: 模式 }
     kind: chapter
     pages:
       - { page: saga/README.md, title: { en: Saga, zh: Saga } }
-      - { page: docs/long-running-sagas.md }
       - { page: tcc/README.md, title: { en: TCC, zh: TCC } }
       - { page: twopc/README.md, title: { en: Two-phase commit, zh: 两阶段提交 } }
       - { page: raft/README.md, title: { en: Raft, zh: Raft } }
       - { page: registry/README.md, title: { en: Service discovery, zh: 服务发现 } }
       - { page: resilience/README.md, title: { en: Resilience, zh: 弹性调用 } }
       - { page: gateway/README.md, title: { en: API gateway, zh: API 网关 } }
+      - { page: docs/choosing-a-transaction.md }
+      - { page: docs/long-running-sagas.md }
   - title: { en: Beyond Quorate, zh: 拓展阅读 }
     kind: guide
     pages:

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { slug } from 'github-slugger';
-import { defineConfigWithTheme } from 'vitepress';
+import { defineConfigWithTheme, postcssIsolateStyles } from 'vitepress';
 import { DIST, PAGES, SITE } from '../build/folders.ts';
 import { BASE, REPOSITORY_URL, SITE_URL } from '../common/addresses.ts';
 import { locale, type ThemeConfig } from './locale.ts';
@@ -40,6 +40,7 @@ export default defineConfigWithTheme<Partial<ThemeConfig>>({
   },
   vite: {
     build: { reportCompressedSize: false, chunkSizeWarningLimit: 1500 },
+    css: { postcss: { plugins: [postcssIsolateStyles({ includeFiles: [/vp-doc\.css/] })] } },
     worker: { format: 'es' },
     resolve: {
       alias: [

@@ -4,6 +4,7 @@ import type { Both } from '../common/languages.ts';
 import { bibliography, checklist, symptoms, type Material } from './digests.ts';
 import { REPOSITORY } from './folders.ts';
 import { layOut } from './graph.ts';
+import { storiesOfView } from './stories.ts';
 
 /** A page of the site that is not a file of the repository. */
 export interface Generated {
@@ -16,10 +17,10 @@ export interface Generated {
 
 const wide = (pageClass: string) => ({ layout: 'page', sidebar: false, pageClass });
 
-const playground = (component: string, title: Both): Generated => ({
+const playground = (view: string, title: Both): Generated => ({
   title,
-  frontmatter: () => wide('playground-page'),
-  body: () => `<main><ClientOnly><${component} /></ClientOnly></main>`,
+  frontmatter: ({ pages, language }) => ({ ...wide('playground-page'), stories: storiesOfView(pages, view, language) }),
+  body: () => `<main><ClientOnly><${view}-playground /></ClientOnly></main>`,
 });
 
 export const GENERATED: Record<string, Generated> = {
@@ -28,9 +29,9 @@ export const GENERATED: Record<string, Generated> = {
     frontmatter: () => wide('landing-page'),
     body: () => `<LandingPage>\n\n${quickstart()}\n\n</LandingPage>`,
   },
-  '/playground/raft': playground('RaftPlayground', { en: 'Raft playground', zh: 'Raft 演练场' }),
-  '/playground/transactions': playground('TransactionsPlayground', { en: 'Transactions playground', zh: '事务演练场' }),
-  '/playground/resilience': playground('ResiliencePlayground', { en: 'Resilience playground', zh: '弹性调用演练场' }),
+  '/playground/raft': playground('raft', { en: 'Raft playground', zh: 'Raft 演练场' }),
+  '/playground/transactions': playground('transactions', { en: 'Transactions playground', zh: '事务演练场' }),
+  '/playground/resilience': playground('resilience', { en: 'Resilience playground', zh: '弹性调用演练场' }),
   '/map': {
     title: { en: 'Knowledge graph', zh: '知识图谱' },
     lead: {

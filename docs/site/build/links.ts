@@ -1,9 +1,8 @@
 import { existsSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { REPOSITORY_URL } from '../common/addresses.ts';
-import { localized, type Language } from '../common/languages.ts';
+import type { Language } from '../common/languages.ts';
 import { englishFile, positionOf, sectionAddress, type Pages } from './sources.ts';
-import { PLAYGROUND_PAGE, PLAYGROUND_ADDRESSES } from './stories.ts';
 
 /** Code, in which nothing is a link, or else the target of a link. */
 const CODE_OR_TARGET = /^ *(`{3,})[^]*?^ *\1|(`+)[^`](?:[^]*?[^`])??\2(?!`)|(?<=\]\()([^)\s]+)(?=\))/gm;
@@ -40,8 +39,7 @@ export class Links {
     if (page) {
       const position = positionOf(file === page.zh.file ? page.zh : page.en, anchor);
       if (position < 0) this.problems.push(`${from}: link: ${target} (expected: the anchor of a heading of ${file})`);
-      const story = page.en.file === PLAYGROUND_PAGE && PLAYGROUND_ADDRESSES.get(page.en.sections[position]?.heading ?? '');
-      return story ? localized(story, language) : sectionAddress(page, position, language);
+      return sectionAddress(page, position, language);
     }
     if (IMAGE.test(file)) {
       this.images.add(file);

@@ -14,6 +14,7 @@ import { writeForAssistants } from './llms.ts';
 import { searchData } from './search-index.ts';
 import { plainText } from './sections.ts';
 import { markdownFile, readPages, unpairedHeadings, type Page } from './sources.ts';
+import { storiesOfPage, withPlayers } from './stories.ts';
 
 /** Writes everything that VitePress reads, and returns the mistakes found in the pages and in `docs/book.yaml`. */
 export function writePages(): string[] {
@@ -51,8 +52,9 @@ function copyPage(page: Page, links: Links, language: Language): void {
     description: plainText(sections[0]?.tokens.slice(0, 3) ?? []).replaceAll('"', "'"),
     untranslated: language === 'zh' && page.zh === page.en,
     twinAnchors: page[language === 'zh' ? 'en' : 'zh'].sections.map(({ anchor }) => anchor),
+    stories: storiesOfPage(page[language]),
   };
-  writePage(page.route, language, frontmatter, links.rewrite(markdown, file, language));
+  writePage(page.route, language, frontmatter, links.rewrite(withPlayers(markdown), file, language));
 }
 
 function writeGenerated(material: Material): void {

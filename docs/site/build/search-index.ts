@@ -13,6 +13,7 @@ const WEIGHTS = { chapter: 1, guide: 0.8, reference: 0.7, record: 0.35 };
 const ASIDES: Record<string, number> = {
   references: 0.3,
   exercises: 0.3,
+  lab: 0.5,
   summary: 0.5,
   testing: 0.7,
   performance: 0.7,

@@ -1,21 +1,48 @@
-import { raftStories } from '../playground/raft/stories.ts';
-import { resilienceStories } from '../playground/resilience/stories.ts';
-import { transactionStories } from '../playground/transactions/stories.ts';
+import type { Language } from '../common/languages.ts';
+import type { Narration, Passage } from '../playground/player/language.ts';
+import { Failure } from './failure.ts';
+import { plainText, type Section } from './sections.ts';
+import type { Pages, Source } from './sources.ts';
 
-/** The page that explains how to open the playground. It has a heading for each story, with the story's name. */
-export const PLAYGROUND_PAGE = 'docs/playground.md';
+/** The chapters that tell stories, in the order in which the playground offers them. */
+const CHAPTERS = ['raft', 'saga', 'core', 'tcc', 'twopc', 'resilience'];
 
-/** The address of each story of the playground, by its English name. */
-export const STORY_ADDRESSES = new Map(
-  Object.entries({ raft: raftStories, transactions: transactionStories, resilience: resilienceStories }).flatMap(([view, stories]) =>
-    Object.entries(stories.en).map(([id, { name }]) => [name, `/playground/${view}#story=${id}`] as const),
-  ),
-);
+/** The comment that ends a story, with its view, its id and its decisive stage; and the picture of that stage. */
+const MARKER = /^<!-- story:(\w+)\/([\w-]+) (\d+) -->\n!\[.*$/m;
 
-/** The address that a link to a heading of the page opens: that of a story, or of a whole view. */
-export const PLAYGROUND_ADDRESSES = new Map<string, string>([
-  ...STORY_ADDRESSES,
-  ['Raft', '/playground/raft'],
-  ['Transactions', '/playground/transactions'],
-  ['Resilience', '/playground/resilience'],
-]);
+/** Reads the stories of a page, by their ids. */
+export function storiesOfPage({ file, sections }: Source): Record<string, Narration> {
+  return Object.fromEntries(
+    sections.flatMap((section) => {
+      const [, view, id, decisive] = MARKER.exec(section.markdown) ?? [];
+      if (view === undefined || id === undefined) return [];
+      const [intro, ...stages] = passages(section);
+      if (intro === undefined || stages[Number(decisive) - 1] === undefined) {
+        throw new Failure(`${file}: story ${id}: stage ${decisive} (expected: a list item that begins with a bold title)`);
+      }
+      const name = section.heading.replace(/^.*?[:：] ?/, '');
+      return [[id, { view, name, intro, stages, decisive: Number(decisive) }]];
+    }),
+  );
+}
+
+/** Reads the stories of one view of the playground from the chapters. */
+export function storiesOfView(pages: Pages, view: string, language: Language): Record<string, Narration> {
+  const chapters = CHAPTERS.flatMap((chapter) => pages.get(`${chapter}/README.md`)?.[language] ?? []);
+  const stories = chapters.flatMap((chapter) => Object.entries(storiesOfPage(chapter)));
+  return Object.fromEntries(stories.filter(([, story]) => story.view === view));
+}
+
+/** Replaces the picture of each story by its player. */
+export function withPlayers(markdown: string): string {
+  return markdown.replace(new RegExp(MARKER, 'gm'), '<StoryPlayer view="$1" story="$2" />');
+}
+
+/** Returns the paragraphs and list items before the marker that begin with a bold title. */
+function passages({ tokens }: Section): Passage[] {
+  const end = tokens.findIndex(({ content }) => content.startsWith('<!-- story:'));
+  return tokens.slice(0, end).flatMap((token): Passage[] => {
+    const title = /^\*\*(.+?)\*\*/.exec(token.content)?.[1];
+    return title ? [[title.replace(/[.。]$/, ''), plainText([token]).slice(title.length).trim()]] : [];
+  });
+}

@@ -8,12 +8,10 @@ import ClusterMap from './raft/ClusterMap.vue';
 import LogTable from './raft/LogTable.vue';
 import NodeActions from './raft/NodeActions.vue';
 import type { Cluster } from './raft/state.ts';
-import { raftStories } from './raft/stories.ts';
 import { raftText } from './raft/text.ts';
 
 const player = usePlayer<Cluster>('raft', 'election', 130);
 const text = useText(raftText);
-const stories = useText(raftStories);
 const cluster = computed(() => player.current()?.state);
 
 /** The selection follows the leader until the reader selects a node or acts on one. */
@@ -34,11 +32,11 @@ function actOnSelected(action: string) {
 </script>
 
 <template>
-  <PlaygroundFrame :player :view="text" :stories>
+  <PlaygroundFrame :player :view="text">
     <div v-if="cluster && selected" class="board">
       <section class="cluster pg-card" :aria-label="text.cluster">
         <ClusterMap :cluster :selected="selected.id" @select="chosen = $event" @act="player.act" />
-        <NodeActions :nodes="cluster.nodes" :node="selected" @select="chosen = $event" @act="actOnSelected" />
+        <NodeActions v-if="!player.embedded" :nodes="cluster.nodes" :node="selected" @select="chosen = $event" @act="actOnSelected" />
       </section>
       <LogTable :cluster />
       <ClusterActivity :cluster @act="player.act" />
@@ -58,7 +56,7 @@ function actOnSelected(action: string) {
   flex-direction: column;
 }
 
-@media (min-width: 960px) {
+@container (min-width: 960px) {
   .board {
     grid-template-columns: repeat(2, minmax(0, 1fr));
   }
@@ -68,7 +66,7 @@ function actOnSelected(action: string) {
   }
 }
 
-@media (min-width: 1340px) {
+@container (min-width: 1340px) {
   .board {
     grid-template-rows: auto 1fr;
     grid-template-columns: minmax(0, 5fr) minmax(0, 7fr);

@@ -6,20 +6,18 @@ import PlaygroundFrame from './player/PlaygroundFrame.vue';
 import CallPath from './resilience/CallPath.vue';
 import { CHARTS } from './resilience/charts.ts';
 import type { Overload } from './resilience/state.ts';
-import { resilienceStories } from './resilience/stories.ts';
 import { resilienceText } from './resilience/text.ts';
 import TimeChart from './resilience/TimeChart.vue';
 
 const player = usePlayer<Overload>('resilience', 'retry-storm', 100);
 const text = useText(resilienceText);
-const stories = useText(resilienceStories);
 const overload = computed(() => player.current()?.state);
 </script>
 
 <template>
-  <PlaygroundFrame :player :view="text" :stories>
+  <PlaygroundFrame :player :view="text">
     <div v-if="overload" class="board">
-      <CallPath class="path" :overload @act="player.act" />
+      <CallPath class="path pg-controls" :overload @act="player.act" />
       <TimeChart v-for="chart in CHARTS" :key="chart.id" :class="chart.id" :chart :overload />
     </div>
   </PlaygroundFrame>
@@ -36,7 +34,11 @@ const overload = computed(() => player.current()?.state);
   grid-column: 1 / -1;
 }
 
-@media (max-width: 1023px) {
+.embedded .path {
+  order: 1;
+}
+
+@container (max-width: 1023px) {
   .board {
     grid-template-columns: minmax(0, 1fr);
   }

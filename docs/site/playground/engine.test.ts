@@ -3,14 +3,15 @@ import { execFileSync } from 'node:child_process';
 import { before, test } from 'node:test';
 import { buildPlayground, engineClassPath, jdkTool } from './build.ts';
 import type { Command, Frame, View } from './engine/frames.ts';
-import { raftStories } from './raft/stories.ts';
-import { resilienceStories } from './resilience/stories.ts';
-import { transactionStories } from './transactions/stories.ts';
+import { REPOSITORY } from '../build/folders.ts';
+import { readPages } from '../build/sources.ts';
+import { storiesOfView } from '../build/stories.ts';
+import { inBoth } from '../common/languages.ts';
 
 const VIEWS = [
-  { view: 'raft', stories: raftStories, actions: 'w1 w2 w3 w4 w5 c1 c2 c4 r1 r2 r4 r1 r2 r4 e3 e5 f1 f3 p12 p5 h h d40 d90', ticks: 12, seedCount: 20 },
-  { view: 'transactions', stories: transactionStories, actions: 'n1 n2 n3 l1 l2 l3 l2 i c r r', ticks: 3, seedCount: 20 },
-  { view: 'resilience', stories: resilienceStories, actions: 's s s u u r b c l', ticks: 16, seedCount: 2 },
+  { view: 'raft', actions: 'w1 w2 w3 w4 w5 c1 c2 c4 r1 r2 r4 r1 r2 r4 e3 e5 f1 f3 p12 p5 h h d40 d90', ticks: 12, seedCount: 20 },
+  { view: 'transactions', actions: 'n1 n2 n3 l1 l2 l3 l2 i c r r', ticks: 3, seedCount: 20 },
+  { view: 'resilience', actions: 's s s u u r b c l', ticks: 16, seedCount: 2 },
 ] as const;
 
 let engine: typeof import('./target/engine.js');
@@ -47,7 +48,9 @@ function randomRun(seed: number, actions: string[], ticksMax: number): Command[]
   return [['run', String(seed)], ...rounds.flat()];
 }
 
-for (const { view, stories, actions, ticks, seedCount } of VIEWS) {
+const pages = readPages(REPOSITORY);
+for (const { view, actions, ticks, seedCount } of VIEWS) {
+  const stories = inBoth((language) => storiesOfView(pages, view, language));
   for (const id of Object.keys(stories.en)) {
     const opened = (): Frame<unknown> => JSON.parse(inJavaScript(view, [['story', id]]).join());
 
@@ -56,9 +59,8 @@ for (const { view, stories, actions, ticks, seedCount } of VIEWS) {
     });
 
     test(`every stage of the story ${id} has a narration in both languages`, () => {
-      const stages = opened().stages.map((stage) => stage.id);
-      assert.deepEqual(Object.keys(stories.en[id]?.stages ?? {}), stages);
-      assert.deepEqual(Object.keys(stories.zh[id]?.stages ?? {}), stages);
+      assert.equal(stories.en[id]?.stages.length, opened().stages.length);
+      assert.equal(stories.zh[id]?.stages.length, opened().stages.length);
     });
   }
 

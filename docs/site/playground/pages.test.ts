@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
+import { REPOSITORY } from '../build/folders.ts';
+import { readPages } from '../build/sources.ts';
+import { storiesOfView } from '../build/stories.ts';
 import { openSite, type Site } from '../test/browser.ts';
-import { raftStories } from './raft/stories.ts';
-import { resilienceStories } from './resilience/stories.ts';
-import { transactionStories } from './transactions/stories.ts';
 
 let site: Site;
 before(async () => (site = await openSite()));
@@ -20,16 +20,42 @@ const VISITORS = [
   { language: 'zh', prefix: 'zh/', visitor: { theme: 'dark', phone: true } },
 ] as const;
 
-for (const [view, stories] of [['raft', raftStories], ['transactions', transactionStories], ['resilience', resilienceStories]] as const) {
+const pages = readPages(REPOSITORY);
+
+for (const { language, prefix, visitor } of VISITORS) {
+  for (const [chapter, view, id] of [['raft', 'raft', 'figure-8'], ['tcc', 'transactions', 'tcc-cancel']] as const) {
+    test(`the chapter ${chapter} shows a story's decisive frame and plays it from the start, in ${language}`, async () => {
+      const story = storiesOfView(pages, view, language)[id];
+      assert.ok(story);
+      const { page, assertClean, close } = await site.open(`${prefix}${chapter}/`, visitor);
+      const player = page.locator(`[data-story="${id}"]`);
+      await player.scrollIntoViewIfNeeded();
+      await player.locator('[data-next="restart"]').waitFor();
+      assert.equal(await player.locator('.narration h2').innerText(), story.stages[story.decisive - 1]?.[0]);
+      await player.locator('[data-next="restart"]').press('Enter');
+      for (const [title] of story.stages) {
+        await player.locator('[data-next="continue"]').press('Enter');
+        await player.getByRole('heading', { name: title, exact: true }).waitFor();
+      }
+      assert.equal(fragment(page), '');
+      assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), 'the page is too wide');
+      await assertClean();
+      await close();
+    });
+  }
+}
+
+for (const view of ['raft', 'transactions', 'resilience']) {
   for (const { language, prefix, visitor } of VISITORS) {
+    const stories = storiesOfView(pages, view, language);
     test(`each story of ${view} plays to its end by keyboard, in ${language}`, async () => {
       const { page, assertClean, close } = await site.open(`${prefix}playground/${view}`, visitor);
-      for (const [id, { intro, stages }] of Object.entries(stories[language])) {
+      for (const [id, { intro, stages }] of Object.entries(stories)) {
         // An accessibility check is slow, and the last story of resilience shows every kind of element. Console errors accumulate.
-        const isChecked = view !== 'resilience' || id === Object.keys(stories.en).at(-1);
+        const isChecked = view !== 'resilience' || id === Object.keys(stories).at(-1);
         await page.evaluate((hash) => (location.hash = hash), `#story=${id}`);
         await heading(page, intro[0]);
-        for (const [index, [title]] of Object.values(stages).entries()) {
+        for (const [index, [title]] of stages.entries()) {
           await page.locator('[data-next="continue"]').press('Enter');
           await heading(page, title);
           if (isChecked && index === 1) await assertClean();

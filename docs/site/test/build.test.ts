@@ -9,11 +9,10 @@ import { write } from '../build/files.ts';
 import { REPOSITORY } from '../build/folders.ts';
 import { readGlossary } from '../build/glossary.ts';
 import { Links } from '../build/links.ts';
-import { readPages, unpairedHeadings } from '../build/sources.ts';
-import { PLAYGROUND_PAGE, STORY_ADDRESSES } from '../build/stories.ts';
+import { parseSource, readPages, unpairedHeadings } from '../build/sources.ts';
+import { storiesOfPage, withPlayers } from '../build/stories.ts';
 import { recordTranslations, staleTranslations } from '../build/translations.ts';
 import { REPOSITORY_URL } from '../common/addresses.ts';
-import type { Language } from '../common/languages.ts';
 
 function folderWith(files: Record<string, string>): string {
   const root = mkdtempSync(join(tmpdir(), 'quorate-site-'));
@@ -65,23 +64,14 @@ test('links lead to pages in the reader’s language, and to the repository for 
   assert.doesNotMatch(pages.get('a/README.md')?.en.markdown ?? '中文', /中文/);
 });
 
-test('a link to a story on the playground’s page opens that story, in the reader’s language', () => {
-  const links = new Links(REPOSITORY, readPages(REPOSITORY));
-  const resolve = (target: string, language: Language) => links.resolve(target, 'raft/README.md', language);
-  assert.equal(resolve('../docs/playground.md#leader-election', 'en'), '/playground/raft#story=election');
-  assert.equal(resolve('../docs/playground.zh-CN.md#重复扣款', 'zh'), '/zh/playground/transactions#story=double-charge');
-  assert.equal(resolve('../docs/playground.zh-CN.md#弹性调用', 'zh'), '/zh/playground/resilience');
-  assert.equal(resolve('../docs/playground.md', 'en'), '/docs/playground');
-  assert.equal(resolve('#leader-election', 'en'), '/raft/#leader-election');
-  assert.deepEqual(links.problems, []);
-});
-
-test('the playground’s page has a heading for each story', () => {
-  const sections = readPages(REPOSITORY).get(PLAYGROUND_PAGE)?.en.sections ?? [];
-  assert.deepEqual(
-    sections.filter(({ level }) => level === 3).map(({ heading }) => heading),
-    [...STORY_ADDRESSES.keys()],
-  );
+test('a chapter’s story gives the narration, and its picture becomes the player', () => {
+  const text = '# A\n\n### Story: Vote\n\n**Why.** Two `nodes`\nwait.\n\n1. **One wins.** It leads.\n\n';
+  const page = (stage: number) => `${text}<!-- story:raft/vote ${stage} -->\n![x](x.png)\n\n**Later.** More.`;
+  assert.deepEqual(storiesOfPage(parseSource('a.md', page(1))), {
+    vote: { view: 'raft', name: 'Vote', intro: ['Why', 'Two nodes wait.'], stages: [['One wins', 'It leads.']], decisive: 1 },
+  });
+  assert.equal(withPlayers(page(1)), `${text}<StoryPlayer view="raft" story="vote" />\n\n**Later.** More.`);
+  assert.throws(() => storiesOfPage(parseSource('a.md', page(2))), /a\.md: story vote: stage 2/);
 });
 
 test('a dead link or anchor in a source is reported', () => {

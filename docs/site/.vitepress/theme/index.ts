@@ -2,6 +2,7 @@ import 'katex/dist/katex.min.css';
 import type { Theme } from 'vitepress';
 import DefaultTheme from 'vitepress/theme';
 import { defineAsyncComponent, h } from 'vue';
+import StoryPlayer from '../../playground/StoryPlayer.vue';
 import MermaidDiagram from './components/MermaidDiagram.vue';
 import PageFooter from './components/PageFooter.vue';
 import PageTools from './components/PageTools.vue';
@@ -23,6 +24,7 @@ export default {
       LandingPage,
       LearningPaths,
       MermaidDiagram,
+      StoryPlayer,
       TagBrowser,
       RaftPlayground: defineAsyncComponent(() => import('../../playground/RaftPlayground.vue')),
       ResiliencePlayground: defineAsyncComponent(() => import('../../playground/ResiliencePlayground.vue')),

@@ -3,7 +3,8 @@ import { stemmer } from 'stemmer';
 const STOP_WORDS = new Set(
   `a about an and are as at be been between but by can could do does for from get happen happens how i if in into is it its
    me mean means my need of on or our should so than that the their then there these this to use used using
-   was we what when where which who why will with work works would you your explain explained`.split(/\s+/),
+   was we what when where which who why will with work works would you your explain explained
+   actually am did go goes going has have just people really say someone still`.split(/\s+/),
 );
 const HAN_STOP_WORDS =
   /什么时候|什么是|是什么|为什么|有什么|有哪些|怎么办|怎么样|是不是|能不能|什么|怎么|怎样|如何|为何|哪些|是否|应该|可以|还是|一个|请问|(?<!目)的|(?<![饱总求])和|(?<!参)与|[吗呢了]/g;

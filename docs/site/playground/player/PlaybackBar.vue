@@ -69,7 +69,7 @@ const nextSpeed = () => SPEEDS[(SPEEDS.indexOf(props.player.speed) + 1) % SPEEDS
     >
       {{ player.speed }}×
     </button>
-    <button class="pg-button" :aria-label="text[copyState]" aria-live="polite" @click="copyLink">
+    <button v-if="!player.embedded" class="pg-button" :aria-label="text[copyState]" aria-live="polite" @click="copyLink">
       <PlayIcon :name="copyState === 'copied' ? 'check' : 'link'" /><span class="wide">{{ text[copyState] }}</span>
     </button>
   </div>
@@ -133,7 +133,7 @@ input::-moz-range-thumb {
   padding: 0;
 }
 
-@media (max-width: 719px) {
+@container (max-width: 719px) {
   .playback {
     position: sticky;
     bottom: 8px;

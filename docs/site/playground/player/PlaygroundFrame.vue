@@ -1,14 +1,16 @@
 <script setup lang="ts">
 import { useData, withBase } from 'vitepress';
 import { computed, useTemplateRef, watch } from 'vue';
-import { useText, type Narration, type ViewText } from './language.ts';
+import { useStories, useText, type ViewText } from './language.ts';
+import { storyFragment } from './link.ts';
 import PlaybackBar from './PlaybackBar.vue';
 import type { Player } from './player.ts';
 import './playground.css';
 import StoryPanel from './StoryPanel.vue';
 import { playerText } from './text.ts';
 
-const props = defineProps<{ player: Player<{ millis: number }>; view: ViewText; stories: Record<string, Narration> }>();
+const props = defineProps<{ player: Player<{ millis: number }>; view: ViewText }>();
+const stories = useStories();
 const text = useText(playerText);
 const { lang } = useData();
 const frame = computed(() => props.player.current());
@@ -27,8 +29,8 @@ watch(
 </script>
 
 <template>
-  <div class="pg" :style="{ '--pg-tick': `${player.shownMillis}ms` }" :data-position="frame?.position">
-    <header>
+  <div class="pg" :class="{ embedded: player.embedded }" :style="{ '--pg-tick': `${player.shownMillis}ms` }" :data-position="frame?.position">
+    <header v-if="!player.embedded">
       <h1>{{ view.title }}</h1>
       <p>{{ view.lead }}</p>
       <nav :aria-label="text.views">
@@ -42,7 +44,7 @@ watch(
         </a>
       </nav>
     </header>
-    <div ref="storyRow" class="stories" role="group" :aria-label="text.stories">
+    <div v-if="!player.embedded" ref="storyRow" class="stories" role="group" :aria-label="text.stories">
       <button
         v-for="(story, id) in stories"
         :key="id"
@@ -69,7 +71,10 @@ watch(
       <slot />
     </div>
     <p v-else-if="player.failure === undefined" class="loading pg-card" role="status">{{ text.loading }}</p>
-    <p class="note">{{ view.note }}</p>
+    <p v-if="player.embedded" class="note">
+      <a :href="address(player.view) + storyFragment(player.embedded)">{{ text.openPlayground }}</a>
+    </p>
+    <p v-else class="note">{{ view.note }}</p>
   </div>
 </template>
 
@@ -161,7 +166,12 @@ nav a[aria-current] {
   font-size: 13px;
 }
 
-@media (max-width: 959px) {
+.note a {
+  color: var(--pg-accent);
+  text-decoration: underline;
+}
+
+@container (max-width: 959px) {
   h1 {
     flex: auto;
     font-size: 20px;
@@ -173,7 +183,7 @@ nav a[aria-current] {
   }
 }
 
-@media (max-width: 719px) {
+@container (max-width: 719px) {
   .stories {
     flex-wrap: nowrap;
     margin: 8px -4px;

@@ -22,7 +22,7 @@ const stage = computed(() => {
 });
 
 const passage = computed((): Passage => {
-  if (story.value) return story.value.stages[props.frame.stages[stage.value]?.id ?? ''] ?? story.value.intro;
+  if (story.value) return story.value.stages[stage.value] ?? story.value.intro;
   return props.player.story ? [text.value.tookOver, props.freePlay[1]] : props.freePlay;
 });
 
@@ -40,6 +40,9 @@ const next = computed(() => {
   }
   if (!story.value) return { id: 'resume', label: text.value.resume, go: () => player.openStory(current) };
   const end = frame.stages.find((each) => each.end > frame.position)?.end;
+  if (player.isPreview || (player.embedded && end === undefined)) {
+    return { id: 'restart', label: text.value.restart, go: () => player.seek(0) };
+  }
   if (end === undefined) {
     const following = Object.keys(stories)[Object.keys(stories).indexOf(current) + 1];
     return following
@@ -55,7 +58,7 @@ const next = computed(() => {
 <template>
   <section class="story pg-card">
     <div class="narration" aria-live="polite" aria-atomic="true">
-      <h2>{{ passage[0] }}</h2>
+      <h2 :aria-level="player.embedded ? 4 : undefined">{{ passage[0] }}</h2>
       <p>{{ passage[1] }}</p>
     </div>
     <div class="progress">
@@ -66,8 +69,8 @@ const next = computed(() => {
           :key="each.id"
           :class="{ reached: index <= stage }"
           :aria-current="index === stage ? 'step' : undefined"
-          :aria-label="`${text.stage(index + 1, frame.stages.length)}: ${story.stages[each.id]?.[0]}`"
-          :title="story.stages[each.id]?.[0]"
+          :aria-label="`${text.stage(index + 1, frame.stages.length)}: ${story.stages[index]?.[0]}`"
+          :title="story.stages[index]?.[0]"
           @click="player.seek(each.end)"
         />
       </div>
@@ -138,7 +141,7 @@ p {
   font-size: 14px;
 }
 
-@media (max-width: 719px) {
+@container (max-width: 719px) {
   .story {
     flex-direction: column-reverse;
     padding: 12px 14px;

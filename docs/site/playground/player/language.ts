@@ -16,10 +16,19 @@ export function useText<Text>(text: Translated<Text>): ComputedRef<Text> {
 export type Passage = [title: string, body: string];
 
 export interface Narration {
+  view: string;
   name: string;
   intro: Passage;
-  /** By the ids of the stages in the engine's story. */
-  stages: Record<string, Passage>;
+  /** In the order of the stages of the engine's story. */
+  stages: Passage[];
+  /** The stage that the chapter's picture shows, counted from 1. */
+  decisive: number;
+}
+
+/** Returns the stories of the page by their ids. The build reads them from the chapters. */
+export function useStories(): ComputedRef<Record<string, Narration>> {
+  const { frontmatter } = useData();
+  return computed(() => frontmatter.value.stories ?? {});
 }
 
 /** The text that the frame around a view needs. */

@@ -1,17 +1,23 @@
-import { computed, onBeforeUnmount, onMounted, reactive, ref, shallowRef } from 'vue';
+import { computed, inject, onBeforeUnmount, onMounted, reactive, ref, shallowRef } from 'vue';
 import { startEngine, type Engine } from '../engine/client.ts';
 import type { Command, Frame, LinkError, View } from '../engine/frames.ts';
+import { EMBEDDED_STORY } from './embedding.ts';
+import { useStories } from './language.ts';
 import { decodable, readFragment, runFragment, storyFragment } from './link.ts';
 
 export type Player<State> = ReturnType<typeof usePlayer<State>>;
 
 /**
- * Connects a page to the engine, and keeps the address in step with the run.
+ * Connects a page to the engine, and keeps the address in step with the run. Within a chapter, it leaves the
+ * address alone, and opens at the story's decisive frame.
  *
  * @param firstStory opened when the address names no run
  * @param tickMillis how long a tick is shown at normal speed
  */
 export function usePlayer<State>(view: View, firstStory: string, tickMillis: number) {
+  const embedded = inject(EMBEDDED_STORY, undefined);
+  const stories = useStories();
+  const isPreview = ref(false);
   const frame = shallowRef<Frame<State>>();
   const story = ref<string>();
   const linkError = ref<LinkError>();
@@ -36,11 +42,12 @@ export function usePlayer<State>(view: View, firstStory: string, tickMillis: num
     if (command[0] === 'story') story.value = command[1];
     if (command[0] === 'run') story.value = undefined;
     frame.value = reply;
+    isPreview.value = false;
     return true;
   }
 
   function updateAddress() {
-    if (frame.value === undefined || engine === undefined) return;
+    if (frame.value === undefined || engine === undefined || embedded) return;
     linkError.value = undefined;
     replaceFragment(story.value && !frame.value.edited ? storyFragment(story.value) : runFragment(frame.value));
   }
@@ -122,11 +129,18 @@ export function usePlayer<State>(view: View, firstStory: string, tickMillis: num
     }
   }
 
+  async function preview(id: string) {
+    await execute(['story', id]);
+    const stage = frame.value?.stages[(stories.value[id]?.decisive ?? 1) - 1];
+    isPreview.value = await execute(['seek', String(stage?.end ?? 0)]);
+  }
+
   onMounted(async () => {
     engine = startEngine(view, (reason) => {
       halt();
       failure.value = reason;
     });
+    if (embedded) return preview(embedded);
     addEventListener('hashchange', openAddress);
     await openAddress();
     if (frame.value === undefined) await execute(['story', firstStory]);
@@ -141,6 +155,8 @@ export function usePlayer<State>(view: View, firstStory: string, tickMillis: num
 
   return reactive({
     view,
+    embedded,
+    isPreview,
     current: () => frame.value,
     story,
     linkError,

@@ -141,7 +141,7 @@ button:hover {
   background: color-mix(in srgb, var(--pg-red) 14%, transparent);
 }
 
-@media (max-width: 719px) {
+@container (max-width: 719px) {
   .activity {
     display: flex;
     flex-direction: column;

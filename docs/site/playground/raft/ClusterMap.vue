@@ -93,6 +93,10 @@ const summary = computed(() =>
   overflow: visible;
 }
 
+.embedded .map > svg {
+  max-height: 320px;
+}
+
 .island {
   color: color-mix(in srgb, var(--pg-red) 8%, var(--pg-card));
   fill: currentColor;

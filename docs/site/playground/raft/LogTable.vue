@@ -188,7 +188,7 @@ i.entry {
   }
 }
 
-@media (max-width: 719px), (960px <= width < 1200px) {
+@container (max-width: 719px) or (960px <= width < 1200px) {
   .who span,
   small {
     display: none;
@@ -203,14 +203,14 @@ i.entry {
   }
 }
 
-@media (960px <= width < 1340px) {
+@container (960px <= width < 1340px) {
   div.entry,
   .empty {
     height: 76px;
   }
 }
 
-@media (max-width: 719px) {
+@container (max-width: 719px) {
   table {
     border-spacing: 3px;
   }

@@ -132,7 +132,7 @@ const labelY = computed(() => (centre.value.y < HEIGHT / 2 ? -(NODE_RADIUS + 17)
 }
 
 /* The map is scaled down on a phone. */
-@media (max-width: 519px) {
+@container (max-width: 519px) {
   .role {
     font-size: 17px;
   }

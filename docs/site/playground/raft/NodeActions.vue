@@ -87,7 +87,7 @@ function toggleSide() {
   border-end-end-radius: 0;
 }
 
-@media (max-width: 519px), (960px <= width < 1140px) {
+@container (max-width: 519px) or (960px <= width < 1140px) {
   .faults > * {
     flex-basis: 30%;
   }

@@ -138,7 +138,7 @@ b {
   background: var(--pg-red);
 }
 
-@media (max-width: 1023px) {
+@container (max-width: 1023px) {
   h3 .pg-icon {
     rotate: 90deg;
   }

@@ -95,13 +95,13 @@ const isOn = (flag: (typeof SWITCHES)[number]['flag'], index: number) =>
   color: var(--pg-red);
 }
 
-@media (min-width: 1280px) {
+@container (min-width: 1280px) {
   .group:last-child {
     margin-left: auto;
   }
 }
 
-@media (max-width: 719px) {
+@container (max-width: 719px) {
   .faults {
     padding: 10px;
   }

@@ -111,7 +111,7 @@ code {
   white-space: nowrap;
 }
 
-@media (min-width: 1024px) {
+@container (min-width: 1024px) {
   .log {
     min-height: 196px;
   }

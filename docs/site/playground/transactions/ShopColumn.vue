@@ -128,7 +128,7 @@ small {
   font-weight: 600;
 }
 
-@media (max-width: 1365px) {
+@container (max-width: 1365px) {
   header {
     flex-direction: column;
   }

@@ -9,6 +9,7 @@ const { catalog, language, href, words } = useBook();
 const copy = computed(() => COPY[language.value]);
 const chapters = computed(() => [
   { ...copy.value.foundations, area: 'foundations', href: href('/docs/foundations') },
+  { ...copy.value.core, area: 'foundations', href: href('/core/') },
   ...catalog.value.chapters.map((chapter) => ({ ...chapter, href: withBase(chapter.link) })),
 ]);
 const playgrounds = computed((): Record<string, string> => ({
@@ -42,7 +43,7 @@ const playgrounds = computed((): Record<string, string> => ({
     <section>
       <h2>{{ copy.chapters }}</h2>
       <p class="lead">{{ copy.chaptersLead }}</p>
-      <div class="q-cards four">
+      <div class="q-cards three">
         <a
           v-for="(chapter, number) in chapters"
           :key="chapter.href"

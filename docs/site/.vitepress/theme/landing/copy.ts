@@ -18,6 +18,7 @@ const en = {
     name: 'Foundations',
     summary: 'New to the field? Begin with failure models, the fallacies of distributed computing, CAP and PACELC.',
   },
+  core: { name: 'Core', summary: 'A timeout hides whether a call took effect. Barriers and receipts make it safe to call again.' },
   example: 'Your first saga',
   exampleLead:
     'Book a flight, a hotel and a car, and crash the process in the last step. The next run continues from the log: there is no car, so it cancels the other two in reverse order.',
@@ -67,6 +68,7 @@ const zh: typeof en = {
   chapters: '七种模式，各成一章',
   chaptersLead: '每章都包含定义、形式化模型、实现、故障排查、性能实测和业界案例。',
   foundations: { name: '理论基础', summary: '刚接触分布式系统？先了解故障模型、分布式计算的谬误、CAP 与 PACELC。' },
+  core: { name: 'Core', summary: '超时之后无法知道调用是否生效。屏障和回执让重试变得安全。' },
   example: '第一个 Saga',
   exampleLead: '依次预订机票、酒店和租车，并让进程在最后一步崩溃。再次运行时从日志恢复：租不到车，于是按相反顺序取消前两项。',
   install: '安装并运行',

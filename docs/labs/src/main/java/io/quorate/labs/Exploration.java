@@ -105,6 +105,7 @@ final class Exploration<S> {
         lines.add(line);
       }
     }
+    calls.forEachRemaining(lines::add); // A violation ends the run before its call is noted.
     return lines;
   }
 }

@@ -8,16 +8,17 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The command {@code ./quorate lab}. */
 public final class LabCommand {
-  private static final int CHECK_SECONDS = 25;
+  /** Counts only the time within the reader's code, so that a slow machine fails no program. */
+  private static final int PROGRAM_SECONDS = 15;
 
   private LabCommand() {}
 
@@ -34,7 +35,7 @@ public final class LabCommand {
       System.exit(new Usage("lab").reject(wrong, System.err));
       return;
     }
-    System.exit(run(lab, root, root.resolve("my-labs"), CHECK_SECONDS, System.out));
+    System.exit(run(lab, root, root.resolve("my-labs"), PROGRAM_SECONDS, System.out));
   }
 
   /** Returns the exit code. */
@@ -63,15 +64,21 @@ public final class LabCommand {
   private static String check(Lab<?> lab, Supplier<?> instances, int seconds)
       throws InterruptedException {
     FutureTask<String> check = new FutureTask<>(() -> lab.check(instances));
-    Thread.ofPlatform().daemon().start(check);
+    Thread thread = Thread.ofPlatform().daemon().start(check);
+    int spent = 0;
+    while (!thread.join(Duration.ofSeconds(1))) {
+      if (Stream.of(thread.getStackTrace())
+              .anyMatch(frame -> frame.getClassName().startsWith(Compilation.PACKAGE))
+          && ++spent == seconds) {
+        throw new Trace.Failure(
+            List.of(),
+            "the program has used "
+                + seconds
+                + " s. Time is simulated, so it must not sleep or wait");
+      }
+    }
     try {
-      return check.get(seconds, TimeUnit.SECONDS);
-    } catch (TimeoutException e) {
-      throw new Trace.Failure(
-          List.of(),
-          "no result after "
-              + seconds
-              + " s. Time is simulated, so the program must not sleep or wait");
+      return check.get();
     } catch (ExecutionException e) {
       throw e.getCause() instanceof Trace.Failure failure
           ? failure

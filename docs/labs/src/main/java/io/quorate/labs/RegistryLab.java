@@ -88,7 +88,7 @@ public final class RegistryLab {
         registries.forEach(Registry::close);
       }
     }
-    return "the store accepted each write of a current holder, and none of a former one";
+    return "the store accepted each write of a current holder, and no former holder overwrote it";
   }
 
   private void run(Function<String, Worker> acquire) {

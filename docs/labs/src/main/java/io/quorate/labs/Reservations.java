@@ -4,9 +4,12 @@ import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Refusal;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 
@@ -72,6 +75,27 @@ final class Reservations {
     }
     if (thrown instanceof Refusal && isLate) {
       throw thrown;
+    }
+  }
+
+  /** Alternates between two orders, which a program fails if it remembers only the latest one. */
+  static void alternate(Function<Trace, BiConsumer<Phase, String>> participants) {
+    for (List<Phase> calls :
+        List.of(
+            List.of(Phase.CANCEL, Phase.TRY),
+            List.of(Phase.TRY, Phase.TRY, Phase.CANCEL, Phase.CANCEL, Phase.TRY))) {
+      Trace trace = new Trace();
+      BiConsumer<Phase, String> participant = participants.apply(trace);
+      for (Phase phase : calls) {
+        for (String order : List.of("order-1", ACCEPTED)) {
+          try {
+            participant.accept(phase, order);
+          } catch (Refusal late) {
+            // The trace has the verdict on it.
+          }
+          trace.requireCorrect();
+        }
+      }
     }
   }
 

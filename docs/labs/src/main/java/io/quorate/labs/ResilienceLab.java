@@ -2,26 +2,48 @@ package io.quorate.labs;
 
 import io.quorate.playground.overload.RetryRule;
 import io.quorate.playground.overload.RetryTrial;
+import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.Supplier;
 
 /**
  * Checks that retries hide lost requests, and that they let the service recover from a slowdown.
  */
-final class ResilienceLab {
+final class ResilienceLab implements RetryRule {
+  private static final int BACKOFF_MILLIS_MAX = 4_000;
   private static final int SEEDS = 3;
   private static final int SUCCESS_PERCENT = 98;
 
+  private final RetryRule program;
   private final RetryTrial trial;
   private final Trace trace = new Trace();
   private int second;
 
-  private ResilienceLab(RetryTrial trial) {
-    this.trial = trial;
+  private ResilienceLab(RetryRule program, int seed) {
+    this.program = program;
+    trial = new RetryTrial(this, seed);
+  }
+
+  @Override
+  public void onCall() {
+    program.onCall();
+  }
+
+  @Override
+  public OptionalInt onTimeout(int attempt) {
+    OptionalInt backoff = program.onTimeout(attempt);
+    if (backoff.orElse(0) > BACKOFF_MILLIS_MAX) {
+      throw new Trace.Failure(
+          List.of(),
+          "backoff: %d ms (expected: at most %d, because a customer is waiting)"
+              .formatted(backoff.getAsInt(), BACKOFF_MILLIS_MAX));
+    }
+    return backoff;
   }
 
   static String check(Supplier<RetryRule> programs) {
     for (int seed = 1; seed <= SEEDS; seed++) {
-      new ResilienceLab(new RetryTrial(programs.get(), seed)).run();
+      new ResilienceLab(programs.get(), seed).run();
     }
     return "retries hide the lost requests, and the service recovers within 15 s of a slowdown";
   }
@@ -40,7 +62,7 @@ final class ResilienceLab {
     phase(10, false);
     trace.expect(
         phase(30, false),
-        "15 s after the slowdown has ended, under %d%% of the calls succeed"
+        "15 s after the slowdown has ended, under %d%% of the calls succeed. How many retries does the rule allow after ten good minutes?"
             .formatted(SUCCESS_PERCENT));
     trace.requireCorrect();
   }

@@ -43,21 +43,24 @@ public final class SagaLab {
                 steps
                     .compensatable(
                         "warehouse",
-                        (call, order) -> runs.state().reserve(order),
-                        (call, order) -> runs.state().release(order))
+                        (call, order) -> runs.state().warehouse(Phase.TRY, order),
+                        (call, order) -> runs.state().warehouse(Phase.CANCEL, order))
                     .retry(TWO_ATTEMPTS))
             .then(steps.pivot("payments", (call, order) -> runs.state().stock.other(order)))
             .build();
-    return runs.run(
-        CrashPoints.of(saga.protocol(), saga.input().encode("order-1")),
-        saga.input().encode(Reservations.ACCEPTED));
+    String passed =
+        runs.run(
+            CrashPoints.of(saga.protocol(), saga.input().encode("order-1")),
+            saga.input().encode(Reservations.ACCEPTED));
+    Reservations.alternate(trace -> new SagaLab(programs.get(), trace)::warehouse);
+    return passed;
   }
 
-  private void reserve(String order) {
-    stock.call(Phase.TRY, "reserve", order, program::reserve);
-  }
-
-  private void release(String order) {
-    stock.call(Phase.CANCEL, "release", order, program::release);
+  private void warehouse(Phase phase, String order) {
+    if (phase == Phase.TRY) {
+      stock.call(phase, "reserve", order, program::reserve);
+    } else {
+      stock.call(phase, "release", order, program::release);
+    }
   }
 }

@@ -50,10 +50,14 @@ public final class TccLab {
     var hotel = participant("hotel", (phase, order) -> runs.state().hotel(phase, order));
     Function<String, byte[]> trip =
         order -> TccCoordinator.plan(Duration.ofMinutes(1), airline.with(order), hotel.with(order));
-    return runs.run(
-        CrashPoints.of(
-            TccCoordinator.protocol(TccConfig.defaults(), airline, hotel), trip.apply("order-1")),
-        trip.apply(Reservations.ACCEPTED));
+    String passed =
+        runs.run(
+            CrashPoints.of(
+                TccCoordinator.protocol(TccConfig.defaults(), airline, hotel),
+                trip.apply("order-1")),
+            trip.apply(Reservations.ACCEPTED));
+    Reservations.alternate(trace -> new TccLab(programs.get(), trace)::airline);
+    return passed;
   }
 
   private void airline(Phase phase, String order) {

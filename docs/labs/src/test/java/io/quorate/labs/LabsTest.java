@@ -124,4 +124,22 @@ class LabsTest {
         Files.readString(lab.original(ROOT)).replace(before, after));
     assertThat(run(lab, 1)).contains(explanation);
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "saga | reserved.put(order, 0); | reserved.values().remove(0); reserved.put(order, 0); |"
+            + " already been undone",
+        "resilience | BACKOFF_MILLIS = 100 | BACKOFF_MILLIS = 30_000 | at most 4000"
+      })
+  void a_spoiled_solution_fails(String name, String before, String after, String explanation)
+      throws Exception {
+    Lab<?> lab =
+        Lab.ALL.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();
+    apply(lab, MODULE.resolve("solutions/" + name + ".patch"));
+    Path copy = folder.resolve(lab.program() + ".java");
+    Files.writeString(copy, Files.readString(copy).replace(before, after));
+    assertThat(run(lab, 1)).contains(explanation);
+  }
 }

@@ -9,7 +9,7 @@ import java.util.Random;
  * jitter. It has a mistake for you to find.
  *
  * <p>98% of the calls must succeed although the network loses 5% of the requests, and must do so
- * again 15 s after a slowdown of the service. Time is simulated, so use no clock.
+ * again 15 s after a slowdown of the service. Back off for at most 4 s, and use no clock.
  */
 public final class Retries implements RetryRule {
   private static final int ATTEMPTS = 3;
