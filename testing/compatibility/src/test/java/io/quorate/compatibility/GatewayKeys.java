@@ -48,6 +48,7 @@ final class GatewayKeys {
           Map.entry(".tokens", List.of("issuer: a", "audience: b", "keys: c")),
           Map.entry(".callers.keys", List.of("name: a", "sha256: " + "a".repeat(64))),
           Map.entry(".etcd", List.of("members: []", "user: a", "password: b")),
+          Map.entry(".redis", List.of("url: 'redis://127.0.0.1:1'")),
           Map.entry(".tls", List.of("certificates: gateway.crt", "key: gateway.key")),
           Map.entry(".cors", List.of("origins: []")),
           Map.entry(".proxies", List.of("addresses: []", "header: forwarded")));

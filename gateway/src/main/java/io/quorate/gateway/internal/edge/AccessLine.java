@@ -21,28 +21,30 @@ final class AccessLine {
 
   private final InetAddress client;
   private final String method;
-  private final String path;
+
   private final String caller;
   private final RequestLabels labels;
   private final String why;
   private final String head;
+  private final String middle;
   private final String tail;
 
   private AccessLine(Exchange exchange, RequestLabels labels, String why) {
     client = exchange.client().getAddress();
     method = exchange.method();
-    path = exchange.path();
+
     caller = exchange.caller();
     this.labels = labels;
     this.why = why;
     StringBuilder text = new StringBuilder(256).append("gateway.access");
     text.append(" client=").append(NetUtil.toAddressString(client));
     text.append(" method=").append(PercentText.ofBytes(method));
-    text.append(" path=").append(path);
+    head = text.append(" path=").toString();
+    text.setLength(0);
     text.append(" call=").append(labels.call());
     text.append(" status=").append(labels.status());
     text.append(" grpc=").append(labels.grpcStatus());
-    head = text.append(" bytes=").toString();
+    middle = text.append(" bytes=").toString();
     text.setLength(0);
     text.append(" end=").append(why);
     text.append(" route=").append(escaped(labels.route()));
@@ -55,7 +57,6 @@ final class AccessLine {
     Attribute<AccessLine> cache = exchange.ofConnection(LATEST);
     AccessLine line = cache.get();
     if (line == null
-        || !line.path.equals(exchange.path())
         || !line.labels.equals(labels)
         || !line.method.equals(exchange.method())
         || !line.caller.equals(exchange.caller())
@@ -67,10 +68,17 @@ final class AccessLine {
     return line;
   }
 
-  String complete(long bytes, long micros, CharSequence id) {
+  String complete(String path, long bytes, long micros, CharSequence id) {
     StringBuilder line =
-        new StringBuilder(head.length() + NUMBERS_CHARS + tail.length() + id.length());
-    line.append(head).append(bytes).append(" micros=").append(micros);
+        new StringBuilder(
+            head.length()
+                + path.length()
+                + middle.length()
+                + NUMBERS_CHARS
+                + tail.length()
+                + id.length());
+    line.append(head).append(path).append(middle);
+    line.append(bytes).append(" micros=").append(micros);
     return line.append(tail).append(id).toString();
   }
 

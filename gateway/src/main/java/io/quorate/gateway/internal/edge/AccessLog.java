@@ -113,7 +113,9 @@ final class AccessLog implements Exchange.Handler {
         RequestSpans.end(span, exchange.method(), labels, why);
       }
       if (log.isInfoEnabled()) {
-        log.info(AccessLine.of(exchange, labels, why).complete(bytes, nanos / 1_000, id));
+        log.info(
+            AccessLine.of(exchange, labels, why)
+                .complete(exchange.path(), bytes, nanos / 1_000, id));
       }
     }
   }
