@@ -59,7 +59,6 @@ final class EndpointBreakers extends LoadBalancer {
 
   /** One server and its circuit breaker. */
   private static final class Endpoint {
-    private final SocketAddress address;
     private final String name;
 
     /**
@@ -76,7 +75,6 @@ final class EndpointBreakers extends LoadBalancer {
     private final AtomicInteger connections = new AtomicInteger();
 
     Endpoint(SocketAddress address, PolicyConfig config) {
-      this.address = address;
       name = address.toString();
       this.config = config;
       breaker = breaker();
@@ -218,7 +216,7 @@ final class EndpointBreakers extends LoadBalancer {
   }
 
   /** A subchannel that carries its endpoint as an attribute and tracks its readiness. */
-  private final class Connection extends ForwardingSubchannel {
+  private static final class Connection extends ForwardingSubchannel {
     private final Subchannel connection;
     private final Endpoint endpoint;
     private final Attributes attributes;
