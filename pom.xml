@@ -1159,6 +1159,10 @@
                 <configuration>
                   <rules>
                     <banDuplicateClasses>
+                      <ignoreClasses>
+                        <!-- The playground adds classes to this package, and repeats its annotation. -->
+                        <ignoreClass>io.quorate.resilience.package-info</ignoreClass>
+                      </ignoreClasses>
                       <findAllDuplicates>true</findAllDuplicates>
                     </banDuplicateClasses>
                     <bannedDependencies>

@@ -266,6 +266,10 @@
           <artifactId>grpc-auth</artifactId>
         </exclusion>
         <exclusion>
+          <groupId>org.hamcrest</groupId>
+          <artifactId>hamcrest-core</artifactId>
+        </exclusion>
+        <exclusion>
           <groupId>io.grpc</groupId>
           <artifactId>grpc-census</artifactId>
         </exclusion>
