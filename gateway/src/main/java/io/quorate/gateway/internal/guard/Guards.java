@@ -75,7 +75,7 @@ public final class Guards {
         rate.calls(),
         rate.period(),
         rate.calls(),
-        connections.computeIfAbsent(key.redis, RedisConnections::new)::run,
+        connections.computeIfAbsent(key.redis, RedisConnections::new),
         limiter(key.limit));
   }
 
