@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One of two instances is broken, and later recovers. */
@@ -50,34 +51,40 @@ class BrokenEndpointTest {
     }
   }
 
+  static List<Arguments> faults() {
+    List<Arguments> all = new ArrayList<>();
+    for (boolean isGrpc : List.of(false, true)) {
+      for (String settings : List.of("timeout: 4s", "policy: timeout=4s")) {
+        for (Fault fault : List.of(Fault.DEAD, Fault.HANGS, Fault.UNAVAILABLE)) {
+          all.add(Arguments.of(isGrpc, settings, fault));
+        }
+      }
+    }
+    return all;
+  }
+
   /**
-   * Each fault with fixed addresses and with the registry, side by side at 100 requests a second
-   * each.
+   * Fixed addresses and the registry run side by side, at 100 requests a second each. The faults
+   * run in turn: six gateways with their clients and servers saturate two processors, and the
+   * healthy instances then time out too.
    */
   @Tag("long")
   @ParameterizedTest
-  @CsvSource({
-    "false, timeout: 4s",
-    "false, policy: timeout=4s",
-    "true, timeout: 4s",
-    "true, policy: timeout=4s"
-  })
+  @MethodSource("faults")
   void ten_seconds_after_the_fault_99_percent_succeed(
-      boolean isGrpc, String settings, @TempDir Path files) throws Exception {
+      boolean isGrpc, String settings, Fault fault, @TempDir Path files) throws Exception {
     Map<String, TwoEndpoints> routes = new LinkedHashMap<>();
     try (EtcdNode etcd = EtcdNode.temporary();
         Registry registry =
             Registry.connect(
                 EtcdAddress.of(etcd.endpoint()),
                 RegistryConfig.defaults().ttl(Duration.ofMinutes(10)))) {
-      for (Fault fault : List.of(Fault.DEAD, Fault.HANGS, Fault.UNAVAILABLE)) {
-        for (boolean isListed : List.of(true, false)) {
-          TwoEndpoints route =
-              new TwoEndpoints(
-                  files, isGrpc, settings, isListed ? null : registry, etcd.endpoint().toString());
-          routes.put(fault + (isListed ? ", list" : ", registry"), route);
-          route.setFault(fault);
-        }
+      for (boolean isListed : List.of(true, false)) {
+        TwoEndpoints route =
+            new TwoEndpoints(
+                files, isGrpc, settings, isListed ? null : registry, etcd.endpoint().toString());
+        routes.put(fault + (isListed ? ", list" : ", registry"), route);
+        route.setFault(fault);
       }
       Map<String, List<CompletableFuture<Integer>>> sent = postFor22Seconds(routes);
       for (var each : routes.entrySet()) {
