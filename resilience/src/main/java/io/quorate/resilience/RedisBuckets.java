@@ -20,7 +20,6 @@ import org.slf4j.LoggerFactory;
  * healthy, which protects it from LRU and LFU eviction and replaces it if it was evicted anyway.
  */
 final class RedisBuckets {
-
   private static final long PAUSE_NANOS = SharedRateLimiter.PAUSE.toNanos();
   private static final Logger LOG = LoggerFactory.getLogger(SharedRateLimiter.class);
 
@@ -145,9 +144,8 @@ final class RedisBuckets {
     String bucket = name + ":" + key;
     try {
       if (hasFailed && (!isMarkerDown || claimMarker())) {
-        run(
-            PING, bucket,
-            List.of()); // Otherwise a hung Redis would cost this request two timeouts.
+        // Otherwise a hung Redis would cost this request two timeouts.
+        run(PING, bucket, List.of());
         readMarker();
       }
       List<String> arguments =

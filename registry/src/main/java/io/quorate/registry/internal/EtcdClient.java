@@ -188,7 +188,6 @@ public final class EtcdClient {
   }
 
   private CompletableFuture<Member> authenticated(int number) {
-
     CompletableFuture<Metadata> present = login;
     if (present == null) {
       present = authenticate(number);
@@ -487,8 +486,8 @@ public final class EtcdClient {
               if (EtcdError.of(Status.fromThrowable(failed)).isMemberFault()) {
                 throw new CompletionException(failed);
               }
-              return Members
-                  .UNNAMED; // Only a proxy with access rules of its own refuses the probe.
+              // Only a proxy with access rules of its own refuses the probe.
+              return Members.UNNAMED;
             });
   }
 

@@ -42,7 +42,6 @@ final class Relay extends ClientCall.Listener<byte[]>
   private final Exchange exchange;
   private final ClientProtocol client;
   private final Target target;
-
   private final RequestMemory.Share memory;
   private final CallBuffers buffers;
   private @Nullable Future<?> deadlineTimer;

@@ -24,7 +24,6 @@ import org.slf4j.LoggerFactory;
  * that the service itself has sent pass unchanged.
  */
 public final class UpstreamErrors implements ClientInterceptor {
-
   /** Marks the trailers that have come over the wire; gRPC reports its own errors without them. */
   static final Metadata.Key<String> RECEIVED =
       Metadata.Key.of("quorate-received", Metadata.ASCII_STRING_MARSHALLER);

@@ -66,8 +66,8 @@ public final class FileGateway implements AutoCloseable {
 
   private Exchange.Listener handle(Exchange exchange) {
     if (isStopping.get()) {
-      exchange
-          .closeAfterResponse(); // A busy connection cannot be closed safely between its requests.
+      // A busy connection cannot be closed safely between its requests.
+      exchange.closeAfterResponse();
     }
     LiveRoutes.Revision revision = routes.revision();
     Serving now = serving;

@@ -21,7 +21,6 @@ final class AccessLine {
 
   private final InetAddress client;
   private final String method;
-
   private final String caller;
   private final RequestLabels labels;
   private final String why;
@@ -32,7 +31,6 @@ final class AccessLine {
   private AccessLine(Exchange exchange, RequestLabels labels, String why) {
     client = exchange.client().getAddress();
     method = exchange.method();
-
     caller = exchange.caller();
     this.labels = labels;
     this.why = why;

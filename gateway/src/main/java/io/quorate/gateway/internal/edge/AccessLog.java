@@ -16,7 +16,6 @@ import org.slf4j.Logger;
  * the log if that is enabled.
  */
 final class AccessLog implements Exchange.Handler {
-
   private final Logger log;
   private final Ticker ticker;
   private final RequestMeters meters;
