@@ -1,5 +1,6 @@
 // Captures each story's decisive frame into docs/stories: npx tsx playground/pictures.ts. Needs a built site and a Chinese font.
 import { join } from 'node:path';
+import type { Locator } from 'playwright-core';
 import { REPOSITORY } from '../build/folders.ts';
 import { readPages } from '../build/sources.ts';
 import { storiesOfPage } from '../build/stories.ts';
@@ -7,6 +8,18 @@ import { LANGUAGES, localized } from '../common/languages.ts';
 import { openSite } from '../test/browser.ts';
 
 const WITHOUT_CONTROLS = '.VPNav, .VPLocalNav, .playback, .pg-controls { display: none !important }';
+const CAPTURES_MAX = 10;
+
+/** Repeats until two captures agree: diagrams and other players load late, and move the board. */
+async function capture(board: Locator, path: string): Promise<void> {
+  let previous: Buffer | undefined;
+  for (let i = 0; i < CAPTURES_MAX; i++) {
+    const picture = await board.screenshot({ path, animations: 'disabled' });
+    if (previous?.equals(picture)) return;
+    previous = picture;
+  }
+  throw new Error(`${path}: still changes after ${CAPTURES_MAX} captures (expected: a still frame)`);
+}
 
 const site = await openSite();
 try {
@@ -19,7 +32,7 @@ try {
         await player.scrollIntoViewIfNeeded();
         await player.locator('[data-next="restart"]').waitFor();
         const path = join(REPOSITORY, 'docs/stories', `${id}${language === 'zh' ? '.zh-CN' : ''}.png`);
-        await player.locator('.board').screenshot({ path });
+        await capture(player.locator('.board'), path);
         await close();
       }
     }
