@@ -346,4 +346,71 @@ class FailureIsolationTest {
       assertThat(get(outcome)).isInstanceOf(Outcome.Done.class);
     }
   }
+
+  @ParameterizedTest
+  @EnumSource
+  void a_load_that_fails_after_a_start_has_resumed_the_transaction_does_not_affect_it(
+      Failure failure) throws Exception {
+    writeUnfinished("a");
+    CountDownLatch loading = new CountDownLatch(1);
+    CountDownLatch resumed = new CountDownLatch(1);
+    CountDownLatch finish = new CountDownLatch(1);
+    rig.log.unreadable(
+        tx("a"),
+        () -> {
+          rig.log.heal(tx("a"));
+          loading.countDown();
+          await(resumed);
+          return failure.thrown.get();
+        });
+    Relay relay =
+        Relay.of(
+            ref -> {
+              await(finish);
+              return Relay.ok();
+            });
+    try (TransactionRuntime runtime = rig.open(CONFIG, relay)) {
+      await(loading);
+      var outcome = start(runtime, "a", "1");
+      // This start is rejected by a later job of the transaction, so the first job has finished.
+      assertThatThrownBy(() -> get(start(runtime, "a", "2")))
+          .hasCauseInstanceOf(ReusedIdException.class);
+      resumed.countDown();
+      awaitMorePolls();
+      rig.advance(BACKOFF_MAX);
+      try {
+        assertThat(outcome).isNotDone();
+        await().until(() -> runtime.operator().setAside(null, 10).isEmpty());
+      } finally {
+        finish.countDown();
+      }
+      assertThat(get(outcome)).isInstanceOf(Outcome.Done.class);
+    }
+  }
+
+  @Test
+  void a_retry_that_coincides_with_a_rejected_start_is_not_lost() throws Exception {
+    writeUnfinished("sick");
+    rig.log.unreadable(tx("sick"), Failure.BROKEN_CODE.thrown);
+    try (TransactionRuntime runtime = rig.open(CONFIG, counting(new CountDownLatch(0)))) {
+      await().until(() -> attempts(runtime) == 1);
+      rig.log.heal(tx("sick"));
+      CountDownLatch starting = new CountDownLatch(1);
+      CountDownLatch retried = new CountDownLatch(1);
+      rig.log.afterNextRead.set(
+          () -> {
+            starting.countDown();
+            await(retried);
+          });
+      var rejected = start(runtime, "sick", "2");
+      await(starting);
+      int reads = rig.log.reads.get(tx("sick"));
+      rig.advance(BACKOFF_MAX);
+      await().until(() -> rig.log.reads.get(tx("sick")) > reads);
+      awaitMorePolls();
+      retried.countDown();
+      assertThatThrownBy(() -> get(rejected)).hasCauseInstanceOf(ReusedIdException.class);
+      awaitEnd(tx("sick"));
+    }
+  }
 }

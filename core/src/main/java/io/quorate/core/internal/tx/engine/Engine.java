@@ -75,7 +75,7 @@ public final class Engine {
     observers = new Observers(config.observers());
     events =
         new TransactionEvents(
-            log, views, quarantine, waiters, observers, lifecycle, Loggers.of(port));
+            log, views, live, quarantine, waiters, observers, lifecycle, Loggers.of(port));
     ownership = newOwnership.apply(this);
     LogWriter writer = new LogWriter(log, LogWriter.READ_BACK, port::sleep);
     collaborators =

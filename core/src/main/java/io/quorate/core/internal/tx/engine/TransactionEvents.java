@@ -21,6 +21,7 @@ public final class TransactionEvents {
   private final FailureLog failures;
   private final TransactionLog log;
   private final Views views;
+  private final LiveTable live;
   private final Quarantine quarantine;
   private final OutcomeWaiters waiters;
   private final Observers observers;
@@ -30,6 +31,7 @@ public final class TransactionEvents {
   TransactionEvents(
       TransactionLog log,
       Views views,
+      LiveTable live,
       Quarantine quarantine,
       OutcomeWaiters waiters,
       Observers observers,
@@ -37,6 +39,7 @@ public final class TransactionEvents {
       Logger logger) {
     this.log = log;
     this.views = views;
+    this.live = live;
     this.quarantine = quarantine;
     this.waiters = waiters;
     this.observers = observers;
@@ -109,7 +112,7 @@ public final class TransactionEvents {
   }
 
   /** Lifts the quarantine of a transaction that was resumed successfully. */
-  void onResumed(TxId tx) {
+  public void onResumed(TxId tx) {
     if (quarantine.markResumed(tx) && !isOpen(tx)) {
       quarantine.forget(tx);
     }
@@ -132,10 +135,14 @@ public final class TransactionEvents {
 
   /**
    * Quarantines a transaction that could not be loaded. A caller whose start has not been compared
-   * with the log yet gets its result from that start.
+   * with the log yet gets its result from that start. If the transaction has entered memory during
+   * the load, all callers keep waiting for its outcome or for the next load.
    */
   public void onLoadFailure(TxId tx, Throwable cause) {
-    waiters.completeEach(skip(tx, cause), waiters.confirmed(tx));
+    // Read before the table, because a start enters the table before it confirms its caller.
+    List<OutcomeFuture> confirmed = waiters.confirmed(tx);
+    List<OutcomeFuture> callers = live.contains(tx) ? List.of() : confirmed;
+    waiters.completeEach(skip(tx, cause), callers);
   }
 
   /** Returns the outcome for the callers. */

@@ -100,6 +100,7 @@ final class TransactionLoader {
           if (admitted.equals(loaded)) {
             loaded.runAsync(Context.DETACHED);
           } else {
+            deferTo(admitted);
             onIdle.run();
           }
           return true;
@@ -108,6 +109,27 @@ final class TransactionLoader {
         live.endLoad(tx, ticket);
       }
     }
+  }
+
+  /**
+   * Finishes a load that has found the transaction in memory. That instance may belong to a start
+   * that will be rejected, or may have resumed before an earlier load failed. It therefore either
+   * lifts the quarantine or, if it is evicted first, has the load repeated.
+   */
+  private void deferTo(LiveTransaction<?> existing) {
+    if (needsLoad(existing)) {
+      existing.submit(
+          () -> engine.events().onResumed(existing.tx()),
+          () -> {
+            if (needsLoad(existing)) {
+              engine.ownership().retryLater(existing.tx());
+            }
+          });
+    }
+  }
+
+  private boolean needsLoad(LiveTransaction<?> existing) {
+    return existing.firstRecord() == null || quarantine.contains(existing.tx());
   }
 
   /** Returns {@code null} if the history is empty, or unreadable and therefore quarantined. */
