@@ -377,11 +377,15 @@ class FailureIsolationTest {
           .hasCauseInstanceOf(ReusedIdException.class);
       resumed.countDown();
       awaitMorePolls();
-      rig.advance(BACKOFF_MAX);
+      // The log fails again right after the retry has read the transaction.
+      rig.log.afterNextHead.set(() -> rig.log.unavailable(true));
+      rig.advance(Duration.ofSeconds(1));
       try {
+        await().until(() -> attempts(runtime) == 0);
+        awaitMorePolls();
         assertThat(outcome).isNotDone();
-        await().until(() -> runtime.operator().setAside(null, 10).isEmpty());
       } finally {
+        rig.log.unavailable(false);
         finish.countDown();
       }
       assertThat(get(outcome)).isInstanceOf(Outcome.Done.class);
@@ -411,6 +415,27 @@ class FailureIsolationTest {
       retried.countDown();
       assertThatThrownBy(() -> get(rejected)).hasCauseInstanceOf(ReusedIdException.class);
       awaitEnd(tx("sick"));
+    }
+  }
+
+  @Test
+  void a_transaction_that_resumes_into_a_long_wait_leaves_the_quarantine() throws Exception {
+    AtomicInteger calls = new AtomicInteger();
+    Relay relay =
+        Relay.of(ref -> calls.incrementAndGet() == 1 ? new Verdict.Unknown("timeout") : Relay.ok());
+    try (TransactionRuntime runtime = rig.open(CONFIG, relay)) {
+      var unused = start(runtime, "a", "1");
+      await().until(() -> rig.log.read(tx("a")).size() == 2);
+    }
+    rig.reopenLog();
+    rig.log.unreadable(tx("a"), Failure.BROKEN_CODE.thrown);
+    try (TransactionRuntime runtime = rig.open(CONFIG, relay)) {
+      assertThat(get(start(runtime, "a", "1"))).isInstanceOf(Outcome.Parked.class);
+      rig.log.heal(tx("a"));
+      rig.advance(Relay.BACKOFF.dividedBy(2));
+      await().until(() -> attempts(runtime) == 0);
+      rig.advanceUntil(Relay.BACKOFF, () -> calls.get() == 2);
+      awaitEnd(tx("a"));
     }
   }
 }

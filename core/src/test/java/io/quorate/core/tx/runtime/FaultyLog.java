@@ -58,6 +58,7 @@ final class FaultyLog implements TransactionLog {
   final AtomicInteger polls = new AtomicInteger();
   final Map<TxId, Integer> reads = new ConcurrentHashMap<>();
   final AtomicReference<Runnable> afterNextRead = new AtomicReference<>(() -> {});
+  final AtomicReference<Runnable> afterNextHead = new AtomicReference<>(() -> {});
   final AtomicInteger appends = new AtomicInteger();
   final AtomicInteger renewals = new AtomicInteger();
   final AtomicInteger refusals = new AtomicInteger();
@@ -175,7 +176,9 @@ final class FaultyLog implements TransactionLog {
   @Override
   public Optional<TxHead> head(TxId tx) {
     requireAvailable();
-    return real.head(tx);
+    Optional<TxHead> head = real.head(tx);
+    afterNextHead.getAndSet(() -> {}).run();
+    return head;
   }
 
   @Override

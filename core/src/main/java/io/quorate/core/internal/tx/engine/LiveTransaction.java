@@ -335,8 +335,8 @@ public final class LiveTransaction<S> {
     starter = null;
     calls.detach();
     epoch = point.epoch();
-    durableStart.complete(true);
     firstRecord = point.history().getFirst();
+    durableStart.complete(true);
     state = null;
     trackLastRecord(point.history().getLast(), !point.afterCrash());
     CallScope.Scope trace = events.enterTrace(protocol, point);
@@ -345,8 +345,9 @@ public final class LiveTransaction<S> {
     } finally {
       trace.close();
     }
-    if (!evicted) {
-      events.onResumed(tx);
+    // A transaction that was evicted because it waits in the log has resumed too.
+    if (!evicted || isEvicting) {
+      events.onResumed(this);
     }
   }
 

@@ -150,7 +150,6 @@ final class StartHandler {
     if (point == null) {
       awaitOwner(start, live);
     } else if (acceptOrReject(start, point.history())) {
-      start.caller().onStarted();
       live.resume(point);
       live.reportOutcomeIfKnown();
     } else {

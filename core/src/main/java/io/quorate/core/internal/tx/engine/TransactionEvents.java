@@ -4,7 +4,6 @@ import io.quorate.core.internal.tx.StoredTrace;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.TransactionLog;
-import io.quorate.core.tx.log.TxHead;
 import io.quorate.core.tx.machine.Standing;
 import io.quorate.core.tx.machine.TransactionProtocol;
 import io.quorate.core.tx.machine.TxEvent;
@@ -112,14 +111,10 @@ public final class TransactionEvents {
   }
 
   /** Lifts the quarantine of a transaction that was resumed successfully. */
-  public void onResumed(TxId tx) {
-    if (quarantine.markResumed(tx) && !isOpen(tx)) {
-      quarantine.forget(tx);
+  public void onResumed(LiveTransaction<?> resumed) {
+    if (quarantine.markResumed(resumed.tx()) && !resumed.isUnfinished()) {
+      quarantine.forget(resumed.tx());
     }
-  }
-
-  private boolean isOpen(TxId tx) {
-    return log.head(tx).filter(head -> head.status() != TxHead.Status.ENDED).isPresent();
   }
 
   /** Reports {@link Outcome.Pending} to the callers. */
@@ -135,14 +130,15 @@ public final class TransactionEvents {
 
   /**
    * Quarantines a transaction that could not be loaded. A caller whose start has not been compared
-   * with the log yet gets its result from that start. If the transaction has entered memory during
-   * the load, all callers keep waiting for its outcome or for the next load.
+   * with the log yet gets its result from that start. If the transaction has resumed during the
+   * load, all callers keep waiting for its outcome.
    */
   public void onLoadFailure(TxId tx, Throwable cause) {
-    // Read before the table, because a start enters the table before it confirms its caller.
+    // Read before the table, because a start sets the first record before it confirms its caller.
     List<OutcomeFuture> confirmed = waiters.confirmed(tx);
-    List<OutcomeFuture> callers = live.contains(tx) ? List.of() : confirmed;
-    waiters.completeEach(skip(tx, cause), callers);
+    LiveTransaction<?> existing = live.get(tx);
+    boolean hasResumed = existing != null && existing.firstRecord() != null;
+    waiters.completeEach(skip(tx, cause), hasResumed ? List.of() : confirmed);
   }
 
   /** Returns the outcome for the callers. */

@@ -119,7 +119,7 @@ final class TransactionLoader {
   private void deferTo(LiveTransaction<?> existing) {
     if (needsLoad(existing)) {
       existing.submit(
-          () -> engine.events().onResumed(existing.tx()),
+          () -> engine.events().onResumed(existing),
           () -> {
             if (needsLoad(existing)) {
               engine.ownership().retryLater(existing.tx());
