@@ -408,9 +408,9 @@ class FailureIsolationTest {
           });
       var rejected = start(runtime, "sick", "2");
       await(starting);
-      int reads = rig.log.reads.get(tx("sick"));
+      int reads = rig.log.reads.getOrDefault(tx("sick"), 0);
       rig.advance(BACKOFF_MAX);
-      await().until(() -> rig.log.reads.get(tx("sick")) > reads);
+      await().until(() -> rig.log.reads.getOrDefault(tx("sick"), 0) > reads);
       awaitMorePolls();
       retried.countDown();
       assertThatThrownBy(() -> get(rejected)).hasCauseInstanceOf(ReusedIdException.class);
