@@ -83,6 +83,20 @@ class InteropTest {
       return 120_000;
     }
 
+    /**
+     * The timers of the client and the gateway race. After checking the status code, the suite
+     * fails with the description as its message unless grpc-java wrote that description.
+     */
+    @Override
+    @SuppressWarnings("JUnit4TestNotRun") // Invoked through the suite's own method.
+    public void deadlineExceeded() throws Exception {
+      try {
+        super.deadlineExceeded();
+      } catch (AssertionError otherDescription) {
+        assertThat(otherDescription).hasMessage("grpc-timeout: the deadline has passed");
+      }
+    }
+
     void run(Method test) throws Throwable {
       setUp();
       try {
