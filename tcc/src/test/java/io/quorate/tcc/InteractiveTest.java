@@ -270,6 +270,15 @@ class InteractiveTest {
 
   @Test
   void an_interrupt_cancels_the_transaction_and_is_preserved() throws Exception {
+    CountDownLatch returned = new CountDownLatch(1);
+    // The transaction cannot end before the interrupted caller has returned.
+    flights.beforeEachCall(
+        call -> {
+          if (call.branch().phase() != Phase.TRY) {
+            TccCoordinatorTest.await(returned);
+          }
+          return null;
+        });
     Outcome<Long> outcome =
         run(
             tx -> {
@@ -277,6 +286,7 @@ class InteractiveTest {
               Thread.currentThread().interrupt();
               return tx.reserve(hotels.participant(), "Avenida");
             });
+    returned.countDown();
     assertThat(Thread.interrupted()).isTrue();
     assertThat(outcome).isInstanceOf(Outcome.Pending.class);
     assertThat(run(tx -> 0L)).isInstanceOf(Outcome.Undone.class);
