@@ -1,6 +1,7 @@
 package io.quorate.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.grpc.Status;
 import java.time.Duration;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,6 +63,34 @@ class BalancingTest {
     // No feedback loop: each round of outlier detection causes only a few updates.
     assertThat(channel.events - before).isLessThan(100);
     assertThat(channel.connects).isEqualTo(5);
+  }
+
+  @Test
+  void a_call_that_picks_a_server_during_its_removal_ends() {
+    Registration leaving = register(1);
+    SimChannel channel = channel();
+    world.advance(Duration.ofSeconds(1));
+    IntSupplier paused = channel.pausedCall();
+    register(2);
+    leaving.update(instance -> instance.status(Instance.Status.DRAINING));
+    world.advance(Duration.ofMillis(300));
+    assertThat(calls(channel, 20, Status.OK)).containsOnlyKeys(2);
+
+    assertThat(paused.getAsInt()).isEqualTo(1);
+    assertThatCode(() -> world.time.advance(Duration.ofSeconds(1))).doesNotThrowAnyException();
+    assertThat(channel.connections).containsExactly(2);
+  }
+
+  @Test
+  void closing_a_channel_disconnects_a_server_that_was_just_removed() {
+    Registration leaving = register(1);
+    register(2);
+    SimChannel channel = new SimChannel(world.time, registry, "registry:///orders");
+    world.advance(Duration.ofSeconds(1));
+    leaving.update(instance -> instance.status(Instance.Status.DRAINING));
+    world.advance(Duration.ofMillis(300));
+    channel.close();
+    assertThat(channel.connections).isEmpty();
   }
 
   @Test

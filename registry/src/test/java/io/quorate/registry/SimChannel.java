@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -235,6 +236,17 @@ final class SimChannel extends LoadBalancer.Helper implements AutoCloseable {
    * Starts a call with the given latency. Returns the picked server's port, or 0 if there is none.
    */
   int call(Duration latency, Status result) {
+    return call(picker, latency, result);
+  }
+
+  /** Returns a call whose thread has read the picker, and was descheduled before it picked. */
+  IntSupplier pausedCall() {
+    LoadBalancer.SubchannelPicker current = picker;
+    return () -> call(current, Duration.ZERO, Status.OK);
+  }
+
+  private int call(
+      LoadBalancer.@Nullable SubchannelPicker picker, Duration latency, Status result) {
     LoadBalancer.PickResult picked =
         picker == null
             ? LoadBalancer.PickResult.withNoResult()

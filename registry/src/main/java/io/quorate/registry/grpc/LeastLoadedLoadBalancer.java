@@ -11,6 +11,7 @@ import io.grpc.ConnectivityStateInfo;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.LoadBalancer;
 import io.grpc.Status;
+import io.grpc.SynchronizationContext.ScheduledHandle;
 import io.quorate.core.time.Ticker;
 import io.quorate.registry.Instance;
 import io.quorate.registry.grpc.RegistryNameResolver.NoServersException;
@@ -19,17 +20,23 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Maintains a connection to each server, and lets a {@link Picker} choose among the ready ones. */
 final class LeastLoadedLoadBalancer extends LoadBalancer {
+  private static final int SHUTDOWN_DELAY_SECONDS = 1;
+
   private final Helper helper;
   private final Ticker ticker;
   private final IntUnaryOperator random;
 
   /** Keyed by address, so that a change of order or metadata closes no connection. */
   private final Map<List<SocketAddress>, Server> servers = new LinkedHashMap<>();
+
+  /** The removed servers whose subchannels have not been shut down yet. */
+  private final Map<Server, ScheduledHandle> leaving = new LinkedHashMap<>();
 
   private String zone = "";
   private Status lastFailure = Status.UNAVAILABLE.withDescription("no server was reached yet");
@@ -138,8 +145,30 @@ final class LeastLoadedLoadBalancer extends LoadBalancer {
       each.subchannel.requestConnection();
     }
     update();
-    removed.forEach(each -> each.subchannel.shutdown());
+    removed.forEach(this::shutDownLater);
     return Status.OK;
+  }
+
+  /**
+   * Gives threads that still use the previous picker time to finish. If one picked a subchannel
+   * that was shut down, outlier detection would throw as the stream closes, and the call would
+   * never end.
+   */
+  private void shutDownLater(Server server) {
+    Runnable shutDown =
+        () -> {
+          leaving.remove(server);
+          server.subchannel.shutdown();
+        };
+    leaving.put(
+        server,
+        helper
+            .getSynchronizationContext()
+            .schedule(
+                shutDown,
+                SHUTDOWN_DELAY_SECONDS,
+                TimeUnit.SECONDS,
+                helper.getScheduledExecutorService()));
   }
 
   @Override
@@ -194,5 +223,8 @@ final class LeastLoadedLoadBalancer extends LoadBalancer {
   public void shutdown() {
     servers.values().forEach(each -> each.subchannel.shutdown());
     servers.clear();
+    leaving.values().forEach(ScheduledHandle::cancel);
+    leaving.keySet().forEach(each -> each.subchannel.shutdown());
+    leaving.clear();
   }
 }
