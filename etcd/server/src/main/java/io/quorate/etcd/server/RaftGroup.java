@@ -1,6 +1,7 @@
 package io.quorate.etcd.server;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.quorate.core.internal.Internal;
 import io.quorate.core.time.Ticker;
@@ -30,7 +31,9 @@ import java.util.function.Supplier;
  */
 @Internal
 public final class RaftGroup implements ServerGroup {
-  private static final Executor RETRY_DELAY = CompletableFuture.delayedExecutor(10, MILLISECONDS);
+  /** Avoids the common pool, which the callers of an in-process cluster may be blocking. */
+  private static final Executor RETRY_DELAY =
+      CompletableFuture.delayedExecutor(10, MILLISECONDS, Thread::startVirtualThread);
 
   private final RaftNode node;
   private final Ticker ticker;
@@ -84,12 +87,12 @@ public final class RaftGroup implements ServerGroup {
 
   @Override
   public CompletableFuture<byte[]> propose(byte[] command) {
-    return withTimeout(() -> proposer.apply(command));
+    return withTimeout(ticker, timeout, () -> proposer.apply(command));
   }
 
   @Override
   public <T> CompletableFuture<T> read(Supplier<T> lookup) {
-    return withTimeout(() -> node.read(lookup));
+    return withTimeout(ticker, timeout, () -> node.read(lookup));
   }
 
   @Override
@@ -120,19 +123,30 @@ public final class RaftGroup implements ServerGroup {
         .exceptionallyCompose(failed -> CompletableFuture.failedFuture(toEtcdError(cause(failed))));
   }
 
-  private <T> CompletableFuture<T> withTimeout(Supplier<CompletableFuture<T>> call) {
-    return withRetries(call, ticker.nanos() + timeout.toNanos())
-        .orTimeout(timeout.toMillis(), MILLISECONDS)
+  static <T> CompletableFuture<T> withTimeout(
+      Ticker ticker, Duration timeout, Supplier<CompletableFuture<T>> call) {
+    return withRetries(ticker, call, ticker.nanos() + timeout.toNanos())
         .exceptionallyCompose(failed -> CompletableFuture.failedFuture(toEtcdError(cause(failed))));
   }
 
-  private <T> CompletableFuture<T> withRetries(Supplier<CompletableFuture<T>> call, long deadline) {
+  /**
+   * Gives each attempt the remaining time. One timer for the whole call could fire between two
+   * attempts, and the second would then overwrite what the client has written since.
+   */
+  private static <T> CompletableFuture<T> withRetries(
+      Ticker ticker, Supplier<CompletableFuture<T>> call, long deadline) {
+    long remainingNanos = deadline - ticker.nanos();
+    if (remainingNanos <= 0) {
+      return CompletableFuture.failedFuture(new TimeoutException());
+    }
     return call.get()
+        .copy()
+        .orTimeout(remainingNanos, NANOSECONDS)
         .exceptionallyCompose(
             failed ->
-                isRetryable(cause(failed)) && ticker.nanos() - deadline < 0
+                isRetryable(cause(failed))
                     ? CompletableFuture.runAsync(() -> {}, RETRY_DELAY)
-                        .thenCompose(later -> withRetries(call, deadline))
+                        .thenCompose(later -> withRetries(ticker, call, deadline))
                     : CompletableFuture.failedFuture(failed));
   }
 
