@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -31,9 +33,21 @@ import java.util.function.Supplier;
  */
 @Internal
 public final class RaftGroup implements ServerGroup {
-  /** Avoids the common pool, which the callers of an in-process cluster may be blocking. */
+  /**
+   * Has a thread of its own, which ends when idle. The application around an in-process cluster may
+   * occupy the common pool and the carriers of virtual threads.
+   */
+  private static final Executor RETRIES =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          100,
+          MILLISECONDS,
+          new LinkedBlockingQueue<>(),
+          Thread.ofPlatform().name("quorate-etcd-retry").daemon().factory());
+
   private static final Executor RETRY_DELAY =
-      CompletableFuture.delayedExecutor(10, MILLISECONDS, Thread::startVirtualThread);
+      CompletableFuture.delayedExecutor(10, MILLISECONDS, RETRIES);
 
   private final RaftNode node;
   private final Ticker ticker;

@@ -85,6 +85,17 @@ class RaftGroupTest {
   }
 
   @Test
+  void a_retry_needs_no_thread_that_the_application_can_occupy() throws Exception {
+    Supplier<CompletableFuture<String>> attempt =
+        () ->
+            attempts.incrementAndGet() == 1
+                ? failedFuture(new RaftException.Superseded(1))
+                : completedFuture(Thread.currentThread().getName());
+    assertThat(RaftGroup.withTimeout(nanos::get, LONG, attempt).get())
+        .isIn("quorate-etcd-retry", Thread.currentThread().getName());
+  }
+
+  @Test
   void an_attempt_with_an_unknown_outcome_is_not_retried() {
     assertTimesOut(call(LONG, () -> failedFuture(new RaftException.Unknown("lost", null))));
     assertThat(attempts).hasValue(1);
