@@ -56,7 +56,7 @@ public class MoveMoney {
     var postgres = EmbeddedPostgres.builder().setServerConfig("max_prepared_transactions", "10");
     // In production, use a fixed directory, so that a restart can recover open transactions.
     Path directory = Files.createTempDirectory("transactions");
-    try (var server = postgres.start()) {
+    try (var server = postgres.setLocaleConfig("locale", "C").start()) {
       var savings = bank(server, "savings", 100_00);
       var checking = bank(server, "checking", 100_00);
       try (var log = FileTransactionLog.open(directory);

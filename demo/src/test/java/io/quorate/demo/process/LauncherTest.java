@@ -113,7 +113,9 @@ final class LauncherTest {
       ChildProcess child = start(launcher, "broken", Broken.class);
       assertThatThrownBy(() -> Lifeline.awaitReady(child))
           .isInstanceOf(IOException.class)
-          .hasMessage("broken exited before it was ready; see " + logs.resolve("broken.log"));
+          .hasMessageStartingWith(
+              "broken exited before it was ready; see " + logs.resolve("broken.log"))
+          .hasMessageContaining("no luck with a clover");
     }
     assertThat(Files.readString(logs.resolve("broken.log"))).contains("no luck with a clover");
   }

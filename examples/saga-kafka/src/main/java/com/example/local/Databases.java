@@ -15,7 +15,8 @@ import java.util.List;
 
 /** A temporary PostgreSQL server with a database for each service. */
 final class Databases implements AutoCloseable {
-  private final EmbeddedPostgres server = EmbeddedPostgres.start();
+  private final EmbeddedPostgres server =
+      EmbeddedPostgres.builder().setLocaleConfig("locale", "C").start();
   final Connection admin = connect("postgres");
   final Connection orders = create("orders");
   final Connection payments = create("payments");

@@ -4,6 +4,7 @@ import io.quorate.harness.ChildProcess;
 import io.quorate.harness.Command;
 import io.quorate.harness.Release;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +88,7 @@ final class NodeProcess implements AutoCloseable {
     NodeProcess started = new NodeProcess(release, command);
     if (!await(started.ready).equals("ready")) {
       started.close();
-      throw new IOException("a node of " + release + " did not start: see " + log);
+      throw new IOException("a node of " + release + " did not start: " + Files.readString(log));
     }
     return started;
   }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -41,6 +42,7 @@ public final class ChildProcess implements AutoCloseable {
   private final BlockingQueue<Optional<String>> lines = new LinkedBlockingQueue<>();
 
   private final CompletableFuture<Boolean> outputEnded = new CompletableFuture<>();
+  private final OutputTail tail = new OutputTail();
 
   ChildProcess(
       String name, Process process, @Nullable Path log, @Nullable Consumer<String> listener) {
@@ -60,6 +62,7 @@ public final class ChildProcess implements AutoCloseable {
       StringBuilder line = new StringBuilder();
       for (int next = output.read(); next >= 0; next = output.read()) {
         if (next == '\n') {
+          tail.add(line.toString());
           target.accept(line.toString());
           copy.write(line.append('\n').toString().getBytes(UTF_8));
           line.setLength(0);
@@ -142,7 +145,8 @@ public final class ChildProcess implements AutoCloseable {
   /**
    * Waits for a line that begins with {@code prefix}, and returns the rest of that line.
    *
-   * @throws IOException if the process exits or hangs first; it is then closed
+   * @throws IOException if the process exits or hangs first; it is then closed, and the message
+   *     ends with its last lines
    */
   public String awaitReady(String prefix) throws IOException, InterruptedException {
     Optional<String> rest = readLine(prefix, START_MAX);
@@ -155,7 +159,8 @@ public final class ChildProcess implements AutoCloseable {
   /**
    * Polls until {@code probe} returns true. An exception of the probe counts as false.
    *
-   * @throws IOException if the process exits or hangs first; it is then closed
+   * @throws IOException if the process exits or hangs first; it is then closed, and the message
+   *     ends with its last lines
    */
   public void awaitReady(Callable<Boolean> probe) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + START_MAX.toNanos();
@@ -176,10 +181,12 @@ public final class ChildProcess implements AutoCloseable {
 
   private IOException notReady(boolean exited, @Nullable Exception cause) {
     close();
+    // With a timeout, because a daemon that it has started may keep the pipe open.
+    outputEnded.copy().completeOnTimeout(false, 10, SECONDS).join();
     return new IOException(
         name
             + (exited ? " exited before it was ready" : " was not ready within " + START_MAX)
-            + (log == null ? "" : "; see " + log),
+            + (log == null ? tail.toString() : "; see " + log + OutputTail.of(log)),
         cause);
   }
 

@@ -26,6 +26,9 @@ public final class Command {
   public static final List<String> SHORT_LIVED =
       List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED");
 
+  /** A parent parses the numbers that its child prints, and some locales have their own digits. */
+  private static final String ASCII_DIGITS = "-Duser.extensions=u-nu-latn";
+
   private final List<String> words = new ArrayList<>();
   private final Map<String, String> environment = new HashMap<>();
   private final List<String> hiddenPrefixes = new ArrayList<>();
@@ -57,7 +60,8 @@ public final class Command {
 
   /** Returns a command that runs a main class on this JVM's runtime and another class path. */
   public static Command java(String classPath, String main, Object... jvmOptions) {
-    return of(javaProgram(), jvmOptions)
+    return of(javaProgram(), ASCII_DIGITS)
+        .with(jvmOptions)
         .with("-cp", classPath, main)
         .named(main.substring(main.lastIndexOf('.') + 1));
   }

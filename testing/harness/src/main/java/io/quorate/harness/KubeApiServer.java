@@ -79,13 +79,9 @@ public final class KubeApiServer implements AutoCloseable {
           () ->
               server.client.send(ready, HttpResponse.BodyHandlers.ofString()).statusCode() == 200);
       return server;
-    } catch (IOException notReady) {
+    } catch (IOException | InterruptedException notReady) {
       server.close();
-      // A test's temporary directory is gone by the time that its report is read.
-      throw new IOException(server.log(), notReady);
-    } catch (InterruptedException interrupted) {
-      server.close();
-      throw interrupted;
+      throw notReady;
     }
   }
 

@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -55,8 +56,10 @@ public final class MySql implements AutoCloseable {
     /** Returns the URL of a database, without a user, at the server's port or that of a proxy. */
     public String url(String database, int port) {
       return this == MYSQL
-          ? "jdbc:mysql://127.0.0.1:%d/%s?sslMode=DISABLED".formatted(port, database)
-          : "jdbc:mariadb://127.0.0.1:%d/%s?sslMode=disable".formatted(port, database);
+          ? String.format(
+              Locale.ROOT, "jdbc:mysql://127.0.0.1:%d/%s?sslMode=DISABLED", port, database)
+          : String.format(
+              Locale.ROOT, "jdbc:mariadb://127.0.0.1:%d/%s?sslMode=disable", port, database);
     }
   }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
+import java.util.Locale;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** The installed PgBouncer in transaction mode, on loopback. */
@@ -43,29 +44,33 @@ public final class PgBouncer implements AutoCloseable {
     Path file =
         Files.writeString(
             directory.resolve("pgbouncer.ini"),
-            """
-            [databases]
-            %s = host=127.0.0.1 port=%d user=postgres
-            [pgbouncer]
-            listen_addr = 127.0.0.1
-            listen_port = %d
-            unix_socket_dir =
-            auth_type = any
-            pool_mode = transaction
-            default_pool_size = %d
-            ignore_startup_parameters = extra_float_digits
-            %s
-            """
-                .formatted(
-                    database.getDatabaseName(),
-                    database.getPortNumbers()[0],
-                    port,
-                    sessions,
-                    System.getProperty("user.name").equals("root") ? "user = nobody" : ""));
+            String.format(
+                Locale.ROOT,
+                """
+                [databases]
+                %s = host=127.0.0.1 port=%d user=postgres
+                [pgbouncer]
+                listen_addr = 127.0.0.1
+                listen_port = %d
+                unix_socket_dir =
+                auth_type = any
+                pool_mode = transaction
+                default_pool_size = %d
+                ignore_startup_parameters = extra_float_digits
+                %s
+                """,
+                database.getDatabaseName(),
+                database.getPortNumbers()[0],
+                port,
+                sessions,
+                System.getProperty("user.name").equals("root") ? "user = nobody" : ""));
     return new PgBouncer(
         port,
-        "jdbc:postgresql://127.0.0.1:%d/%s?user=postgres&prepareThreshold=0"
-            .formatted(port, database.getDatabaseName()),
+        String.format(
+            Locale.ROOT,
+            "jdbc:postgresql://127.0.0.1:%d/%s?user=postgres&prepareThreshold=0",
+            port,
+            database.getDatabaseName()),
         directory,
         Installed.command(PROGRAM, file));
   }

@@ -1,6 +1,6 @@
 package io.quorate.harness;
 
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -27,30 +28,31 @@ public final class Postgres implements AutoCloseable {
   /** The superuser, and the name of the database that always exists. */
   public static final String USER = "postgres";
 
-  /** The embedded server's own defaults give up durability for speed. */
   private static final Map<String, String> DEFAULTS =
       Map.of(
-          "fsync", "on",
-          "synchronous_commit", "on",
+          "unix_socket_directories", "",
           "max_connections", "200",
           "max_prepared_transactions", "64");
 
-  private static final Duration START_MAX = Duration.ofMinutes(5);
+  /** Only guards against a hang in a start or a shutdown. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
+  private final PostgresPrograms programs = PostgresPrograms.forThisUser();
   private final Path data;
   private final Map<String, String> settings = new HashMap<>(DEFAULTS);
   private final int port;
-  private final boolean closesAtExit;
   private final AtomicInteger databases = new AtomicInteger();
-  private volatile EmbeddedPostgres server;
+  private final ReentrantLock stopping = new ReentrantLock();
+  private volatile ProcessHandle postmaster;
 
-  private Postgres(Path data, int port, Map<String, String> settings, boolean closesAtExit)
-      throws IOException {
-    this.data = data;
+  /** Once it is set, the directory may belong to another server. */
+  private boolean stopped;
+
+  private Postgres(Path data, int port, Map<String, String> settings) throws IOException {
+    this.data = Files.createDirectories(data.toAbsolutePath());
     this.port = port;
-    this.closesAtExit = closesAtExit;
     this.settings.putAll(settings);
-    server = launch();
+    postmaster = launch();
   }
 
   /** Starts a server on the data in a directory, which is initialized if it is empty. */
@@ -61,10 +63,26 @@ public final class Postgres implements AutoCloseable {
   /**
    * Starts a server on a given port, with additional settings. It logs to {@code server.log} in its
    * directory, which the caller deletes. It stops when it is closed or the JVM shuts down.
+   *
+   * @throws IOException if it does not start; the message contains PostgreSQL's own error
    */
   public static Postgres start(Path data, int port, Map<String, String> settings)
       throws IOException {
-    return new Postgres(data, port, settings, true);
+    Postgres server = new Postgres(data, port, settings);
+    atExit(server::close);
+    return server;
+  }
+
+  private static void atExit(Closeable action) {
+    Runnable hook =
+        () -> {
+          try {
+            action.close();
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        };
+    Runtime.getRuntime().addShutdownHook(new Thread(hook, "stop PostgreSQL"));
   }
 
   /** Returns the one server of this JVM's tests: started on first use, and deleted at exit. */
@@ -79,9 +97,8 @@ public final class Postgres implements AutoCloseable {
       try {
         Path data = Files.createTempDirectory("quorate-postgres-");
         // Tests provoke deadlocks.
-        Postgres shared =
-            new Postgres(data, Ports.reserve(), Map.of("deadlock_timeout", "50ms"), false);
-        Runtime.getRuntime().addShutdownHook(new Thread(shared::discard));
+        Postgres shared = new Postgres(data, Ports.reserve(), Map.of("deadlock_timeout", "50ms"));
+        atExit(shared::discard);
         return shared;
       } catch (IOException e) {
         throw new UncheckedIOException(e);
@@ -89,19 +106,41 @@ public final class Postgres implements AutoCloseable {
     }
   }
 
-  private EmbeddedPostgres launch() throws IOException {
-    EmbeddedPostgres.Builder builder =
-        EmbeddedPostgres.builder()
-            .setDataDirectory(data)
-            .setCleanDataDirectory(false)
-            .setRegisterShutdownHook(closesAtExit)
-            .setPort(port)
-            .setPGStartupWait(START_MAX)
-            .setServerConfig("logging_collector", "on")
-            .setServerConfig("log_directory", ".")
-            .setServerConfig("log_filename", "server.log");
-    settings.forEach(builder::setServerConfig);
-    return builder.start();
+  private ProcessHandle launch() throws IOException {
+    programs.grantOwnership(data);
+    if (!Files.exists(data.resolve("postgresql.conf"))) {
+      // Tests kill processes, which loses nothing that the kernel has yet to write.
+      programs.run(
+          "initdb",
+          "-D",
+          data,
+          "-U",
+          USER,
+          "--auth=trust",
+          "--encoding=UTF8",
+          "--locale=C",
+          "--no-sync");
+    }
+    StringBuilder options = new StringBuilder("-p " + port);
+    settings.forEach((name, value) -> options.append(" -c " + name + "=" + value));
+    Path log = data.resolve("server.log");
+    try {
+      programs.run(
+          "pg_ctl",
+          "start",
+          "--silent",
+          "-D",
+          data,
+          "-l",
+          log,
+          "-o",
+          options,
+          "-t",
+          TIMEOUT.toSeconds());
+    } catch (IOException failure) {
+      throw new IOException(failure.getMessage() + OutputTail.of(log));
+    }
+    return ProcessHandle.of(Long.parseLong(Files.readAllLines(pidFile()).getFirst())).orElseThrow();
   }
 
   /** Returns its port. */
@@ -110,13 +149,13 @@ public final class Postgres implements AutoCloseable {
   }
 
   /** Returns the process id of the postmaster. */
-  public long pid() throws IOException {
-    return Long.parseLong(Files.readAllLines(pidFile()).getFirst().strip());
+  public long pid() {
+    return postmaster.pid();
   }
 
   /** Returns the JDBC URL of a database, including the user. */
   public String url(String database) {
-    return server.getJdbcUrl(USER, database);
+    return "jdbc:postgresql://localhost:" + port + "/" + database + "?user=" + USER;
   }
 
   /** Returns a new data source, without a pool, for a database. */
@@ -149,12 +188,10 @@ public final class Postgres implements AutoCloseable {
   /** Kills all its processes with SIGKILL, and starts it again on the same data and port. */
   public void crashAndRestart() throws IOException {
     crash();
-    server.close();
-    server = launch();
+    postmaster = launch();
   }
 
   private void crash() throws IOException {
-    ProcessHandle postmaster = ProcessHandle.of(pid()).orElseThrow();
     // Stopped first, so that it forks no further process: a survivor would keep the shared memory,
     // and the next server from starting.
     ChildProcess.signal(postmaster, "STOP");
@@ -170,31 +207,39 @@ public final class Postgres implements AutoCloseable {
   }
 
   /** An immediate shutdown: a checkpoint of data that is deleted next would only cost time. */
-  private void discard() {
-    try {
-      ChildProcess.signal(ProcessHandle.of(pid()).orElseThrow(), "QUIT");
-      awaitShutdown();
-      WorkDirectory.delete(data);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  private void discard() throws IOException {
+    stop("QUIT");
+    WorkDirectory.delete(data);
   }
 
-  /** Shuts the server down cleanly, and keeps its data. */
+  /** Shuts the server down cleanly, and keeps its data. Idempotent. */
   @Override
   public void close() throws IOException {
-    server.close();
-    awaitShutdown(); // The library gives up after five seconds.
+    stop("INT");
   }
 
-  private void awaitShutdown() throws IOException {
-    long deadline = System.nanoTime() + START_MAX.toNanos();
-    while (Files.exists(pidFile())) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new IOException("PostgreSQL in %s did not stop within %s".formatted(data, START_MAX));
+  private void stop(String signal) throws IOException {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    stopping.lock();
+    try {
+      if (!stopped && isRunning()) {
+        ChildProcess.signal(postmaster, signal);
       }
-      LockSupport.parkNanos(10_000_000);
+      while (!stopped && isRunning()) {
+        if (System.nanoTime() - deadline > 0) {
+          throw new IOException("PostgreSQL in %s did not stop within %s".formatted(data, TIMEOUT));
+        }
+        LockSupport.parkNanos(10_000_000);
+      }
+      stopped = true;
+    } finally {
+      stopping.unlock();
     }
+  }
+
+  /** A killed server leaves its file behind, and a stopped one may remain as a zombie. */
+  private boolean isRunning() {
+    return postmaster.isAlive() && Files.exists(pidFile());
   }
 
   private Path pidFile() {

@@ -50,10 +50,18 @@ final class ChildProcessTest {
     Path log = directory.resolve("log");
     Command broken = shell("echo no luck >&2").logTo(log);
     assertThatThrownBy(() -> broken.start().awaitReady("ready"))
-        .hasMessage("script exited before it was ready; see " + log);
+        .hasMessage("script exited before it was ready; see " + log + "\n  no luck");
     assertThatThrownBy(() -> broken.start().awaitReady(() -> false))
-        .hasMessage("script exited before it was ready; see " + log);
+        .hasMessage("script exited before it was ready; see " + log + "\n  no luck\n  no luck");
     assertThat(log).hasContent("no luck\nno luck");
+  }
+
+  @Test
+  void without_a_log_it_is_reported_with_its_last_lines_and_no_stack_frames() {
+    Command broken = shell("seq 100; echo no luck >&2; printf '\\tat Main.main\\n'");
+    assertThatThrownBy(() -> broken.start().awaitReady("ready"))
+        .hasMessageStartingWith("script exited before it was ready\n  82\n")
+        .hasMessageEndingWith("\n  100\n  no luck");
   }
 
   @Test

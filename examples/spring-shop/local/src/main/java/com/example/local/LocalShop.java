@@ -24,7 +24,11 @@ final class LocalShop implements AutoCloseable {
   /** Starts everything. A port of 0 chooses a free one; the first order instance gets the next. */
   LocalShop(int replicas, int port) throws Exception {
     Runtime.getRuntime().addShutdownHook(new Thread(() -> services.forEach(Service::kill)));
-    postgres = EmbeddedPostgres.builder().setServerConfig("listen_addresses", "127.0.0.1").start();
+    postgres =
+        EmbeddedPostgres.builder()
+            .setLocaleConfig("locale", "C")
+            .setServerConfig("listen_addresses", "127.0.0.1")
+            .start();
     etcd = EtcdNode.start(Files.createTempDirectory("etcd"));
     for (String name : List.of("orders", "payments")) {
       try (Connection connection = postgres.getPostgresDatabase().getConnection();
