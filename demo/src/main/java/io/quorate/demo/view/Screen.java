@@ -10,7 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class Screen {
   private static final int LABEL_WIDTH = 11;
   private static final int BAR_WIDTH = 28;
-  private static final Duration LINE_EVERY = Duration.ofSeconds(1);
+  private static final Duration LINE_EVERY = Duration.ofSeconds(5);
   private static final String CLEAR = "\r\u001b[K";
 
   private final PrintStream out;
@@ -50,7 +50,7 @@ public final class Screen {
   }
 
   /**
-   * How far the work is; shown as a bar where it can be drawn over, else as a line a second.
+   * Shows the progress: as a bar on a terminal, and otherwise as a line at most every five seconds.
    *
    * @param done 0 to {@code total}
    */
@@ -63,7 +63,9 @@ public final class Screen {
         barShown = true;
       } else if (ticker.nanos() - lastLine >= LINE_EVERY.toNanos()) {
         lastLine = ticker.nanos();
-        out.println("%s %s%,d of %,d, %s".formatted(clock(), padded(label), done, total, note));
+        out.println(
+            String.format(
+                Locale.ROOT, "%s %s%,d of %,d, %s", clock(), padded(label), done, total, note));
         out.flush();
       }
     } finally {
@@ -74,14 +76,15 @@ public final class Screen {
   private String bar(String label, int done, int total, String note) {
     int filled = (int) ((long) BAR_WIDTH * done / Math.max(1, total));
     String bar = "█".repeat(filled) + "░".repeat(BAR_WIDTH - filled);
-    return "%s %s%s %,d of %,d, %s"
-        .formatted(
-            clock(),
-            Style.BOLD.on(padded(label), terminal),
-            Style.BLUE.on(bar, terminal),
-            done,
-            total,
-            note);
+    return String.format(
+        Locale.ROOT,
+        "%s %s%s %,d of %,d, %s",
+        clock(),
+        Style.BOLD.on(padded(label), terminal),
+        Style.BLUE.on(bar, terminal),
+        done,
+        total,
+        note);
   }
 
   /** Marks a line as kept or broken. */

@@ -28,20 +28,20 @@ final class ScreenTest {
   }
 
   @Test
-  void plain_progress_is_a_line_a_second() {
+  void plain_progress_is_a_line_every_five_seconds() {
     Screen screen = screen(Terminal.PLAIN);
     for (int done = 0; done <= 30; done++) {
       screen.progress("orders", done, 1_000, "answered");
-      pass(Duration.ofMillis(100));
+      pass(Duration.ofMillis(500));
     }
     screen.tell("quiet", "nothing is left");
     assertThat(shown().lines())
         .containsExactly(
             "  0.0s   orders     0 of 1,000, answered",
-            "  1.0s   orders     10 of 1,000, answered",
-            "  2.0s   orders     20 of 1,000, answered",
-            "  3.0s   orders     30 of 1,000, answered",
-            "  3.1s   quiet      nothing is left");
+            "  5.0s   orders     10 of 1,000, answered",
+            " 10.0s   orders     20 of 1,000, answered",
+            " 15.0s   orders     30 of 1,000, answered",
+            " 15.5s   quiet      nothing is left");
   }
 
   @Test

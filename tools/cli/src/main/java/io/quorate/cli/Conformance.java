@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Takes a participant through the barrier's state table, with a new transaction for each check. */
@@ -78,7 +79,7 @@ final class Conformance {
       }
       checkReceipts();
     }
-    out.printf("%d passed, %d failed%n", passed, failed);
+    out.printf(Locale.ROOT, "%d passed, %d failed%n", passed, failed);
     return failed == 0;
   }
 
