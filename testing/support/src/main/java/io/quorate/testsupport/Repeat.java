@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import org.junit.platform.launcher.Launcher;
 import org.junit.platform.launcher.TagFilter;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
@@ -15,7 +16,8 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /**
- * Runs the first-tier tests that are tagged {@code repeat} many times in this JVM. No run may fail.
+ * Runs tests many times in this JVM. No run may fail. The system property {@code repeat.tags} is
+ * the tag expression that selects the tests of each class.
  *
  * <p>Each argument is {@code CLASS=RUNS}, or {@code CLASS} for half of the runs that its speed
  * calls for: 50 if a run takes under two seconds, and otherwise 10. Standard output gets one line
@@ -52,7 +54,8 @@ public final class Repeat {
         repeat.runUntil(Integer.parseInt(parts.get(1)));
       }
       long seconds = Duration.ofNanos(System.nanoTime() - began).toSeconds();
-      results.printf("%s %d %d %d%n", repeat.testClass, repeat.runs, repeat.failedRuns, seconds);
+      results.printf(
+          Locale.ROOT, "%s %d %d %d%n", repeat.testClass, repeat.runs, repeat.failedRuns, seconds);
       failed |= repeat.failedRuns > 0;
     }
     System.exit(failed ? 1 : 0);
@@ -88,7 +91,7 @@ public final class Repeat {
     launcher.execute(
         LauncherDiscoveryRequestBuilder.request()
             .selectors(selectClass(testClass))
-            .filters(TagFilter.includeTags("repeat & !(integration | containers | long)"))
+            .filters(TagFilter.includeTags(System.getProperty("repeat.tags", "repeat")))
             .build(),
         listener);
     return listener.getSummary();
