@@ -683,7 +683,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>@{argLine} ${test.jvm.args} ${test.jvm.pages} -XX:+EnableDynamicAgentLoading -Djava.util.logging.manager=java.util.logging.LogManager</argLine>
+            <!-- Tests run in the user's locale, but with ASCII digits, because they compare messages. -->
+            <argLine>@{argLine} ${test.jvm.args} ${test.jvm.pages} -Duser.extensions=u-nu-latn -XX:+EnableDynamicAgentLoading -Djava.util.logging.manager=java.util.logging.LogManager</argLine>
             <includes>
               <include>**/*Test.java</include>
               <include>**/*Properties.java</include>
@@ -850,21 +851,6 @@
           <execution>
             <id>format</id>
             <phase>${format.apply}</phase>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-compile</id>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <arg>${javac.lint}</arg>
-                <arg>-Werror</arg>
-              </compilerArgs>
-            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -1076,6 +1062,8 @@
         <!-- The formatter needs a toolchain, and Error Prone its -J flags. .ci/lint provides both in other ways. -->
         <jdk.toolchain.mode>Never</jdk.toolchain.mode>
         <javac.fork>true</javac.fork>
+        <errorprone.common>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/lint/generated-.*</errorprone.common>
+        <errorprone.main>${errorprone.common} -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:StringSplitter:OFF -Xep:EffectivelyPrivate:OFF -Xep:ArrayRecordComponent:OFF</errorprone.main>
       </properties>
       <modules>
         <module>tools/error-prone</module>
@@ -1090,8 +1078,9 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
+              <compilerArgument>${errorprone.main}</compilerArgument>
+              <testCompilerArgument>${errorprone.common} -XepDisableAllWarnings -Xep:NullAway:OFF</testCompilerArgument>
               <compilerArgs combine.children="append">
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/lint/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:StringSplitter:OFF -Xep:EffectivelyPrivate:OFF -Xep:ArrayRecordComponent:OFF</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
@@ -1119,6 +1108,18 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
+            <executions>
+              <execution>
+                <!-- Only here are warnings errors, so that a newer JDK's warning cannot break a user's build. -->
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>${javac.lint}</arg>
+                    <arg>-Werror</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>

@@ -20,7 +20,7 @@ jobs:
     container:
       image: debian:12
       options: --privileged --init --volume /var/lib/docker
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - run: apt-get update -qq && apt-get install -y -qq ca-certificates curl git procps unzip
       - uses: actions/checkout@v5

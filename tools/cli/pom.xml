@@ -281,6 +281,7 @@
                 </goals>
                 <configuration>
                   <testRelease>17</testRelease>
+                  <testCompilerArgument>${errorprone.main}</testCompilerArgument>
                   <compilerArgs combine.children="append">
                     <arg>${javac.lint}</arg>
                     <arg>-Werror</arg>

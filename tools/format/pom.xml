@@ -10,7 +10,7 @@
   <artifactId>quorate-build</artifactId>
   <packaging>pom</packaging>
   <name>Quorate format</name>
-  <description>Checks the format of all Java files, while other modules are built.</description>
+  <description>Checks the format of all Java files.</description>
 
   <properties>
     <cyclonedx.skip>true</cyclonedx.skip>

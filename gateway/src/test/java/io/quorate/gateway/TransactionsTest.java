@@ -89,10 +89,8 @@ class TransactionsTest {
   private HttpServer http;
   private Server grpc;
 
-  @SuppressWarnings("NullAway.Init") // Each test starts it with its own configuration.
   private Gateway gateway;
 
-  @SuppressWarnings("NullAway.Init") // Opened with the gateway.
   private ManagedChannel channel;
 
   @TempDir Path directory;

@@ -26,7 +26,6 @@ class SnapshotThresholdTest {
   private static final class Large implements StateMachine {
     int snapshots;
 
-    @SuppressWarnings("NullAway") // Applications without a null checker return null too.
     @Override
     public byte[] apply(long index, ByteBuffer command) {
       return null;

@@ -48,7 +48,6 @@ class EndpointBreakersTest {
   private final NameResolverProvider names = new Names();
 
   /** Created by {@link #start} in each test. */
-  @SuppressWarnings("NullAway.Init")
   private ManagedChannel channel;
 
   /** Resolves any name to all servers. */

@@ -30,7 +30,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(300)
 @ParameterizedClass(name = "async {0}")
 @ValueSource(booleans = {false, true})
-@SuppressWarnings("NullAway.Init") // Each test calls start.
 class Resilience4jTest {
   private final boolean isAsync;
   private final CircuitBreakerConfig.Builder breakerConfig =

@@ -49,7 +49,6 @@ class StreamCallTest {
   private final CountDownLatch cancelled = new CountDownLatch(1);
 
   /** Started by each test. */
-  @SuppressWarnings("NullAway.Init")
   private TestServer server;
 
   @AfterEach

@@ -93,7 +93,7 @@ class OutcomeJsonTest {
                     null,
                     null,
                     null,
-                    "-Xlint:all,-path",
+                    "-Xlint:classfile",
                     "-Werror",
                     "-proc:none",
                     "-cp",

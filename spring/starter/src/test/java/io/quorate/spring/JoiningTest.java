@@ -47,7 +47,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 @CsvSource({"jdbc,true", "jdbc,false", "jpa,false", "test,false"})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(300)
-@SuppressWarnings("NullAway.Init")
 class JoiningTest {
   private static final Step<String, String> APPROVAL =
       Step.on(String.class).await("approval", String.class, Duration.ofDays(1));

@@ -41,7 +41,6 @@ class CodecTest {
   }
 
   @Test
-  @SuppressWarnings("NullAway") // tests that null is rejected
   void input_that_is_invalid_for_the_type_is_rejected() {
     refused(Codec.string(), new byte[] {(byte) 0xFF});
     refused(Codec.longs(), new byte[0]);
@@ -106,7 +105,6 @@ class CodecTest {
   }
 
   @Test
-  @SuppressWarnings("NullAway") // tests that null is rejected
   void a_custom_codec_throws_only_payload_exception() {
     IOException cause = new IOException("broken");
     Codec<String> broken =

@@ -121,7 +121,6 @@ class RecordCodecTest {
   }
 
   @Test
-  @SuppressWarnings("NullAway") // tests that null is rejected
   void encoding_rejects_nulls_and_lone_surrogates() {
     cannotWrite(
         orders,

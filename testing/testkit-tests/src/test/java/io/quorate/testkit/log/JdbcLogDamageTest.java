@@ -36,13 +36,10 @@ final class JdbcLogDamageTest {
   private static final String OUT_OF_RANGE = "1000000000000000000";
 
   // All three are set before each scenario runs.
-  @SuppressWarnings("NullAway.Init")
   private JdbcHome home;
 
-  @SuppressWarnings("NullAway.Init")
   private JdbcTransactionLog log;
 
-  @SuppressWarnings("NullAway.Init")
   private Epoch epoch;
 
   /** A test body that runs against a log with three open transactions. */

@@ -47,7 +47,6 @@ final class JdbcLogLateRequestTest {
   private JdbcTransactionLog log;
   private Epoch epoch;
 
-  @SuppressWarnings("NullAway") // Each test opens the log with its own timeouts.
   JdbcLogLateRequestTest(boolean isReplica) throws Exception {
     this.isReplica = isReplica;
     PGSimpleDataSource source = PostgresServer.dataSource(prefix);

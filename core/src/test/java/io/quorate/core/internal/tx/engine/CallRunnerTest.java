@@ -90,7 +90,6 @@ class CallRunnerTest {
     assertNothingLeaked();
   }
 
-  @SuppressWarnings("NullAway") // Simulates a participant that ignores the nullness contract.
   private static Verdict returnNull(BranchRef ref) {
     return null;
   }
