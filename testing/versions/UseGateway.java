@@ -25,7 +25,7 @@ final class UseGateway {
       status: 127.0.0.1:0
       services:
         - name: grpc.health.v1.Health
-          to: dns:///127.0.0.1:%d
+          to: dns:///127.0.0.1:%s
           policy: timeout=2min
           http:
             - {method: Check, get: /health}

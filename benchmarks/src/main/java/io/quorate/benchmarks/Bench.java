@@ -48,6 +48,7 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -211,7 +212,7 @@ public final class Bench {
 
   private double awaitIdle(boolean toPublish) throws IOException {
     double busy = Conditions.awaitIdle(toPublish ? IDLE_WAIT_SECONDS : 1);
-    progress.printf("CPUs busy before the run: %.0f %%%n", busy);
+    progress.printf(Locale.ROOT, "CPUs busy before the run: %.0f %%%n", busy);
     return busy;
   }
 

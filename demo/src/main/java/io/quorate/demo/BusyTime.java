@@ -7,6 +7,7 @@ import io.quorate.demo.load.Visitors;
 import io.quorate.demo.view.Screen;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Locale;
 
 /**
  * A time in which the stock service is slow, and visitors want more of it than it can give. It
@@ -54,8 +55,13 @@ final class BusyTime {
       int answered = load.answered() - before;
       long views = visitors.answered() + visitors.refused();
       String figures =
-          "%,d orders answered in %.1f s, %,d of %,d product views refused"
-              .formatted(answered, (ticker.nanos() - began) / 1e9, visitors.refused(), views);
+          String.format(
+              Locale.ROOT,
+              "%,d orders answered in %.1f s, %,d of %,d product views refused",
+              answered,
+              (ticker.nanos() - began) / 1e9,
+              visitors.refused(),
+              views);
       screen.tell("slow", "stock takes 100 ms longer: " + figures);
       return new Finding("orders went on while stock was slow", figures, isShown).ofCoverage();
     } finally {

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,14 +108,16 @@ final class Faults {
     int prepared = isSettling ? shop.prepared() : 0;
     screen.tell(
         "kill -9",
-        "%s (pid %d) after %,d answers, %s"
-            .formatted(
-                node.name(),
-                pid,
-                answered,
-                prepared > 0
-                    ? "between prepare and commit of a settlement"
-                    : "%,d transactions unfinished".formatted(before.getUnfinished())));
+        String.format(
+            Locale.ROOT,
+            "%s (pid %d) after %,d answers, %s",
+            node.name(),
+            pid,
+            answered,
+            prepared > 0
+                ? "between prepare and commit of a settlement"
+                : String.format(
+                    Locale.ROOT, "%,d transactions unfinished", before.getUnfinished())));
     node.start();
     interlude.run();
     int port = shop.awaitPort(victim, node);
@@ -146,8 +149,11 @@ final class Faults {
     }
     screen.tell(
         "takeover",
-        "%,d sagas resumed by the live replicas within %s"
-            .formatted(takenOver, seconds(since(killedNanos))));
+        String.format(
+            Locale.ROOT,
+            "%,d sagas resumed by the live replicas within %s",
+            takenOver,
+            seconds(since(killedNanos))));
     return (int) takenOver;
   }
 
@@ -159,7 +165,9 @@ final class Faults {
     leader.kill();
     long beganNanos = ticker.nanos();
     screen.tell(
-        "kill -9", "%s (pid %d) after %,d answers".formatted(leader.name(), pid, afterAnswers));
+        "kill -9",
+        String.format(
+            Locale.ROOT, "%s (pid %d) after %,d answers", leader.name(), pid, afterAnswers));
     if (etcd.isCluster()) {
       String elected = etcd.awaitLeader().name();
       screen.tell("election", "%s leads after %s".formatted(elected, seconds(since(beganNanos))));
@@ -177,8 +185,12 @@ final class Faults {
     long failed = shop.unavailable() - unavailable;
     screen.tell(
         "no " + leader.name(),
-        "%,d orders answered in %s, %,d calls found no server"
-            .formatted(answered, seconds(watched), failed));
+        String.format(
+            Locale.ROOT,
+            "%,d orders answered in %s, %,d calls found no server",
+            answered,
+            seconds(watched),
+            failed));
     load.admit(mix.orders() - load.heldBack() / 2);
     load.await(Math.min(mix.orders(), load.answered() + 1));
     Scene restart =
@@ -218,6 +230,6 @@ final class Faults {
   }
 
   private static String seconds(Duration time) {
-    return "%.1f s".formatted(time.toNanos() / 1e9);
+    return String.format(Locale.ROOT, "%.1f s", time.toNanos() / 1e9);
   }
 }

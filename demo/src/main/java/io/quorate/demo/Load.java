@@ -8,6 +8,7 @@ import io.quorate.demo.load.Visitors;
 import io.quorate.demo.view.Screen;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The clients at work: how far they are, and whether anything has broken meanwhile. */
@@ -105,8 +106,12 @@ final class Load implements AutoCloseable {
       changedNanos = ticker.nanos();
     } else if (ticker.nanos() - changedNanos > STALL.toNanos()) {
       throw new StalledException(
-          "no order was answered for %d s; %,d of %,d have an answer"
-              .formatted(STALL.toSeconds(), now, mix.orders()));
+          String.format(
+              Locale.ROOT,
+              "no order was answered for %d s; %,d of %,d have an answer",
+              STALL.toSeconds(),
+              now,
+              mix.orders()));
     }
   }
 

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -90,7 +91,7 @@ final class Report {
     long[] nanos = answers.stream().mapToLong(Answer::nanos).sorted().toArray();
     return new String[] {
       kind,
-      "%,d".formatted(nanos.length),
+      String.format(Locale.ROOT, "%,d", nanos.length),
       time(nanos, 0.50),
       time(nanos, 0.95),
       time(nanos, 0.99),
@@ -102,7 +103,9 @@ final class Report {
   private static String time(long[] sortedNanos, double share) {
     int rank = (int) Math.ceil(share * sortedNanos.length);
     double millis = sortedNanos[Math.max(1, rank) - 1] / 1e6;
-    return millis < 1_000 ? "%.0f ms".formatted(millis) : "%.1f s".formatted(millis / 1_000);
+    return millis < 1_000
+        ? String.format(Locale.ROOT, "%.0f ms", millis)
+        : String.format(Locale.ROOT, "%.1f s", millis / 1_000);
   }
 
   private static List<String> killed(List<Kill> kills, @Nullable Outage outage) {
@@ -112,15 +115,15 @@ final class Report {
       table.row(
           kill.process(),
           Long.toString(kill.pid()),
-          "%,d".formatted(kill.afterAnswers()),
-          "%,d".formatted(kill.inFlight()),
+          String.format(Locale.ROOT, "%,d", kill.afterAnswers()),
+          String.format(Locale.ROOT, "%,d", kill.inFlight()),
           seconds(kill.back()));
     }
     if (outage != null) {
       table.row(
           "etcd",
           Long.toString(outage.pid()),
-          "%,d".formatted(outage.afterAnswers()),
+          String.format(Locale.ROOT, "%,d", outage.afterAnswers()),
           "",
           seconds(outage.away()));
     }
@@ -128,6 +131,6 @@ final class Report {
   }
 
   private static String seconds(Duration time) {
-    return "%.1f s".formatted(time.toNanos() / 1e9);
+    return String.format(Locale.ROOT, "%.1f s", time.toNanos() / 1e9);
   }
 }

@@ -4,6 +4,7 @@ import io.quorate.demo.check.Finding;
 import io.quorate.demo.load.Victim;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -59,12 +60,12 @@ final class RunAudit {
     Finding served =
         new Finding(
             "orders were answered while etcd was down",
-            "%,d answered in %.1f s".formatted(answered, seconds),
+            String.format(Locale.ROOT, "%,d answered in %.1f s", answered, seconds),
             answered > 0);
     Finding noFailure =
         new Finding(
             "no call failed because etcd was down",
-            "%,d calls found no server".formatted(unavailable),
+            String.format(Locale.ROOT, "%,d calls found no server", unavailable),
             outage != null && unavailable == 0);
     return List.of(served.ofCoverage(), outage == null ? noFailure.ofCoverage() : noFailure);
   }

@@ -23,6 +23,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** The demo from the first process to the report. */
@@ -88,7 +89,8 @@ final class Scenario {
     try (Shop shop = new Shop(launcher, databases, folder, etcd, tracing)) {
       shop.start();
       screen.tell("services", "two order replicas, stock, payment, shipping and the gateway");
-      String shopUrl = "http://127.0.0.1:%d/shop".formatted(shop.gateway().port());
+      String shopUrl =
+          String.format(Locale.ROOT, "http://127.0.0.1:%d/shop", shop.gateway().port());
       screen.tell("page", "to order yourself: " + shopUrl);
       boolean hasPage = options.stay() || !options.headless();
       VisitorControls controls = new VisitorControls(shop, screen);
@@ -131,7 +133,8 @@ final class Scenario {
   private void placeOrders(Shop shop, Load load, Faults faults)
       throws IOException, InterruptedException {
     long began = ticker.nanos();
-    screen.tell("clients", "%d place %,d orders".formatted(Load.CLIENTS, mix.orders()));
+    screen.tell(
+        "clients", String.format(Locale.ROOT, "%d place %,d orders", Load.CLIENTS, mix.orders()));
     load.admit(mix.orders() / 5);
     load.await(mix.orders() / 10);
     scripted(shop, () -> changeSetting(shop));
@@ -145,8 +148,12 @@ final class Scenario {
     double seconds = (ticker.nanos() - began) / 1e9;
     screen.tell(
         "answered",
-        "all %,d orders in %.1f s, %,.0f orders/s"
-            .formatted(mix.orders(), seconds, mix.orders() / seconds));
+        String.format(
+            Locale.ROOT,
+            "all %,d orders in %.1f s, %,.0f orders/s",
+            mix.orders(),
+            seconds,
+            mix.orders() / seconds));
     ofRun.addAll(RunAudit.ofKills(options.kills(), faults.kills()));
     if (options.kills().contains(Victim.ORDER) && shop.settles()) {
       ofRun.add(RunAudit.ofSettlement(faults.kills()));
@@ -185,13 +192,14 @@ final class Scenario {
         shop.awaitConnections(CONNECTIONS).values().stream().filter(changed -> changed).count();
     screen.tell(
         "setting",
-        "%s changed from %d to %d, in use in %d services after %.1f s"
-            .formatted(
-                Settings.CONNECTIONS,
-                Settings.DEFAULTS.connections(),
-                CONNECTIONS,
-                services,
-                (ticker.nanos() - began) / 1e9));
+        String.format(
+            Locale.ROOT,
+            "%s changed from %d to %d, in use in %d services after %.1f s",
+            Settings.CONNECTIONS,
+            Settings.DEFAULTS.connections(),
+            CONNECTIONS,
+            services,
+            (ticker.nanos() - began) / 1e9));
   }
 
   private List<Finding> audit(Shop shop, Databases databases)
@@ -233,8 +241,12 @@ final class Scenario {
         && ticker.nanos() - began < QUIET_MAX.toNanos());
     screen.tell(
         "recovery",
-        "%,d transactions unfinished, %,d sagas taken over, %,d calls repeated"
-            .formatted(standing.getUnfinished(), standing.getRecovered(), standing.getRetried()));
+        String.format(
+            Locale.ROOT,
+            "%,d transactions unfinished, %,d sagas taken over, %,d calls repeated",
+            standing.getUnfinished(),
+            standing.getRecovered(),
+            standing.getRetried()));
     return standing;
   }
 }

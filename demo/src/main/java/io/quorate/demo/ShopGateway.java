@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** The shop's address for its customers, whatever they speak: a gateway in a process of its own. */
@@ -53,25 +54,30 @@ final class ShopGateway {
     Path next = file.resolveSibling("next.yaml");
     Files.writeString(
         next,
-        """
-        listen: 127.0.0.1:%d
-        status: 127.0.0.1:%d
-        etcd: %s
-        services:
-          - name: quorate.demo.Orders
-            to: registry:///order
-            descriptors: shop.pb
-            timeout: 30s
-            importance: critical
-          - name: quorate.demo.Stock
-            to: registry:///stock?version=1
-            descriptors: shop.pb
-            timeout: 30s
-            canary:
-              to: registry:///stock?version=2
-              percent: %d
-        """
-            .formatted(port, statusPort, etcd, percent));
+        String.format(
+            Locale.ROOT,
+            """
+            listen: 127.0.0.1:%d
+            status: 127.0.0.1:%d
+            etcd: %s
+            services:
+              - name: quorate.demo.Orders
+                to: registry:///order
+                descriptors: shop.pb
+                timeout: 30s
+                importance: critical
+              - name: quorate.demo.Stock
+                to: registry:///stock?version=1
+                descriptors: shop.pb
+                timeout: 30s
+                canary:
+                  to: registry:///stock?version=2
+                  percent: %d
+            """,
+            port,
+            statusPort,
+            etcd,
+            percent));
     // In one step: it is read whenever it has changed.
     Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
     canaryPercent = percent;

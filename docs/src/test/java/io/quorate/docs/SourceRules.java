@@ -29,6 +29,7 @@ final class SourceRules {
   static final int METHOD_LINES_MAX = 60;
 
   private static final Pattern SENTENCE = Pattern.compile("[a-z][a-z0-9]*(_[A-Za-z0-9]+)+");
+  private static final Pattern LOCALIZED = Pattern.compile("%[-+(<$.\\d]*[,efg]");
   private static final Set<String> TESTS =
       Set.of("Test", "ParameterizedTest", "RepeatedTest", "TestFactory", "TestTemplate");
 
@@ -195,6 +196,27 @@ final class SourceRules {
               }
             }));
     return findings;
+  }
+
+  /** Fractions and grouped digits are formatted with an explicit locale. */
+  static List<Finding> localizedNumbers(List<Source> sources) {
+    return each(
+        sources,
+        MethodInvocationTree.class,
+        (in, call) -> {
+          if (call.getMethodSelect() instanceof MemberSelectTree select
+              && !call.getArguments().isEmpty()) {
+            String format =
+                switch (select.getIdentifier().toString()) {
+                  case "formatted" -> select.getExpression().toString();
+                  case "format", "printf" -> call.getArguments().getFirst().toString();
+                  default -> "";
+                };
+            if (LOCALIZED.matcher(format.replace("%%", "")).find()) {
+              in.report(call, "a number in the default locale (expected: Locale.ROOT)");
+            }
+          }
+        });
   }
 
   /** A deprecation names the version that introduced it. */

@@ -66,6 +66,28 @@ final class TidyTest {
   }
 
   @Test
+  void numbers_do_not_depend_on_the_default_locale() {
+    holds("locales", SourceRules.localizedNumbers(all()));
+  }
+
+  @Test
+  void a_number_in_the_default_locale_is_found() {
+    String text =
+        """
+        class A {
+          Object a = "%.1f s".formatted(1.5);
+          Object b = String.format("%s: " + "%,d", "orders", 1000);
+          Object c = System.out.printf("%1$8.2f", 1.5);
+          Object d = String.format(Locale.ROOT, "%.1f", 1.5);
+          Object e = "%d%%, %s".formatted(1, "");
+        }
+        """;
+    assertThat(SourceRules.localizedNumbers(specimen(text)))
+        .extracting(Finding::line)
+        .containsExactly(2L, 3L, 4L);
+  }
+
+  @Test
   void methods_are_short() {
     holds("long-methods", SourceRules.longMethods(all()));
   }

@@ -31,6 +31,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -265,7 +266,9 @@ public final class RaftServer implements AutoCloseable {
       throw refused;
     }
     EventLoop apply =
-        EventLoop.plain("quorate-raft-apply-%d-%d".formatted(config.node(), group), this::failed);
+        EventLoop.plain(
+            String.format(Locale.ROOT, "quorate-raft-apply-%d-%d", config.node(), group),
+            this::failed);
     GroupRunner runner =
         new GroupRunner(loop, ticker, config.inboxBytesMax(), config.proposalBytesMax(), apply);
     GroupTelemetry metrics = telemetry == null ? null : telemetry.group(group, runner);

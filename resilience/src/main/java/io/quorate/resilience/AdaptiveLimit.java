@@ -1,6 +1,7 @@
 package io.quorate.resilience;
 
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntSupplier;
 
@@ -148,7 +149,9 @@ final class AdaptiveLimit implements ConcurrencyLimit {
         droppedAt = now;
         lower(now, queue.capacity() * target(previous));
         startShedding(
-            now, "calls are queueing, latency is %.0f ms".formatted(previous.latency() / 1e6));
+            now,
+            String.format(
+                Locale.ROOT, "calls are queueing, latency is %.0f ms", previous.latency() / 1e6));
       }
       return false;
     } finally {

@@ -4,6 +4,7 @@ import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.quorate.core.retry.Retry;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -179,8 +180,11 @@ final class Breaker {
     }
     listener.changed(
         PolicyEvent.Type.BREAKER_OPENED,
-        "%s; tries again in %.1f s"
-            .formatted(times == 1 ? failureRates() : "a probe failed", pause / 1e9));
+        String.format(
+            Locale.ROOT,
+            "%s; tries again in %.1f s",
+            times == 1 ? failureRates() : "a probe failed",
+            pause / 1e9));
     return true;
   }
 
@@ -261,11 +265,12 @@ final class Breaker {
 
   private String failureRates() {
     CircuitBreaker.Metrics metrics = window.getMetrics();
-    return "%.0f %% of the last %d calls failed, %.0f %% were slow"
-        .formatted(
-            Math.max(0, metrics.getFailureRate()),
-            metrics.getNumberOfBufferedCalls(),
-            Math.max(0, metrics.getSlowCallRate()));
+    return String.format(
+        Locale.ROOT,
+        "%.0f %% of the last %d calls failed, %.0f %% were slow",
+        Math.max(0, metrics.getFailureRate()),
+        metrics.getNumberOfBufferedCalls(),
+        Math.max(0, metrics.getSlowCallRate()));
   }
 
   /** Returns a human-readable description of the state. */
@@ -273,11 +278,12 @@ final class Breaker {
     return switch (state.get()) {
       case State.Closed closed -> "closed";
       case State.Open open ->
-          "open for %.1f s: %s; tries again in %.1f s"
-              .formatted(
-                  (now - open.sinceNanos) / 1e9,
-                  failureRates(),
-                  Math.max(0, open.untilNanos - now) / 1e9);
+          String.format(
+              Locale.ROOT,
+              "open for %.1f s: %s; tries again in %.1f s",
+              (now - open.sinceNanos) / 1e9,
+              failureRates(),
+              Math.max(0, open.untilNanos - now) / 1e9);
       case State.HalfOpen half ->
           "half-open: %d more calls have to succeed".formatted(half.missing);
     };

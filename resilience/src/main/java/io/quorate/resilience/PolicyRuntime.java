@@ -6,6 +6,7 @@ import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.retry.Retry;
 import io.grpc.Deadline;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -188,12 +189,13 @@ final class PolicyRuntime {
 
   String status() {
     PolicySettings now = settings;
-    return "%s: circuit breaker %s; %d calls in flight, at most %d; %.1f retries saved"
-        .formatted(
-            context.policy(),
-            now.breaker().describe(context.ticker().nanos()),
-            now.gate().inFlight(),
-            now.gate().limit(),
-            now.budget().saved());
+    return String.format(
+        Locale.ROOT,
+        "%s: circuit breaker %s; %d calls in flight, at most %d; %.1f retries saved",
+        context.policy(),
+        now.breaker().describe(context.ticker().nanos()),
+        now.gate().inFlight(),
+        now.gate().limit(),
+        now.budget().saved());
   }
 }

@@ -11,6 +11,7 @@ import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.harness.Postgres;
 import io.quorate.harness.RoundTripProxy;
 import java.time.Duration;
+import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,7 +64,7 @@ class RoundTripsTest {
       }
 
       double each = (network.roundTrips() - before) / (double) SAGAS;
-      System.out.printf("round trips per saga: %.2f%n", each);
+      System.out.printf(Locale.ROOT, "round trips per saga: %.2f%n", each);
       assertThat(each).isLessThanOrEqualTo(4.5);
 
       before = network.roundTrips();

@@ -5,6 +5,7 @@ import io.quorate.benchmarks.report.Summary;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
@@ -84,7 +85,12 @@ public record FailoverReport(
 
   private static String line(String what, List<Kill> kills, ToDoubleFunction<Kill> figure) {
     Summary summary = Summary.of(kills.stream().mapToDouble(figure).boxed().toList());
-    return "%-38s %8.0f %7.0f %7.0f"
-        .formatted(what, summary.median(), summary.min(), summary.max());
+    return String.format(
+        Locale.ROOT,
+        "%-38s %8.0f %7.0f %7.0f",
+        what,
+        summary.median(),
+        summary.min(),
+        summary.max());
   }
 }

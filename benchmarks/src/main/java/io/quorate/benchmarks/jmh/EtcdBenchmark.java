@@ -10,6 +10,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -47,7 +48,8 @@ public class EtcdBenchmark {
     machine = new EtcdMachine(() -> 0, 0);
     for (int i = 0; i < KEYS; i++) {
       // Apart from each other, as keys of different prefixes are.
-      ByteString key = ByteString.copyFromUtf8("key/%016d".formatted(i * 7_919L % KEYS));
+      ByteString key =
+          ByteString.copyFromUtf8(String.format(Locale.ROOT, "key/%016d", i * 7_919L % KEYS));
       PutRequest put =
           PutRequest.newBuilder()
               .setKey(key)

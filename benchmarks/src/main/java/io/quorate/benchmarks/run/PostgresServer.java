@@ -13,6 +13,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -96,8 +97,12 @@ public final class PostgresServer implements DatabaseServer, AutoCloseable {
   public void terminate(int clientPort) throws SQLException {
     String ended =
         ask(
-            "select count(*) from pg_stat_activity where client_port = %d and pg_terminate_backend(pid, %d)"
-                .formatted(clientPort, LEAVE_MAX.toMillis()));
+            String.format(
+                Locale.ROOT,
+                "select count(*) from pg_stat_activity where client_port = %d and"
+                    + " pg_terminate_backend(pid, %d)",
+                clientPort,
+                LEAVE_MAX.toMillis()));
     if (!ended.equals("1")) {
       throw new IllegalStateException(
           "processes ended: " + ended + " (expected: the one that serves port " + clientPort + ")");

@@ -8,6 +8,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -31,8 +32,8 @@ record Bank(String product, String url, String user, String inDoubt) {
     @Override
     public String toString() {
       return prepared == 0
-          ? "%s %d".formatted(product, cents)
-          : "%s %d and %d prepared".formatted(product, cents, prepared);
+          ? String.format(Locale.ROOT, "%s %d", product, cents)
+          : String.format(Locale.ROOT, "%s %d and %d prepared", product, cents, prepared);
     }
   }
 

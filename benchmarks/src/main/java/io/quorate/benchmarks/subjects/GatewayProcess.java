@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -66,23 +67,26 @@ public enum GatewayProcess {
       Path file =
           Files.writeString(
               directory.resolve("haproxy.cfg"),
-              """
-              global
-                log stdout format raw local0
-              defaults
-                mode http
-                option httplog
-                log global
-                timeout connect 5s
-                timeout client 60s
-                timeout server 60s
-              frontend clients
-                bind 127.0.0.1:%d proto h2
-                default_backend service
-              backend service
-                server only 127.0.0.1:%d proto h2
-              """
-                  .formatted(listen, service));
+              String.format(
+                  Locale.ROOT,
+                  """
+                  global
+                    log stdout format raw local0
+                  defaults
+                    mode http
+                    option httplog
+                    log global
+                    timeout connect 5s
+                    timeout client 60s
+                    timeout server 60s
+                  frontend clients
+                    bind 127.0.0.1:%d proto h2
+                    default_backend service
+                  backend service
+                    server only 127.0.0.1:%d proto h2
+                  """,
+                  listen,
+                  service));
       return Installed.command("haproxy", "-f", file);
     }
   },
@@ -154,28 +158,34 @@ public enum GatewayProcess {
   private static Path grpcConfig(Path directory, int listen, int service) throws IOException {
     return Files.writeString(
         directory.resolve("gateway.yaml"),
-        """
-        listen: 127.0.0.1:%d
-        status: 127.0.0.1:0
-        services:
-          - name: bench.Greeter
-            to: dns:///127.0.0.1:%d
-            policy: timeout=5s, limitMin=1000
-        """
-            .formatted(listen, service));
+        String.format(
+            Locale.ROOT,
+            """
+            listen: 127.0.0.1:%d
+            status: 127.0.0.1:0
+            services:
+              - name: bench.Greeter
+                to: dns:///127.0.0.1:%d
+                policy: timeout=5s, limitMin=1000
+            """,
+            listen,
+            service));
   }
 
   private static Path httpConfig(Path directory, int listen, int service) throws IOException {
     return Files.writeString(
         directory.resolve("gateway.yaml"),
-        """
-        listen: 127.0.0.1:%d
-        status: 127.0.0.1:0
-        routes:
-          - name: web
-            to: http://127.0.0.1:%d
-        """
-            .formatted(listen, service));
+        String.format(
+            Locale.ROOT,
+            """
+            listen: 127.0.0.1:%d
+            status: 127.0.0.1:0
+            routes:
+              - name: web
+                to: http://127.0.0.1:%d
+            """,
+            listen,
+            service));
   }
 
   /** Makes the launcher build the gateway now, so that no build runs during a measurement. */
@@ -200,33 +210,38 @@ public enum GatewayProcess {
     Path file =
         Files.writeString(
             directory.resolve("nginx.conf"),
-            """
-            daemon off;
-            worker_processes auto;
-            pid %1$s/nginx.pid;
-            error_log %1$s/error.log;
-            worker_rlimit_nofile 16384;
-            events { worker_connections 8192; }
-            http {
-              access_log %1$s/access.log;
-              client_body_temp_path %1$s/body;
-              proxy_temp_path %1$s/proxy;
-              keepalive_requests 1000000000;
-              client_max_body_size 0;
-              upstream service {
-                server 127.0.0.1:%3$d;
-                keepalive 256;
-                keepalive_requests 1000000000;
-              }
-              server {
-                listen 127.0.0.1:%2$s;
-                location / {
-                  %4$s
+            String.format(
+                Locale.ROOT,
+                """
+                daemon off;
+                worker_processes auto;
+                pid %1$s/nginx.pid;
+                error_log %1$s/error.log;
+                worker_rlimit_nofile 16384;
+                events { worker_connections 8192; }
+                http {
+                  access_log %1$s/access.log;
+                  client_body_temp_path %1$s/body;
+                  proxy_temp_path %1$s/proxy;
+                  keepalive_requests 1000000000;
+                  client_max_body_size 0;
+                  upstream service {
+                    server 127.0.0.1:%3$d;
+                    keepalive 256;
+                    keepalive_requests 1000000000;
+                  }
+                  server {
+                    listen 127.0.0.1:%2$s;
+                    location / {
+                      %4$s
+                    }
+                  }
                 }
-              }
-            }
-            """
-                .formatted(directory, listen, service, location));
+                """,
+                directory,
+                listen,
+                service,
+                location));
     return Installed.command("nginx", "-c", file);
   }
 

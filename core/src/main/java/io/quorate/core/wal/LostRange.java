@@ -1,6 +1,7 @@
 package io.quorate.core.wal;
 
 import java.util.List;
+import java.util.Locale;
 
 /**
  * An unreadable range of the log that is not the result of a torn write.
@@ -44,6 +45,7 @@ public record LostRange(long start, long end, Cause cause, List<Name> named) {
 
   @Override
   public String toString() {
-    return "%s %d..%d%s".formatted(cause, start, end, named.isEmpty() ? "" : " " + named);
+    return String.format(
+        Locale.ROOT, "%s %d..%d%s", cause, start, end, named.isEmpty() ? "" : " " + named);
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.core.wal;
 
 import java.util.Arrays;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +47,16 @@ public record WalRecord(
 
   @Override
   public String toString() {
-    return "%d..%d type=%d stream=%d words=%x,%x %s%dB"
-        .formatted(start, end, type, stream, word0, word1, forced ? "" : "lazy ", payload.length);
+    return String.format(
+        Locale.ROOT,
+        "%d..%d type=%d stream=%d words=%x,%x %s%dB",
+        start,
+        end,
+        type,
+        stream,
+        word0,
+        word1,
+        forced ? "" : "lazy ",
+        payload.length);
   }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,11 +93,14 @@ public final class WalTool {
   private void verify(Recovery found) {
     out.println(found.verdict());
     out.printf(
+        Locale.ROOT,
         "positions %d..%d, durable at least up to %d%n",
-        found.firstPosition(), found.nextPosition(), found.provenPosition());
-    out.printf("records %d%n", found.records());
+        found.firstPosition(),
+        found.nextPosition(),
+        found.provenPosition());
+    out.printf(Locale.ROOT, "records %d%n", found.records());
     if (found.tornBytes() > 0) {
-      out.printf("torn bytes %d, never acknowledged%n", found.tornBytes());
+      out.printf(Locale.ROOT, "torn bytes %d, never acknowledged%n", found.tornBytes());
     }
     found.lost().forEach(out::println);
   }

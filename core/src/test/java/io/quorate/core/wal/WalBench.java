@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.Locale;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.LongAdder;
@@ -91,6 +92,7 @@ final class WalBench {
     long forced = forces.getAsLong() - forcesBefore;
     Arrays.sort(nanos);
     System.out.printf(
+        Locale.ROOT,
         "%10s %10.0f %9.0f %10.1f %12.1f %8.0f %8.0f %8.0f%n",
         name,
         nanos.length / seconds,

@@ -9,6 +9,7 @@ import io.quorate.demo.wire.StandingReply;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -57,8 +58,13 @@ final class DoubtAudit {
     wrong.addAll(expected);
     return new Finding(
         "the barriers agree with the answers",
-        "%,d branches, %,d in effect, %,d disagree%s"
-            .formatted(rows, standing.size(), wrong.size(), Examples.of(wrong)),
+        String.format(
+            Locale.ROOT,
+            "%,d branches, %,d in effect, %,d disagree%s",
+            rows,
+            standing.size(),
+            wrong.size(),
+            Examples.of(wrong)),
         wrong.isEmpty());
   }
 
@@ -66,8 +72,12 @@ final class DoubtAudit {
     int prepared = books.prepared();
     return new Finding(
         "no transaction is left in doubt",
-        "%,d unfinished, %,d parked, %,d prepared"
-            .formatted(coordinator.getUnfinished(), coordinator.getParked(), prepared),
+        String.format(
+            Locale.ROOT,
+            "%,d unfinished, %,d parked, %,d prepared",
+            coordinator.getUnfinished(),
+            coordinator.getParked(),
+            prepared),
         coordinator.getUnfinished() == 0 && coordinator.getParked() == 0 && prepared == 0);
   }
 }

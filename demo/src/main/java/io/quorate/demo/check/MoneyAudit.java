@@ -47,7 +47,8 @@ final class MoneyAudit {
     long accounts = Sql.number(payment, "select count(*) from account");
     return new Finding(
         "every account agrees with its entries",
-        "%,d accounts, %,d differ%s".formatted(accounts, wrong.size(), Examples.of(wrong)),
+        String.format(
+            Locale.ROOT, "%,d accounts, %,d differ%s", accounts, wrong.size(), Examples.of(wrong)),
         wrong.isEmpty());
   }
 
@@ -71,7 +72,7 @@ final class MoneyAudit {
             """);
     return new Finding(
         "no money is left authorized",
-        "%,d orders%s".formatted(held.size(), Examples.of(held)),
+        String.format(Locale.ROOT, "%,d orders%s", held.size(), Examples.of(held)),
         held.isEmpty());
   }
 

@@ -7,6 +7,7 @@ import io.quorate.demo.wire.Order;
 import io.quorate.demo.wire.Placed;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** Every order is done or undone, wholly, once, and as its client was told. */
@@ -45,7 +46,12 @@ final class OrderAudit {
     List<String> wrong = large.stream().filter(order -> !decisions.isApproved(order)).toList();
     return new Finding(
         "large orders were done only after an approval",
-        "%,d done, %,d without one%s".formatted(large.size(), wrong.size(), Examples.of(wrong)),
+        String.format(
+            Locale.ROOT,
+            "%,d done, %,d without one%s",
+            large.size(),
+            wrong.size(),
+            Examples.of(wrong)),
         wrong.isEmpty());
   }
 
@@ -61,8 +67,13 @@ final class OrderAudit {
             .toList();
     return new Finding(
         "every order ended",
-        "%,d placed, %,d answered, %,d neither done nor undone%s"
-            .formatted(placed, answers.size(), open.size(), Examples.of(open)),
+        String.format(
+            Locale.ROOT,
+            "%,d placed, %,d answered, %,d neither done nor undone%s",
+            placed,
+            answers.size(),
+            open.size(),
+            Examples.of(open)),
         answers.size() == placed && open.isEmpty());
   }
 
@@ -81,7 +92,12 @@ final class OrderAudit {
     }
     return new Finding(
         "no effect happened twice",
-        "%,d effects, %,d more than once%s".formatted(deeds, twice.size(), Examples.of(twice)),
+        String.format(
+            Locale.ROOT,
+            "%,d effects, %,d more than once%s",
+            deeds,
+            twice.size(),
+            Examples.of(twice)),
         twice.isEmpty());
   }
 
@@ -97,7 +113,8 @@ final class OrderAudit {
             .toList();
     return new Finding(
         "done orders are paid, picked and shipped exactly once",
-        "%,d done, %,d differ%s".formatted(done.size(), wrong.size(), Examples.of(wrong)),
+        String.format(
+            Locale.ROOT, "%,d done, %,d differ%s", done.size(), wrong.size(), Examples.of(wrong)),
         wrong.isEmpty());
   }
 
@@ -111,8 +128,12 @@ final class OrderAudit {
             .toList();
     return new Finding(
         "undone orders have no effect left",
-        "%,d undone, %,d with effects left%s"
-            .formatted(undone.size(), wrong.size(), Examples.of(wrong)),
+        String.format(
+            Locale.ROOT,
+            "%,d undone, %,d with effects left%s",
+            undone.size(),
+            wrong.size(),
+            Examples.of(wrong)),
         wrong.isEmpty());
   }
 
@@ -125,19 +146,24 @@ final class OrderAudit {
         effects.byOrder().keySet().stream().filter(order -> !answers.containsKey(order)).toList();
     return new Finding(
         "every effect belongs to an answered order",
-        "%,d orders with effects, %,d unknown to the clients%s"
-            .formatted(effects.byOrder().size(), strange.size(), Examples.of(strange)),
+        String.format(
+            Locale.ROOT,
+            "%,d orders with effects, %,d unknown to the clients%s",
+            effects.byOrder().size(),
+            strange.size(),
+            Examples.of(strange)),
         strange.isEmpty());
   }
 
   private static Finding sameAnswer(Answers answers) {
     return new Finding(
         "an order placed again gets the same answer",
-        "%,d placed again, %,d answers differ%s"
-            .formatted(
-                answers.repeated(),
-                answers.contradicted().size(),
-                Examples.of(answers.contradicted())),
+        String.format(
+            Locale.ROOT,
+            "%,d placed again, %,d answers differ%s",
+            answers.repeated(),
+            answers.contradicted().size(),
+            Examples.of(answers.contradicted())),
         answers.contradicted().isEmpty());
   }
 }

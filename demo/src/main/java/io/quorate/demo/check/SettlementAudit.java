@@ -4,6 +4,7 @@ import io.quorate.demo.database.Department;
 import io.quorate.demo.database.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Locale;
 import java.util.Set;
 
 /** Each two-phase commit has taken effect in both databases, or in neither. */
@@ -18,12 +19,13 @@ final class SettlementAudit {
     long unsettled = unsettled(books.payment());
     return new Finding(
             "the bank received what the tills paid out",
-            "%s paid out, %s received in %,d deposits, %s not settled"
-                .formatted(
-                    MoneyAudit.money(Sql.number(books.payment(), "select sum(cents) from settled")),
-                    MoneyAudit.money(Sql.number(bank, "select sum(cents) from deposit")),
-                    Sql.number(bank, "select count(*) from deposit"),
-                    MoneyAudit.money(unsettled)),
+            String.format(
+                Locale.ROOT,
+                "%s paid out, %s received in %,d deposits, %s not settled",
+                MoneyAudit.money(Sql.number(books.payment(), "select sum(cents) from settled")),
+                MoneyAudit.money(Sql.number(bank, "select sum(cents) from deposit")),
+                Sql.number(bank, "select count(*) from deposit"),
+                MoneyAudit.money(unsettled)),
             settled.equals(deposited) && unsettled >= 0)
         .atRest();
   }

@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -36,8 +37,12 @@ final class StockAudit {
     long items = Sql.number(stock, "select count(*) from item");
     return new Finding(
         "stock is consistent",
-        "%,d items: initial = available + held + sold, %,d differ%s"
-            .formatted(items, wrong.size(), Examples.of(wrong)),
+        String.format(
+            Locale.ROOT,
+            "%,d items: initial = available + held + sold, %,d differ%s",
+            items,
+            wrong.size(),
+            Examples.of(wrong)),
         wrong.isEmpty());
   }
 
@@ -62,7 +67,8 @@ final class StockAudit {
     }
     return new Finding(
         "sold items were shipped",
-        "%,d sold, %,d shipped%s".formatted(sum(sold), sum(parcels), Examples.of(wrong)),
+        String.format(
+            Locale.ROOT, "%,d sold, %,d shipped%s", sum(sold), sum(parcels), Examples.of(wrong)),
         wrong.isEmpty());
   }
 
@@ -82,7 +88,8 @@ final class StockAudit {
     long pieces = Sql.number(stock, "select sum(abs(held)) from item");
     return new Finding(
         "no stock is left reserved",
-        "%,d items, %,d orders%s".formatted(pieces, held.size(), Examples.of(held)),
+        String.format(
+            Locale.ROOT, "%,d items, %,d orders%s", pieces, held.size(), Examples.of(held)),
         held.isEmpty() && pieces == 0);
   }
 }

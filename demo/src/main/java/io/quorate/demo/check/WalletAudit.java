@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /** TCC neither creates, loses nor strands the balances of gift cards and loyalty points. */
 final class WalletAudit {
@@ -36,12 +37,16 @@ final class WalletAudit {
     return List.of(
         new Finding(
             "gift cards and points agree with their entries",
-            "%s spent, %,d wallets differ%s"
-                .formatted(MoneyAudit.money(spent), wrong.size(), Examples.of(wrong)),
+            String.format(
+                Locale.ROOT,
+                "%s spent, %,d wallets differ%s",
+                MoneyAudit.money(spent),
+                wrong.size(),
+                Examples.of(wrong)),
             wrong.isEmpty()),
         new Finding(
                 "no gift card or points are left reserved",
-                "%,d wallets".formatted(holding),
+                String.format(Locale.ROOT, "%,d wallets", holding),
                 holding == 0)
             .atRest());
   }

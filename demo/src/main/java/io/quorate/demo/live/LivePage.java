@@ -22,6 +22,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -98,7 +99,7 @@ public final class LivePage implements AutoCloseable {
   }
 
   public String url() {
-    return "http://127.0.0.1:%d/".formatted(server.getAddress().getPort());
+    return String.format(Locale.ROOT, "http://127.0.0.1:%d/", server.getAddress().getPort());
   }
 
   /** Shows the results of the invariants that can only be checked at rest. */

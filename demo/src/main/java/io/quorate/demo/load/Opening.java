@@ -7,6 +7,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.IntFunction;
 import java.util.function.IntToLongFunction;
 
@@ -35,8 +36,11 @@ public final class Opening {
       insert(orders, wallet, customers, n -> n, mix::openingPoints);
       for (String table : List.of("till", "settled")) {
         tills.execute(
-            "insert into %s select generate_series(0, %d), 0 on conflict do nothing"
-                .formatted(table, TILLS - 1));
+            String.format(
+                Locale.ROOT,
+                "insert into %s select generate_series(0, %d), 0 on conflict do nothing",
+                table,
+                TILLS - 1));
       }
     }
   }

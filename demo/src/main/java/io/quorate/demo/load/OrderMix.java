@@ -3,6 +3,7 @@ package io.quorate.demo.load;
 import io.quorate.demo.order.Pricing;
 import io.quorate.demo.wire.Line;
 import io.quorate.demo.wire.Order;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 
@@ -65,11 +66,11 @@ public record OrderMix(long seed, int orders) {
   }
 
   static String sku(int item) {
-    return "item-%03d".formatted(item);
+    return String.format(Locale.ROOT, "item-%03d", item);
   }
 
   static String rareSku(int item) {
-    return "rare-%d".formatted(item);
+    return String.format(Locale.ROOT, "rare-%d", item);
   }
 
   /**
@@ -79,7 +80,7 @@ public record OrderMix(long seed, int orders) {
     SplittableRandom random = random(number);
     Order.Builder order =
         Order.newBuilder()
-            .setId("order-%06d".formatted(number))
+            .setId(String.format(Locale.ROOT, "order-%06d", number))
             .setCustomer(random.nextInt(customers()))
             .setCard(card(random.nextInt(100)))
             .setAddress(random.nextInt(100) < 1 ? "mountains" : "city");

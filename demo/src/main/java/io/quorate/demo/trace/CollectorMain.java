@@ -15,6 +15,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -54,7 +55,8 @@ public final class CollectorMain {
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/v1/traces", this::forward);
     server.start();
-    String otlp = "http://127.0.0.1:%d/v1/traces".formatted(server.getAddress().getPort());
+    String otlp =
+        String.format(Locale.ROOT, "http://127.0.0.1:%d/v1/traces", server.getAddress().getPort());
     Lifeline.ready(System.out, Map.of("url", url, "otlp", otlp));
   }
 

@@ -20,6 +20,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -30,17 +31,19 @@ final class TrainingRun {
   private TrainingRun() {}
 
   private static String routes(int port) {
-    return """
-    listen: 127.0.0.1:0
-    status: 127.0.0.1:0
-    services:
-      - name: grpc.health.v1.Health
-        to: dns:///127.0.0.1:%d
-        policy: timeout=60s
-        http:
-          - {method: Check, get: /health}
-    """
-        .formatted(port);
+    return String.format(
+        Locale.ROOT,
+        """
+        listen: 127.0.0.1:0
+        status: 127.0.0.1:0
+        services:
+          - name: grpc.health.v1.Health
+            to: dns:///127.0.0.1:%d
+            policy: timeout=60s
+            http:
+              - {method: Check, get: /health}
+        """,
+        port);
   }
 
   /** Takes no arguments. */

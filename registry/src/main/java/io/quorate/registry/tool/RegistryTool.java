@@ -17,6 +17,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -142,7 +143,8 @@ public final class RegistryTool {
     if (isJson) {
       json(LISTED.encode(new Listed(services)));
     } else {
-      services.forEach((service, serving) -> out.printf("%-40s %d serving%n", service, serving));
+      services.forEach(
+          (service, serving) -> out.printf(Locale.ROOT, "%-40s %d serving%n", service, serving));
     }
   }
 
@@ -179,6 +181,7 @@ public final class RegistryTool {
     }
     for (Instance each : snapshot.instances()) {
       out.printf(
+          Locale.ROOT,
           "%-30s %-8s %s %s weight=%d %s %s%n",
           each.id(),
           each.status(),
@@ -198,7 +201,11 @@ public final class RegistryTool {
     view.onChange(
         snapshot -> {
           if (!isJson) {
-            out.printf("-- %s, %d instances%n", snapshot.freshness(), snapshot.instances().size());
+            out.printf(
+                Locale.ROOT,
+                "-- %s, %d instances%n",
+                snapshot.freshness(),
+                snapshot.instances().size());
           }
           print(snapshot);
         });
@@ -259,7 +266,12 @@ public final class RegistryTool {
     } else {
       versions.forEach(
           each ->
-              out.printf("%5d %s %s%n", each.number(), each.at(), new TreeMap<>(each.entries())));
+              out.printf(
+                  Locale.ROOT,
+                  "%5d %s %s%n",
+                  each.number(),
+                  each.at(),
+                  new TreeMap<>(each.entries())));
     }
   }
 }

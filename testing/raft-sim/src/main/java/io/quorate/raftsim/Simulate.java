@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -94,11 +95,15 @@ public final class Simulate {
     Totals totals = command.singleSeed ? command.runOne() : command.runAll();
     System.out.println(totals);
     System.out.printf(
+        Locale.ROOT,
         "took %.2f min on %d threads, trace %016x%n",
-        (Ticker.system().nanos() - began) / 6e10, command.threads, totals.hash());
+        (Ticker.system().nanos() - began) / 6e10,
+        command.threads,
+        totals.hash());
     for (Violation violation : totals.violations()) {
       System.out.println(violation);
       System.out.printf(
+          Locale.ROOT,
           "  replay: ./quorate sim %s --seed %d%s%s --trace%n",
           name,
           violation.seed(),

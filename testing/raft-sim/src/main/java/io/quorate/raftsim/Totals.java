@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -62,30 +63,31 @@ final class Totals {
 
   @Override
   public String toString() {
-    return """
-    seeds %,d, violations %,d
-    events %,d, steps %,d, messages %,d
-    elections %,d, crashes %,d, membership changes %,d, snapshots installed %,d, doubts %,d
-    %s
-    entries committed %,d, client operations %,d
-    simulated %,.1f s\
-    """
-        .formatted(
-            seeds,
-            violations.size(),
-            events,
-            steps,
-            messages,
-            elections,
-            crashes,
-            changes,
-            installs,
-            doubts,
-            faults.entrySet().stream()
-                .map(each -> "%s %,d".formatted(each.getKey(), each.getValue()))
-                .collect(joining(", ")),
-            committed,
-            operations,
-            simulatedNanos / 1e9);
+    return String.format(
+        Locale.ROOT,
+        """
+        seeds %,d, violations %,d
+        events %,d, steps %,d, messages %,d
+        elections %,d, crashes %,d, membership changes %,d, snapshots installed %,d, doubts %,d
+        %s
+        entries committed %,d, client operations %,d
+        simulated %,.1f s\
+        """,
+        seeds,
+        violations.size(),
+        events,
+        steps,
+        messages,
+        elections,
+        crashes,
+        changes,
+        installs,
+        doubts,
+        faults.entrySet().stream()
+            .map(each -> String.format(Locale.ROOT, "%s %,d", each.getKey(), each.getValue()))
+            .collect(joining(", ")),
+        committed,
+        operations,
+        simulatedNanos / 1e9);
   }
 }

@@ -1,5 +1,7 @@
 package io.quorate.raftsim;
 
+import java.util.Locale;
+
 /**
  * A violated invariant.
  *
@@ -11,7 +13,12 @@ package io.quorate.raftsim;
 public record Violation(long seed, String invariant, String what, long atNanos) {
   @Override
   public String toString() {
-    return "seed %d: %s is violated after %.6f s: %s"
-        .formatted(seed, invariant, atNanos / 1e9, what);
+    return String.format(
+        Locale.ROOT,
+        "seed %d: %s is violated after %.6f s: %s",
+        seed,
+        invariant,
+        atNanos / 1e9,
+        what);
   }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -177,9 +178,10 @@ public final class SoakRegistry {
 
   private void judgeCalls(String when, Worker.Report figures) {
     System.out.printf(
-        when
-            + ": %,d calls, %,d failed, %,d attempts repeated; p50 %.1f ms, p99 %.1f ms, p99.9 %.1f"
+        Locale.ROOT,
+        "%s: %,d calls, %,d failed, %,d attempts repeated; p50 %.1f ms, p99 %.1f ms, p99.9 %.1f"
             + " ms%n",
+        when,
         figures.of("calls"),
         figures.of("failed"),
         figures.of("repeated"),
@@ -212,14 +214,20 @@ public final class SoakRegistry {
         }
       }
       System.out.printf(
+          Locale.ROOT,
           "%s: %,d guarded writes under %,d tokens%n",
-          key, tokens.size(), new HashSet<>(tokens).size());
+          key,
+          tokens.size(),
+          new HashSet<>(tokens).size());
       if (tokens.isEmpty()) {
         violations.add(key + ": nothing was written");
       }
     }
     System.out.printf(
+        Locale.ROOT,
         "faults: %s; %,d instances replaced in good order, %,d writes with an old token refused%n",
-        faults, ended.getOrDefault("replaced", 0L), ended.getOrDefault("refused", 0L));
+        faults,
+        ended.getOrDefault("replaced", 0L),
+        ended.getOrDefault("refused", 0L));
   }
 }

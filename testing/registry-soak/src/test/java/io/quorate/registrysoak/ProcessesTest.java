@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -81,8 +82,11 @@ class ProcessesTest {
         Worker.Report after = clients.report();
         double share = (double) cold.report().of("answered") / others;
         System.out.printf(
+            Locale.ROOT,
             "p99 %.1f ms, and %.1f ms with a new process that has %.0f %% of the calls%n",
-            before.of("p99") / 1e3, after.of("p99") / 1e3, 100 * share);
+            before.of("p99") / 1e3,
+            after.of("p99") / 1e3,
+            100 * share);
         assertThat(share).isLessThan(0.15);
         assertThat(before.of("failed") + after.of("failed")).isZero();
       }

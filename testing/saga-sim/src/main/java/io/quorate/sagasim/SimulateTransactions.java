@@ -72,7 +72,12 @@ public final class SimulateTransactions {
       }
     }
     counts.forEach((what, count) -> out.printf("%10d %s%n", count, EventLoop.label(what)));
-    out.printf("seeds: %d, violations: %d, trace hash: %016x%n", options.seeds(), violations, hash);
+    out.printf(
+        Locale.ROOT,
+        "seeds: %d, violations: %d, trace hash: %016x%n",
+        options.seeds(),
+        violations,
+        hash);
     return violations == 0 ? 0 : 1;
   }
 

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -205,7 +206,8 @@ final class Cluster implements AutoCloseable {
 
   private String url(int through) {
     return mysql == null
-        ? "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres".formatted(through)
+        ? String.format(
+            Locale.ROOT, "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres", through)
         : mysql.product().url(DATABASE, through) + "&user=" + MySql.USER;
   }
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -107,7 +108,10 @@ class RollingRestartTest {
         isDone = true;
       }
       System.out.printf(
-          "%d requests, %.0f/s%n", sent.get(), sent.get() * 1e9 / (System.nanoTime() - begunNanos));
+          Locale.ROOT,
+          "%d requests, %.0f/s%n",
+          sent.get(),
+          sent.get() * 1e9 / (System.nanoTime() - begunNanos));
     } finally {
       for (RawUpstream each : servers) {
         each.close();

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -151,7 +152,8 @@ class SlowClientsTest {
       }
       Map<Wire, Wire.Message> admitted = admitted(clients);
       double used = settledUtilization(statusPort);
-      System.out.printf("%s: %d admitted, %.2f of the budget%n", path, admitted.size(), used);
+      System.out.printf(
+          Locale.ROOT, "%s: %d admitted, %.2f of the budget%n", path, admitted.size(), used);
 
       assertThat(admitted.size()).isGreaterThanOrEqualTo(admittedMin);
       for (int i = 0; i < 50; i++) {

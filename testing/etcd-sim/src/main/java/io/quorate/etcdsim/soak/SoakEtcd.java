@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -91,15 +92,21 @@ public final class SoakEtcd {
       judge(nodes, writers, List.of(first, second), tool);
       long acknowledged = writers.stream().mapToLong(each -> each.acknowledged().size()).sum();
       System.out.printf(
+          Locale.ROOT,
           "%d kills of the leader, %,d puts acknowledged, %d without an answer%n",
-          kills, acknowledged, writers.stream().mapToLong(Writer::failures).sum());
+          kills,
+          acknowledged,
+          writers.stream().mapToLong(Writer::failures).sum());
       System.out.printf(
+          Locale.ROOT,
           "watchers: %,d and %,d events with stubs after %d and %d reconnections, %s%n",
           first.events().size(),
           second.events().size(),
           first.reconnections(),
           second.reconnections(),
-          tool == null ? "no etcdctl" : "%,d with etcdctl".formatted(tool.revisions().size()));
+          tool == null
+              ? "no etcdctl"
+              : String.format(Locale.ROOT, "%,d with etcdctl", tool.revisions().size()));
       faults.forEach(System.out::println);
       System.out.println(faults.isEmpty() ? "sound" : faults.size() + " faults, see " + directory);
       writers.forEach(Writer::close);

@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -47,7 +48,8 @@ final class Coverage {
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();
-    counts.forEach((what, count) -> text.append("%,9d %s%n".formatted(count, what)));
+    counts.forEach(
+        (what, count) -> text.append(String.format(Locale.ROOT, "%,9d %s%n", count, what)));
     return text.toString();
   }
 }

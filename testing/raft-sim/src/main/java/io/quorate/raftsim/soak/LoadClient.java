@@ -4,6 +4,7 @@ import io.quorate.testkit.linearizability.HistoryRecorder;
 import io.quorate.testkit.linearizability.Register;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -107,8 +108,9 @@ final class LoadClient implements Runnable {
         ask(
             at,
             put
-                ? "put %d %d".formatted(key, value)
-                : "cas %d %s %d".formatted(key, expected == null ? "-" : expected, value));
+                ? String.format(Locale.ROOT, "put %d %d", key, value)
+                : String.format(
+                    Locale.ROOT, "cas %d %s %d", key, expected == null ? "-" : expected, value));
     if (words[0].equals("done")) {
       boolean written = words[3].equals("true");
       timed.ok(put ? null : written);

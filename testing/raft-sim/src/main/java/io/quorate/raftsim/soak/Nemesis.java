@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
@@ -217,7 +218,7 @@ final class Nemesis {
   }
 
   private void report(String what) {
-    output.accept("%8.3f s  %s".formatted(millisSince(began) / 1e3, what));
+    output.accept(String.format(Locale.ROOT, "%8.3f s  %s", millisSince(began) / 1e3, what));
   }
 
   private Healing inject(Kind kind, Duration lasts, List<String> description) throws IOException {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -178,8 +179,9 @@ final class NodeProcess {
       throw new IllegalStateException("node: %d is down (expected: up)".formatted(node));
     }
     long pid = paused.process.pid();
-    String seconds = "%d.%03d".formatted(lasts.toSeconds(), lasts.toMillisPart());
-    String script = "kill -STOP %d && sleep %s; kill -CONT %d".formatted(pid, seconds, pid);
+    String seconds = String.format(Locale.ROOT, "%d.%03d", lasts.toSeconds(), lasts.toMillisPart());
+    String script =
+        String.format(Locale.ROOT, "kill -STOP %d && sleep %s; kill -CONT %d", pid, seconds, pid);
     return new ProcessBuilder("sh", "-c", script)
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.DISCARD)

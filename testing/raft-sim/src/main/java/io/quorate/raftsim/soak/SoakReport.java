@@ -5,6 +5,7 @@ import io.quorate.testkit.linearizability.Verdict;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -65,8 +66,13 @@ public record SoakReport(
       }
     }
     words.append(
-        "%nnodes that started in doubt: %d; elections seen: %d; longest time without anything done: %.3f s%n"
-            .formatted(doubts, elections, longestGap.toMillis() / 1e3));
+        String.format(
+            Locale.ROOT,
+            "%nnodes that started in doubt: %d; elections seen: %d; longest time without anything"
+                + " done: %.3f s%n",
+            doubts,
+            elections,
+            longestGap.toMillis() / 1e3));
     words.append(converged ? "converged%n".formatted() : "NOT converged%n".formatted());
     findings.forEach(finding -> words.append("WRONG: %s%n".formatted(finding)));
     words.append("history: %s%n".formatted(history));

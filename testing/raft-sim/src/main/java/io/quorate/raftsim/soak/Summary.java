@@ -6,6 +6,7 @@ import io.quorate.testkit.linearizability.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -22,49 +23,50 @@ final class Summary {
   static String json(SoakConfig config, SoakReport report) {
     Map<String, Integer> faults = new TreeMap<>();
     report.faults().forEach((kind, count) -> faults.put(kind.name(), count));
-    return """
-    {
-      "seed": %d,
-      "seconds": %d,
-      "nodes": %d,
-      "clients": %d,
-      "network": %s,
-      "faults": {%s},
-      "operations": {"done": %d, "refused": %d, "unknown": %d},
-      "acknowledgedWrites": %d,
-      "elections": %d,
-      "doubts": %d,
-      "longestGapMillis": %d,
-      "history": "%s",
-      "converged": %s,
-      "findings": [%s],
-      "verdict": "%s"
-    }
-    """
-        .formatted(
-            config.seed(),
-            config.lasts().toSeconds(),
-            config.nodes(),
-            config.clients(),
-            text(report.network()),
-            faults.entrySet().stream()
-                .map(each -> "\"%s\": %d".formatted(each.getKey(), each.getValue()))
-                .collect(Collectors.joining(", ")),
-            report.done(),
-            report.refused(),
-            report.unknown(),
-            report.acknowledgedWrites(),
-            report.elections(),
-            report.doubts(),
-            report.longestGap().toMillis(),
-            switch (report.verdict()) {
-              case Verdict.Linearizable good -> "linearizable";
-              case Verdict.Undecided open -> "undecided";
-              case Verdict.Violation violation -> "violation";
-            },
-            report.converged(),
-            report.findings().stream().map(Summary::text).collect(Collectors.joining(", ")),
-            report.isSound() ? "sound" : "not sound");
+    return String.format(
+        Locale.ROOT,
+        """
+        {
+          "seed": %d,
+          "seconds": %d,
+          "nodes": %d,
+          "clients": %d,
+          "network": %s,
+          "faults": {%s},
+          "operations": {"done": %d, "refused": %d, "unknown": %d},
+          "acknowledgedWrites": %d,
+          "elections": %d,
+          "doubts": %d,
+          "longestGapMillis": %d,
+          "history": "%s",
+          "converged": %s,
+          "findings": [%s],
+          "verdict": "%s"
+        }
+        """,
+        config.seed(),
+        config.lasts().toSeconds(),
+        config.nodes(),
+        config.clients(),
+        text(report.network()),
+        faults.entrySet().stream()
+            .map(each -> String.format(Locale.ROOT, "\"%s\": %d", each.getKey(), each.getValue()))
+            .collect(Collectors.joining(", ")),
+        report.done(),
+        report.refused(),
+        report.unknown(),
+        report.acknowledgedWrites(),
+        report.elections(),
+        report.doubts(),
+        report.longestGap().toMillis(),
+        switch (report.verdict()) {
+          case Verdict.Linearizable good -> "linearizable";
+          case Verdict.Undecided open -> "undecided";
+          case Verdict.Violation violation -> "violation";
+        },
+        report.converged(),
+        report.findings().stream().map(Summary::text).collect(Collectors.joining(", ")),
+        report.isSound() ? "sound" : "not sound");
   }
 
   /**

@@ -28,7 +28,7 @@ public final class Trace {
     mix(b);
     mix(c);
     if (reader != null) {
-      say(atNanos, "%s %d %d %d".formatted(kind, a, b, c));
+      say(atNanos, String.format(Locale.ROOT, "%s %d %d %d", kind, a, b, c));
     }
   }
 

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -40,8 +41,11 @@ final class FileLogBench {
     int runs = args.length > 2 ? Integer.parseInt(args[2]) : 3;
     for (int run = 0; run < runs; run++) {
       System.out.printf(
+          Locale.ROOT,
           "threads=%d wal=%.0f/s log=%.0f/s%n",
-          threads, wal(threads, seconds), log(threads, seconds));
+          threads,
+          wal(threads, seconds),
+          log(threads, seconds));
     }
   }
 

@@ -2,6 +2,7 @@ package io.quorate.testkit.seed;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -106,7 +107,8 @@ public final class Seeds {
   }
 
   private static String failure(long seed, Throwable thrown) {
-    return "seed %d: %s%nreplay: -D%s=%d".formatted(seed, thrown, SEED_PROPERTY, seed);
+    return String.format(
+        Locale.ROOT, "seed %d: %s%nreplay: -D%s=%d", seed, thrown, SEED_PROPERTY, seed);
   }
 
   private static String listed(List<?> events, List<?> left) {

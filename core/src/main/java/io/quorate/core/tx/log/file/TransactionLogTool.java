@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -163,32 +164,34 @@ public final class TransactionLogTool {
   private static String line(Findings.Transaction found) {
     Findings.Found last = found.last();
     String missing = found.missing() == 0 ? "" : " missing=" + found.missing();
-    return "%s %s seq=%d records=%d%s epoch=%d changed=%s due=%s"
-        .formatted(
-            found.tx(),
-            found.status(),
-            last.logRecord().seq(),
-            found.records().size(),
-            missing,
-            last.epoch(),
-            last.time(),
-            due(last.logRecord()));
+    return String.format(
+        Locale.ROOT,
+        "%s %s seq=%d records=%d%s epoch=%d changed=%s due=%s",
+        found.tx(),
+        found.status(),
+        last.logRecord().seq(),
+        found.records().size(),
+        missing,
+        last.epoch(),
+        last.time(),
+        due(last.logRecord()));
   }
 
   private static String line(Findings.Found found) {
     LogRecord r = found.logRecord();
-    return "%d %s %s epoch=%d time=%s at=%d due=%s locks=%s %dB%s"
-        .formatted(
-            r.seq(),
-            r.kind(),
-            r.force(),
-            found.epoch(),
-            found.time(),
-            found.at(),
-            due(r),
-            locks(r),
-            r.body().length,
-            preview(r.body()));
+    return String.format(
+        Locale.ROOT,
+        "%d %s %s epoch=%d time=%s at=%d due=%s locks=%s %dB%s",
+        r.seq(),
+        r.kind(),
+        r.force(),
+        found.epoch(),
+        found.time(),
+        found.at(),
+        due(r),
+        locks(r),
+        r.body().length,
+        preview(r.body()));
   }
 
   private static String due(LogRecord r) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -114,7 +115,7 @@ public final class NamespaceLinks implements Links {
   }
 
   private static String address(long node) {
-    return "198.18.%d.%d".formatted(node / HOSTS, node % HOSTS + 1);
+    return String.format(Locale.ROOT, "198.18.%d.%d", node / HOSTS, node % HOSTS + 1);
   }
 
   @Override

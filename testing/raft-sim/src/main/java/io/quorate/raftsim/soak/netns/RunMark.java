@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +48,7 @@ final class RunMark implements AutoCloseable {
   static RunMark make(Path folder) throws IOException {
     SecureRandom random = new SecureRandom();
     for (int i = 0; i < ATTEMPTS_MAX; i++) {
-      String name = "%s%d-%08x".formatted(PREFIX, PID, random.nextInt());
+      String name = String.format(Locale.ROOT, "%s%d-%08x", PREFIX, PID, random.nextInt());
       Path file = folder.resolve(name + SUFFIX);
       FileChannel channel = FileChannel.open(file, CREATE_NEW, WRITE);
       // Another run may have deleted the file before it was locked.

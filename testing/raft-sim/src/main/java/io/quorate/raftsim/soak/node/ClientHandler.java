@@ -17,6 +17,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -107,15 +108,16 @@ final class ClientHandler {
   private String state() {
     RoleChange role = node.role();
     KeyMachine.Applied applied = machine.applied();
-    return "state %s %d %d %d %x %d %d"
-        .formatted(
-            role.role(),
-            role.term(),
-            role.leader(),
-            applied.index(),
-            applied.digest(),
-            machine.taken(),
-            machine.restored());
+    return String.format(
+        Locale.ROOT,
+        "state %s %d %d %d %x %d %d",
+        role.role(),
+        role.term(),
+        role.leader(),
+        applied.index(),
+        applied.digest(),
+        machine.taken(),
+        machine.restored());
   }
 
   private static String members(Status status) {

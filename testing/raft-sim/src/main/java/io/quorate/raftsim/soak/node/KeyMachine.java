@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -48,7 +49,7 @@ public final class KeyMachine implements StateMachine {
 
   private record Register(long version, @Nullable Long value) {
     String words(boolean written) {
-      return "%d %s %s".formatted(version, value == null ? "-" : value, written);
+      return String.format(Locale.ROOT, "%d %s %s", version, value == null ? "-" : value, written);
     }
   }
 

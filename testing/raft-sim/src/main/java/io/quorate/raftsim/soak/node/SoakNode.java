@@ -24,6 +24,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -96,7 +97,7 @@ public final class SoakNode {
     boolean inDoubt = node.status().join().inDoubt();
     try (ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       socket.bind(UnixDomainSocketAddress.of(socketPath), CLIENTS_MAX);
-      System.out.printf("ready %d %s%n", transport.port(), inDoubt);
+      System.out.printf(Locale.ROOT, "ready %d %s%n", transport.port(), inDoubt);
       System.out.flush();
       new ClientHandler(node, machine, SoakNode::stopped).accept(socket);
     }
