@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
  * Replaces the passwords of URLs by {@code ***}, before a message is shown or logged.
  *
  * <p>It parses no URL, because the URLs in error messages are the ones that do not parse. It masks
- * every position that may hold a password, and so sometimes a mistyped port. Immutable.
+ * every position that may hold a password, and so sometimes a mistyped port or a user name.
+ * Immutable.
  */
 public final class Passwords {
   /** Group 1 of each pattern is a position that may hold a password. */
@@ -30,10 +31,21 @@ public final class Passwords {
           // The same after a missing or malformed scheme.
           Pattern.compile(
               "(?s)^(?![^/@]*://)(?:[^:]*(?:jdbc:\\w+|https?)[:/]+(?=[^@]*:))?+[^:{]*:(.+)@"),
+          // User information without a colon, which is a password or a token for many clients,
+          // unless the @ belongs to a parameter or a file name. In a gRPC target, it follows the
+          // name server.
+          Pattern.compile("(?<!unix|file)://(?![^:@/]*+/[^:@]*[?&;]\\w+=)(?>(?<=dns://)[^:@/]*/|/*)([^:]+)@"),
+          // The same without a scheme. The port distinguishes it from an email address.
+          Pattern.compile("^([^:]+)@[\\w.-]+:\\d"),
+          // A YAML field without the space after its colon, unless that is HOST:PORT.
+          Pattern.compile("(?is)(?<!\\S)password:(?!\\d{1,5}\\b)(\\S.*)"),
           // USER:PASSWORD, cut off from its host by a shell or a list separator. A short typo in
           // a port is shown.
           Pattern.compile(
               "(?is)://[^:/\\[@]*:(?!-?\\d+\\b|(?:port|\\w|\\d\\w{1,4})\\b|.*@)([^/'\"]+)"));
+
+  /** User information without a scheme, in a text that is known to be a URL. */
+  private static final Pattern LEADING_USER = Pattern.compile("[^:/][^:]*(?=@)");
 
   /** The bound keeps the time linear in the length of a text. */
   private static final Pattern WORD = Pattern.compile("\\S{1,4096}");
@@ -68,6 +80,10 @@ public final class Passwords {
     String text = url.toString();
     BitSet hidden = new BitSet();
     markUrl(text, 0, hidden);
+    Matcher user = LEADING_USER.matcher(text);
+    if (user.lookingAt()) {
+      hidden.set(0, user.end());
+    }
     return replace(text, hidden);
   }
 

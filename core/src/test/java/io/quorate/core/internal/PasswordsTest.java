@@ -22,6 +22,13 @@ final class PasswordsTest {
           redis://:p@host                            | redis://:***@host
           orders=jdbc:mysql:/me:p@db                 | orders=jdbc:mysql:/me:***@db
           me:p@host:1                                | me:***@host:1
+          redis://p@host:1/x                         | redis://***@host:1/x
+          redis://p@s/s=@[::1]                       | redis://***@[::1]
+          http://p@a:1,http://q@b:2                  | http://***@a:1,http://***@b:2
+          dns:///p@host:1                            | dns:///***@host:1
+          dns://server/p@host:1                      | dns://server/***@host:1
+          p@host                                     | ***@host
+          user:me password:p                         | user:me password:***
           http://me:pw                               | http://me:***
           """)
   void only_the_password_is_masked(String url, String masked) {
@@ -35,6 +42,10 @@ final class PasswordsTest {
         "a=http://a:2380,b=http://b:99999",
         "jdbc:postgresql://db:5432/x?user=me@server",
         "passengers=jdbc:mysql://db/x?password=&ssl=true",
+        "jdbc:postgresql://db/x?user=me@server",
+        "unix:///run/shop@1.sock",
+        "resolved by ann@example.com",
+        "password:50051",
         "dns:///host:50051",
         "http://etcd:23y9",
         "(expected: http://HOST:PORT or ?password=…)",
@@ -42,6 +53,12 @@ final class PasswordsTest {
       })
   void text_without_a_password_is_unchanged(String text) {
     assertThat(Passwords.maskUrlsIn(text)).isEqualTo(text);
+  }
+
+  @Test
+  void user_information_without_a_colon_is_masked_in_a_message() {
+    assertThat(Passwords.maskUrlsIn("neither https://token@a/x nor token@b:1 responds"))
+        .isEqualTo("neither https://***@a/x nor ***@b:1 responds");
   }
 
   @Test
