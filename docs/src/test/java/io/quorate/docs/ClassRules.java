@@ -90,6 +90,7 @@ final class ClassRules {
                     .matches(
                         "io\\.quorate\\.core\\.internal\\."
                             + "(Internal|DetachedThreads|Minimum|ClassPath|Passwords|DataSources"
+                            + "|YamlErrors"
                             + "|(cli|concurrent|tx)\\..*)")
                 && !module(from).equals(module(to)),
         "internal to another module");

@@ -361,7 +361,7 @@ class AccessControlTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "'callers: {keys: {name: a, sha256: ab}}' | '' | callers.keys.sha256: \"ab\" (expected:"
+        "'callers: {keys: {name: a, sha256: ab}}' | '' | callers.keys.sha256: \"***\" (expected:"
             + " the",
         "'callers: {tokens: {issuer: a, audience: b}}' | '' | callers.tokens: no keys (expected",
         "'callers: {tokens: {issuer: a, audience: b, keys: c}}' | '' | c: no JSON Web Key Set",

@@ -1,5 +1,6 @@
 package io.quorate.registry;
 
+import io.quorate.core.internal.YamlErrors;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -79,10 +80,12 @@ final class YamlEntries {
       new Compose(settings).composeAllFromString(text).forEach(documents::add);
     } catch (MarkedYamlEngineException e) {
       Optional<Mark> mark = e.getProblemMark().or(e::getContextMark);
-      throw new IllegalArgumentException(message(mark, e.getProblem(), "YAML"), e);
-    } catch (YamlEngineException e) {
+      // The exception is not kept as the cause, because it quotes the line.
+      throw new IllegalArgumentException(message(mark, YamlErrors.problem(e.getProblem()), "YAML"));
+    } catch (YamlEngineException | NumberFormatException e) {
+      // The parser throws the latter for an escape sequence that exceeds an int.
       throw new IllegalArgumentException(
-          message(Optional.empty(), String.valueOf(e.getMessage()), "YAML"), e);
+          message(Optional.empty(), YamlErrors.problem(e.getMessage()), "YAML"));
     } catch (StackOverflowError e) {
       // The parser is recursive, and has no limit of its own.
       throw new IllegalArgumentException(
@@ -101,7 +104,7 @@ final class YamlEntries {
   private void flatten(String name, Node node, int depth) {
     requireDepth(node, depth);
     if (!node.getTag().getValue().startsWith(Tag.PREFIX)) {
-      throw invalid(node, name + ": the tag " + node.getTag(), "a value without a tag, or quotes");
+      throw invalid(node, YamlErrors.key(name) + ": a tag", "a value without a tag, or quotes");
     }
     if (node instanceof MappingNode mapping && !fields(mapping, depth).isEmpty()) {
       fields(mapping, depth)
@@ -116,7 +119,7 @@ final class YamlEntries {
       String value = node instanceof ScalarNode scalar && !isNull(node) ? scalar.getValue() : "";
       count(node, name.length() + value.length());
       if (entries.put(name, value) != null) {
-        throw invalid(node, name + ": defined twice", "once");
+        throw invalid(node, YamlErrors.key(name) + ": defined twice", "once");
       }
     }
   }
@@ -144,7 +147,7 @@ final class YamlEntries {
       if (key.isPlain() && key.getValue().equals("<<")) {
         bases.addAll(value instanceof SequenceNode several ? several.getValue() : List.of(value));
       } else if (fields.put(key.getValue(), value) != null) {
-        throw invalid(key, key.getValue() + ": defined twice", "once");
+        throw invalid(key, YamlErrors.key(key.getValue()) + ": defined twice", "once");
       }
     }
     for (Node each : bases) {

@@ -92,7 +92,7 @@ class ConfigFormatTest {
           a=1                 | yaml:1: not a mapping
           a:;\tb: 1           | yaml:2:
           a:;\u00A0\u00A0b: 1 | yaml:2: a no-break space
-          a: !include b.yaml  | yaml:1: a: the tag !include
+          a: !include b.yaml  | yaml:1: a: a tag
           a: &a {b: *a}       | yaml:1: recursive
           a: &a {<<: *a}      | yaml:1: recursive
           a: {<<: 1}          | yaml:1: <<: not a mapping
@@ -102,6 +102,26 @@ class ConfigFormatTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> ConfigFormat.YAML.parse(lines.replace(';', '\n')))
         .withMessageStartingWith(message);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          password: *PW              | yaml:1: found undefined alias (
+          password: !PW              | yaml:1: password: a tag (
+          password: !PW!x            | yaml:1: found undefined tag handle (
+          password: "PW              | yaml:1: found unexpected end of stream (
+          password: "\\UPW"          | (expected: YAML)
+          {password:PW, password:PW} | yaml:1: password…: defined twice
+          """)
+  void a_yaml_error_does_not_quote_a_password(String line, String message) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ConfigFormat.YAML.parse(line.replace("PW", "fade5eed")))
+        .withMessageContaining(message)
+        .withMessageNotContaining("fade5eed")
+        .withNoCause();
   }
 
   @Test

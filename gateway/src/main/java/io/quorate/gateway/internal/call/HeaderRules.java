@@ -10,7 +10,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.quorate.gateway.internal.http.HeaderEdits;
-import io.quorate.gateway.internal.status.PercentText;
 import java.util.Locale;
 
 /** Applies a gRPC route's configured header edits to its requests and responses. */
@@ -42,8 +41,8 @@ public record HeaderRules(
    */
   public static String value(String text) {
     if (!HeaderTranslation.isPrintable(text)) {
-      throw new IllegalArgumentException(
-          "\"%s\" (expected: printable ASCII)".formatted(PercentText.encode(text)));
+      // The value may be a credential.
+      throw new IllegalArgumentException("an invalid character (expected: printable ASCII)");
     }
     return text.strip();
   }

@@ -70,8 +70,9 @@ final class GuardFields {
 
   private static String sha256(String text) {
     if (!text.matches("[0-9A-Fa-f]{64}")) {
+      // The text may be the key itself.
       throw new IllegalArgumentException(
-          "\"%s\" (expected: the SHA-256 of a key, 64 hexadecimal digits)".formatted(text));
+          "\"***\" (expected: the SHA-256 of a key, 64 hexadecimal digits)");
     }
     return text.toLowerCase(Locale.ROOT);
   }

@@ -1,6 +1,7 @@
 package io.quorate.gateway.internal.config;
 
 import io.quorate.core.internal.Passwords;
+import io.quorate.core.internal.YamlErrors;
 import io.quorate.gateway.GatewayConfigException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -18,6 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
@@ -70,10 +72,12 @@ final class YamlValue {
               ? "a tab (expected: spaces)"
               : (line(text, at - 1) + line(text, at)).contains("\u00A0")
                   ? "a no-break space (expected: a space)"
-                  : e.getProblem() + " (expected: YAML)";
+                  : YamlErrors.problem(e.getProblem()) + " (expected: YAML)";
       throw new GatewayConfigException(place(file, mark) + why);
-    } catch (YamlEngineException e) {
-      throw new GatewayConfigException(file + ": " + e.getMessage() + " (expected: YAML)");
+    } catch (YamlEngineException | NumberFormatException e) {
+      // The parser throws the latter for an escape sequence that exceeds an int.
+      throw new GatewayConfigException(
+          file + ": " + YamlErrors.problem(e.getMessage()) + " (expected: YAML)");
     }
   }
 
@@ -90,13 +94,13 @@ final class YamlValue {
   /** Returns the fields of a mapping, and rejects unknown or duplicate names. */
   YamlFields fields(String... known) {
     if (!(node instanceof MappingNode mapping)) {
-      throw wrong("fields: " + String.join(", ", known));
+      throw noMapping("fields: " + String.join(", ", known));
     }
     Map<String, YamlValue> fields = new LinkedHashMap<>();
     for (NodeTuple each : mapping.getValue()) {
       YamlValue key = child(name, each.getKeyNode());
       String field = key.text();
-      String path = name.isEmpty() ? field : name + "." + field;
+      String path = (name.isEmpty() ? "" : name + ".") + shownKey(mapping, each, known);
       YamlValue value = child(path, each.getValueNode());
       if (!List.of(known).contains(field)) {
         throw child(path, each.getKeyNode())
@@ -109,6 +113,30 @@ final class YamlValue {
     return new YamlFields(this, fields);
   }
 
+  /** Returns a key for an error message, without any text that may be meant as a value. */
+  private static String shownKey(MappingNode mapping, NodeTuple entry, String... known) {
+    String key =
+        entry.getKeyNode() instanceof ScalarNode text ? YamlErrors.key(text.getValue()) : "";
+    // Within braces, a comma in an unquoted value turns the rest into a key without a value.
+    boolean mayBeValue =
+        mapping.getFlowStyle() == FlowStyle.FLOW
+            && entry.getValueNode() instanceof ScalarNode value
+            && value.isPlain()
+            && value.getValue().isEmpty();
+    return mayBeValue && !List.of(known).contains(key.replace("…", "")) ? "…" : key;
+  }
+
+  /** Rejects this value in place of a mapping. It may be a field with no space after its colon. */
+  private GatewayConfigException noMapping(String expected) {
+    return node instanceof ScalarNode scalar && !isVariable()
+        ? problem(quoted(YamlErrors.key(Passwords.maskUrl(scalar.getValue()))), expected)
+        : wrong(expected);
+  }
+
+  private static String quoted(String text) {
+    return "\"" + text + "\"";
+  }
+
   /** Like {@link #fields}, but accepts a scalar or list as shorthand for the first field. */
   YamlFields fieldsOrFirst(String... known) {
     return isMapping() ? fields(known) : new YamlFields(this, Map.of(known[0], this));
@@ -117,13 +145,14 @@ final class YamlValue {
   /** Parses a mapping with user-defined keys. */
   <K, V> Map<K, V> entries(Function<String, K> names, Function<String, V> values) {
     if (!(node instanceof MappingNode mapping)) {
-      throw wrong("NAME: VALUE");
+      throw noMapping("NAME: VALUE");
     }
     Map<K, V> entries = new LinkedHashMap<>();
     for (NodeTuple each : mapping.getValue()) {
       YamlValue key = child(name, each.getKeyNode());
-      YamlValue value = child(name + "." + key.text(), each.getValueNode());
-      if (entries.put(key.parse(names), value.parse(values)) != null) {
+      String shown = shownKey(mapping, each);
+      YamlValue value = child(name + "." + shown, each.getValueNode());
+      if (entries.put(key.parse(names, shown), value.parse(values)) != null) {
         throw value.problem("is there twice", "once");
       }
     }
@@ -209,12 +238,18 @@ final class YamlValue {
    * @param parser throws {@link IllegalArgumentException} for invalid text
    */
   <T> T parse(Function<String, T> parser) {
+    return parse(parser, text());
+  }
+
+  /** Parses this scalar. Where an error quotes its text, {@code shown} takes its place. */
+  private <T> T parse(Function<String, T> parser, String shown) {
     try {
       return parser.apply(text());
     } catch (GatewayConfigException e) {
       throw e;
     } catch (IllegalArgumentException e) {
-      String why = Passwords.of(List.of(text())).mask(String.valueOf(e.getMessage()));
+      String message = String.valueOf(e.getMessage()).replace(quoted(text()), quoted(shown));
+      String why = Passwords.of(List.of(text())).mask(message);
       if (isVariable()) {
         // The value may be a secret, so only the rule is repeated.
         int rule = why.lastIndexOf("(expected: ");
@@ -243,7 +278,7 @@ final class YamlValue {
     }
     return isVariable()
         ? ENV_TAG + " " + scalar.getValue()
-        : "\"" + Passwords.maskUrl(scalar.getValue()) + "\"";
+        : quoted(Passwords.maskUrl(scalar.getValue()));
   }
 
   GatewayConfigException problem(String found, String expected) {
