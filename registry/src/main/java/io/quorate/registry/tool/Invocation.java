@@ -7,6 +7,7 @@ import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.RegistryConfig;
 import java.io.File;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,9 @@ import java.util.Map;
  * @param words the command
  */
 record Invocation(List<String> words, boolean isJson, EtcdAddress etcd, RegistryConfig config) {
+
+  /** Longer than the library's default, because the first request also loads gRPC and TLS. */
+  static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Map<String, String> OPTIONS =
       Map.of(
@@ -46,7 +50,7 @@ record Invocation(List<String> words, boolean isJson, EtcdAddress etcd, Registry
     OPTIONS
         .keySet()
         .forEach(option -> parsed.value(option).ifPresent(value -> options.put(option, value)));
-    RegistryConfig config = RegistryConfig.defaults();
+    RegistryConfig config = RegistryConfig.defaults().timeout(REQUEST_TIMEOUT);
     String namespace = options.get("--namespace");
     return new Invocation(
         parsed.operands(),

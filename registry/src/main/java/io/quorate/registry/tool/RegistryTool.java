@@ -34,7 +34,9 @@ import java.util.function.IntFunction;
  */
 @Internal
 public final class RegistryTool {
-  private static final int TIMEOUT_SECONDS = 10;
+  /** Leaves time to fail over to another member after a request has timed out. */
+  private static final long TIMEOUT_SECONDS = 3 * Invocation.REQUEST_TIMEOUT.toSeconds();
+
   private static final Codec<Listed> LISTED = Codec.json(Listed.class);
   private static final Codec<ServiceJson> SERVICE = Codec.json(ServiceJson.class);
   private static final Codec<EntriesJson> ENTRIES = Codec.json(EntriesJson.class);

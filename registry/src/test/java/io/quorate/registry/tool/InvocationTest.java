@@ -33,6 +33,11 @@ class InvocationTest {
   }
 
   @Test
+  void the_request_timeout_allows_for_a_cold_start() {
+    assertThat(parse(Map.of(), "list").config().timeout()).hasSeconds(10);
+  }
+
+  @Test
   void invalid_options_are_rejected_by_name() {
     Map<List<String>, String> wrong =
         Map.of(
