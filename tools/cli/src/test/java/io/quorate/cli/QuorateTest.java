@@ -104,6 +104,8 @@ final class QuorateTest {
   @Test
   void help_names_a_command_or_all_of_them() throws IOException {
     assertThat(quorate("help wal").output()).startsWith("usage: quorate wal");
-    assertThat(quorate("--help").output()).startsWith("usage: quorate COMMAND");
+    assertThat(quorate("--help").output())
+        .startsWith("usage: quorate COMMAND")
+        .contains("sim raft|etcd", "sim saga|tcc|twopc");
   }
 }
