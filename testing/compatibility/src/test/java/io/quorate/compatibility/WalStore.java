@@ -17,10 +17,11 @@ final class WalStore implements Store {
     for (int i = 0; i < 9; i++) {
       wal.append(1, 2, 3, 4, new byte[4000], true);
     }
-    fixture.remember("start", wal.nextPosition());
+    long start = wal.nextPosition();
+    fixture.remember("start", start);
     long end = wal.append(11, 12, 13L << 40, -14, bytes("forced"), true);
     wal.awaitDurable(end);
-    wal.truncateBefore(end);
+    wal.truncateBefore(start);
     fixture.remember("first", wal.firstPosition());
     wal.append(21, 22, 23, 24, bytes("lazy"), false);
     var batch =
