@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.compatibility.HelpText.Synopsis;
 import io.quorate.harness.Command;
+import io.quorate.harness.Ports;
 import io.quorate.harness.Release;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -118,13 +117,14 @@ final class CommandLineTest {
    * them.
    */
   @Test
-  void released_benchmarks_and_demo_services_still_exist() throws Exception {
+  void released_benchmarks_labs_and_demo_services_still_exist() throws Exception {
     var bench =
         Command.java(
             Release.current().classPath(), "io.quorate.benchmarks.Bench", Command.SHORT_LIVED);
     for (var result : List.of(launcher.run("bench " + SURPLUS), bench.with(SURPLUS).run())) {
       assertThat(result.output().split("\\W+")).containsAll(terms("bench"));
     }
+    assertThat(launcher.run("lab " + SURPLUS).output().split("\\W+")).containsAll(terms("lab"));
     assertThat(launcher.run("demo serve " + SURPLUS).output())
         .contains(
             synopses("demo").stream()
@@ -136,30 +136,28 @@ final class CommandLineTest {
 
   /**
    * This tool reports surplus operands like an unknown command, so its commands run, against a port
-   * that never responds.
+   * that refuses connections.
    */
   @Test
   void the_registry_tool_accepts_its_released_commands_and_flags() throws Exception {
     List<Synopsis> forms = synopses("registry");
-    try (var silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
-      String etcd = " --etcd=http://127.0.0.1:" + silent.getLocalPort();
-      String flags =
-          forms.stream().flatMap(form -> form.flags().stream()).distinct().collect(joining(" "));
-      assertThat(errorOf("registry list " + flags + etcd + " --last"))
-          .contains("--last: unknown option");
+    String etcd = " --etcd=http://127.0.0.1:" + Ports.reserve();
+    String flags =
+        forms.stream().flatMap(form -> form.flags().stream()).distinct().collect(joining(" "));
+    assertThat(errorOf("registry list " + flags + etcd + " --last"))
+        .contains("--last: unknown option");
 
-      String unknown = "expected: a command";
-      assertThat(errorOf("registry" + etcd)).contains(unknown);
-      assertThat(forms)
-          .isNotEmpty()
-          .allSatisfy(
-              form ->
-                  assertThat(
-                          launcher
-                              .run(form.command() + " /".repeat(form.operands()) + etcd)
-                              .output())
-                      .contains("registry: ")
-                      .doesNotContain(unknown));
-    }
+    String unknown = "expected: a command";
+    assertThat(errorOf("registry" + etcd)).contains(unknown);
+    assertThat(forms)
+        .isNotEmpty()
+        .allSatisfy(
+            form ->
+                assertThat(
+                        launcher
+                            .run(form.command() + " /".repeat(form.operands()) + etcd)
+                            .output())
+                    .contains("registry: ")
+                    .doesNotContain(unknown));
   }
 }

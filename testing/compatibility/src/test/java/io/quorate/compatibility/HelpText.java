@@ -13,7 +13,7 @@ record HelpText(String text) {
 
   /** These read like common flags, but belong to other subcommands or to npm. */
   private static final String NEVER_ACCEPTED =
-      "docs .* --prefix|inventory list --allow-unknown|raft (recover|lost)"
+      "docs .* --prefix|inventory list --allow-unknown|raft (restore|recover|lost)"
           + " --(timeout|json|cacert|cert|key)";
 
   /**
@@ -33,7 +33,8 @@ record HelpText(String text) {
     List<Synopsis> all = new ArrayList<>();
     Set<String> flags = new TreeSet<>();
     for (String form : usage.replaceFirst("usage: quorate ", "").split("\n +quorate ")) {
-      if (!form.contains("the same options")) {
+      // Both phrases refer to the options of the preceding form.
+      if (!form.contains("the same options") && !form.contains("the options of")) {
         flags.clear();
       }
       flags.addAll(find(FLAG, form));
