@@ -1,6 +1,7 @@
 package io.quorate.compatibility;
 
 import com.mysql.cj.jdbc.MysqlDataSource;
+import io.quorate.core.tx.barrier.Barrier;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.file.FileLogConfig;
 import io.quorate.core.tx.log.file.FileTransactionLog;
@@ -61,6 +62,15 @@ enum Backend {
     var config =
         JdbcLogConfig.builder(dataSource(fixture)).shard("east").createTables(createTables);
     return new Opened(fixture.closing(JdbcTransactionLog.open(config.build())), null);
+  }
+
+  Barrier barrier() {
+    return switch (this) {
+      case H2 -> Barrier.h2();
+      case POSTGRESQL -> Barrier.postgres();
+      case MYSQL -> Barrier.mysql();
+      case FILE, RAFT -> throw new IllegalStateException(this + ": has no barrier");
+    };
   }
 
   DataSource dataSource(Fixture fixture) {

@@ -7,7 +7,6 @@ import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
-import io.quorate.core.tx.barrier.Barrier;
 import io.quorate.core.tx.barrier.BarrierGc;
 import io.quorate.core.tx.barrier.BarrierResult;
 import io.quorate.core.tx.barrier.HeldBranch;
@@ -26,15 +25,6 @@ record BarrierStore(Backend backend) implements Store {
   private static final Instant STARTED = Instant.parse("2024-05-06T07:08:09.123Z");
   private static final Instant COLLECTED = Instant.parse("2023-01-02T03:04:05Z");
 
-  private Barrier barrier() {
-    return switch (backend) {
-      case H2 -> Barrier.h2();
-      case POSTGRESQL -> Barrier.postgres();
-      case MYSQL -> Barrier.mysql();
-      case FILE, RAFT -> throw new IllegalStateException(backend + ": has no barrier");
-    };
-  }
-
   private static BranchRef ref(String tx, Phase phase, long epoch, Instant started) {
     return new BranchRef(new TxId(tx), "stock", phase, 3, new Epoch("shop", epoch), started);
   }
@@ -43,7 +33,7 @@ record BarrierStore(Backend backend) implements Store {
   public void write(Fixture fixture) throws Exception {
     DataSource database = backend.dataSource(fixture);
     try (Connection connection = database.getConnection()) {
-      barrier().createTable(connection);
+      backend.barrier().createTable(connection);
     }
     for (String call :
         List.of(
@@ -62,16 +52,16 @@ record BarrierStore(Backend backend) implements Store {
             }
             return bytes("result of " + call);
           };
-      barrier().execute(database, ref(tx, Phase.valueOf(call.split(" ")[1]), 42, STARTED), work);
+      backend.barrier().execute(database, ref(tx, Phase.valueOf(call.split(" ")[1]), 42, STARTED), work);
     }
-    BarrierGc.of(barrier()).collect(database, COLLECTED, 100);
+    BarrierGc.of(backend.barrier()).collect(database, COLLECTED, 100);
   }
 
   @Override
   public void read(Fixture fixture) throws Exception {
     Connection connection = fixture.closing(backend.dataSource(fixture).getConnection());
     for (HeldBranch held :
-        HeldBranches.of(barrier()).olderThan(connection, Duration.ZERO, null, 10)) {
+        HeldBranches.of(backend.barrier()).olderThan(connection, Duration.ZERO, null, 10)) {
       fixture.report(
           held.tx().value(), held.branch(), held.epoch(), held.startedAt(), held.result());
     }
@@ -90,7 +80,7 @@ record BarrierStore(Backend backend) implements Store {
   /** Returns the barrier's decision on a call, and leaves the tables unchanged. */
   private BarrierResult<String> probe(Connection connection, BranchRef ref) throws SQLException {
     Codec<String> text = Codec.string();
-    var result = barrier().run(connection, ref, text::encode, text::decode, c -> "new");
+    var result = backend.barrier().run(connection, ref, text::encode, text::decode, c -> "new");
     connection.rollback();
     return result;
   }

@@ -25,7 +25,7 @@ import java.util.Properties;
  */
 final class DurableGroupStore implements Store {
   /** Concatenates its commands. It stores the text and Raft's records in a properties file. */
-  private static final class Journal implements DurableStateMachine {
+  static final class Journal implements DurableStateMachine {
     private static final String TEXT = "text";
 
     private final Properties stored = new Properties();

@@ -33,10 +33,11 @@ import java.util.function.UnaryOperator;
 
 /** A Raft group with commands, a session and a learner both in its snapshot and in its log. */
 final class RaftGroupStore implements Store {
-  private static final long NODE = 7;
+  static final long NODE = 7;
+  static final int GROUP = 5;
 
   /** Concatenates its commands, and returns the text so far. */
-  private static final class Journal implements StateMachine {
+  static final class Journal implements StateMachine {
     private String text = "";
 
     @Override
@@ -74,7 +75,7 @@ final class RaftGroupStore implements Store {
             .electionTimeout(fixture.isWriting ? Duration.ofMillis(200) : Fixture.LONG)
             .build();
     return server.join(
-        options.apply(ReplicaConfig.of(core, 5).commandBytesMax(64 << 10)),
+        options.apply(ReplicaConfig.of(core, GROUP).commandBytesMax(64 << 10)),
         Membership.of(NODE),
         machine);
   }

@@ -28,6 +28,7 @@ final class Stores {
   private static final String SECOND = "8c030db5";
   private static final String THIRD = "3db5b5dc";
   private static final String FOURTH = "8bbf46f1";
+  private static final String FIFTH = "3661fcea";
 
   private Stores() {}
 
@@ -52,10 +53,16 @@ final class Stores {
     for (Backend backend : List.of(Backend.H2, Backend.POSTGRESQL, Backend.MYSQL)) {
       all.add(
           new Entry("barrier/" + backend, since(FIRST, backend), () -> new BarrierStore(backend)));
+      all.add(new Entry("due-times/" + backend, FIFTH, () -> new AgedSagaStore(backend)));
     }
+    for (Backend backend : List.of(Backend.POSTGRESQL, Backend.MYSQL)) {
+      all.add(new Entry("indexes/" + backend, FIFTH, () -> new IndexStore(backend)));
+    }
+    all.add(new Entry("receipts", FIFTH, () -> new ReceiptStore()));
     all.add(new Entry("raft", FIRST, () -> new RaftGroupStore()));
     all.add(new Entry("raft-identity", SECOND, () -> new RaftIdentityStore()));
     all.add(new Entry("raft-durable", FOURTH, () -> new DurableGroupStore()));
+    all.add(new Entry("raft-fork", FIFTH, () -> new ForkedGroupStore()));
     all.add(new Entry("etcd", SECOND, () -> new EtcdStore()));
     all.add(new Entry("etcd-lineage", THIRD, () -> new EtcdLineageStore()));
     all.add(new Entry("registry", SECOND, () -> new RegistryStore()));
