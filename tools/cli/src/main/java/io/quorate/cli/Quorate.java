@@ -71,7 +71,8 @@ public final class Quorate {
           default -> reject("soak " + rest[0] + ": only with ./quorate in a checkout");
         }
       }
-      case "bench", "docs", "format" -> reject(command + ": only with ./quorate in a checkout");
+      case "bench", "docs", "format", "lab" ->
+          reject(command + ": only with ./quorate in a checkout");
       case "version", "--version" ->
           System.out.println("Quorate " + Quorate.class.getPackage().getImplementationVersion());
       case "help", "--help", "-h", "jdk" -> System.out.print(new Usage("quorate").help());

@@ -83,6 +83,7 @@ final class QuorateTest {
           dance                      | quorate: dance: unknown command
           bench saga                 | quorate: bench: only with ./quorate in a checkout
           docs build                 | quorate: docs: only with ./quorate in a checkout
+          lab saga                   | quorate: lab: only with ./quorate in a checkout
           sim                        | quorate sim: command: missing (expected: one of raft, etcd, saga, tcc, twopc)
           sim raft --seeds           | quorate sim raft: --seeds: missing (expected: a value)
           demo --orders              | quorate demo: --orders: missing (expected: a value)
