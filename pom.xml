@@ -80,6 +80,7 @@
     <surefire.reports>surefire-reports</surefire.reports>
     <quorate.vectors/>
     <quorate.released/>
+    <quorate.full>false</quorate.full>
     <dependencies.unchecked>false</dependencies.unchecked>
     <!-- The artifacts of the BOM set this to false. -->
     <unpublished>true</unpublished>
@@ -703,6 +704,7 @@
               <quorate.root>${house.root}</quorate.root>
               <quorate.vectors>${quorate.vectors}</quorate.vectors>
               <quorate.released>${quorate.released}</quorate.released>
+              <quorate.full>${quorate.full}</quorate.full>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -987,10 +989,11 @@
       </properties>
     </profile>
     <profile>
-      <!-- Only the long simulations, kill tests, upgrades and soaks. See .ci/long. -->
+      <!-- Only the long simulations, kill tests, upgrades and soaks, and the scaled tests in full. See .ci/long. -->
       <id>long</id>
       <properties>
-        <surefire.groups>long</surefire.groups>
+        <surefire.groups>long,scaled</surefire.groups>
+        <quorate.full>true</quorate.full>
         <surefire.excluded.groups>compatibility</surefire.excluded.groups>
         <surefire.reports>surefire-reports-long</surefire.reports>
       </properties>

@@ -33,5 +33,10 @@
       <groupId>io.quorate</groupId>
       <artifactId>quorate-saga</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

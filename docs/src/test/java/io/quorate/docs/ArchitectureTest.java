@@ -6,6 +6,11 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,9 +52,11 @@ final class ArchitectureTest {
           .map(name -> "io.quorate.core.internal.jdbc." + name)
           .toList();
 
-  private final JavaClasses main = imported(House.modules(), MAIN);
+  private final JavaClasses main = imported(House.modules(), MAIN, any -> true);
   private final JavaClasses published = within(main, House.published());
-  private final JavaClasses tests = imported(House.modules(), TESTS);
+
+  /** Only the classes that could break the one rule for tests, which is not to sleep. */
+  private final JavaClasses tests = imported(House.modules(), TESTS, ArchitectureTest::namesSleep);
 
   /** What takes its time from its caller: a protocol, a log, a coordinator. */
   private static final Predicate<JavaClass> TIMELESS =
@@ -95,13 +102,22 @@ final class ArchitectureTest {
     };
   }
 
-  private static JavaClasses imported(List<String> modules, String folder) {
+  private static JavaClasses imported(List<String> modules, String folder, ImportOption filter) {
     List<Path> paths =
         modules.stream()
             .map(module -> House.ROOT.resolve(module).resolve(folder))
             .filter(Files::isDirectory)
             .toList();
-    return new ClassFileImporter().importPaths(paths);
+    return new ClassFileImporter().withImportOption(filter).importPaths(paths);
+  }
+
+  private static boolean namesSleep(Location classFile) {
+    try {
+      return Files.readString(Path.of(classFile.asURI()), StandardCharsets.ISO_8859_1)
+          .contains("sleep");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static JavaClasses within(JavaClasses classes, List<String> modules) {

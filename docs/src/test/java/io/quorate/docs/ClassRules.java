@@ -10,10 +10,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /** Rules on compiled classes: who depends on whom, and who calls what. */
 final class ClassRules {
   private static final String HOUSE = "io.quorate.";
+  private static final Pattern INTERNAL = Pattern.compile("io\\.quorate\\..*\\binternal\\b.*");
 
   /** What reads the wall clock: each call is {@code class.method}. */
   private static final Set<String> WALL_CLOCK =
@@ -85,14 +87,13 @@ final class ClassRules {
     return dependencies(
         classes,
         (from, to) ->
-            to.getPackageName().matches("io\\.quorate\\..*\\binternal\\b.*")
+            !module(from).equals(module(to))
+                && INTERNAL.matcher(to.getPackageName()).matches()
                 && !to.getName()
                     .matches(
                         "io\\.quorate\\.core\\.internal\\."
                             + "(Internal|DetachedThreads|Minimum|ClassPath|Passwords|DataSources"
-                            + "|YamlErrors"
-                            + "|(cli|concurrent|tx)\\..*)")
-                && !module(from).equals(module(to)),
+                            + "|YamlErrors|(cli|concurrent|tx)\\..*)"),
         "internal to another module");
   }
 
@@ -173,7 +174,7 @@ final class ClassRules {
   static List<Finding> threadLocals(JavaClasses classes) {
     return dependencies(
         classes,
-        (from, to) -> to.isAssignableTo(ThreadLocal.class),
+        (from, to) -> to.getName().endsWith("ThreadLocal"),
         "which hides what a method depends on (expected: an argument)");
   }
 

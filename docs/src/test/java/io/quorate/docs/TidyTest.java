@@ -11,8 +11,12 @@ import org.junit.jupiter.api.TestInstance;
 /** The house style, as far as a machine can see it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class TidyTest {
-  private final List<Source> published = Source.of(House.published(), "src/main/java");
   private final List<Source> main = Source.of(House.modules(), "src/main/java");
+  private final List<Source> published =
+      House.published().stream()
+          .flatMap(
+              module -> main.stream().filter(source -> source.name().startsWith(module + "/src/")))
+          .toList();
   private final List<Source> tests = Source.of(House.modules(), "src/test/java");
   private final List<Text> texts = TextRules.all();
 

@@ -16,6 +16,7 @@ import io.quorate.gateway.shop.GetItemRequest;
 import io.quorate.gateway.shop.Item;
 import io.quorate.gateway.shop.ShopGrpc;
 import io.quorate.gateway.shop.WatchItemsRequest;
+import io.quorate.testsupport.Scaled;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -126,6 +127,7 @@ class GrpcTest {
    * Some responses exceed the window of their stream, and together they exceed that of the
    * connection.
    */
+  @Tag("scaled")
   @Test
   void small_responses_survive_narrow_windows() throws Exception {
     try (Shop own = new Shop()) {
@@ -136,7 +138,9 @@ class GrpcTest {
               .build();
       try {
         List<String> names =
-            IntStream.range(0, 2_000).mapToObj(i -> i + "x".repeat(700 + i % 400)).toList();
+            IntStream.range(0, Scaled.count(400, 2_000))
+                .mapToObj(i -> i + "x".repeat(700 + i % 400))
+                .toList();
         var responses =
             names.stream()
                 .map(

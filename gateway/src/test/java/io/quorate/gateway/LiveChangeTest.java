@@ -24,6 +24,7 @@ import io.quorate.registry.Instance;
 import io.quorate.registry.Registration;
 import io.quorate.registry.Registry;
 import io.quorate.registry.RegistryConfig;
+import io.quorate.testsupport.Scaled;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -54,8 +55,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Configuration reloads and upstream crashes under a load of 2,000 requests per second. */
 @Timeout(300)
 @Tag("integration")
+@Tag("scaled")
 class LiveChangeTest {
-  private static final int CHANGES = 100;
+  private static final int CHANGES = Scaled.count(20, 100);
   private static final int CALLS_BETWEEN = 50;
 
   /** A server that never responds to requests for {@code items/held}. */

@@ -4,6 +4,7 @@ import static io.quorate.raft.Group.get;
 import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.harness.Command;
 import io.quorate.raft.core.CoreConfig;
 import io.quorate.raft.internal.IdentityStamp;
 import io.quorate.raft.membership.Membership;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,6 +33,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("repeat")
 @Timeout(300)
 class GroupIdentityTest {
+  @TempDir static Path templates;
+
   /** The state of the identity file on a node that has entries. */
   enum Stored {
     FINAL,
@@ -62,23 +66,30 @@ class GroupIdentityTest {
             all -> all.size() == 1 && !all.contains(""));
   }
 
-  private static void fill(Path directory, String word) {
-    try (Group group = Group.of(directory, 1, 2, 3)) {
-      group.put(word);
-      group.settled(1);
-      awaitOneIdentity(group);
+  /** Leaves the files of two groups, each named after the word that it has committed. */
+  @BeforeAll
+  static void fillTemplates() {
+    for (String word : List.of("tea", "coffee")) {
+      try (Group group = Group.of(templates.resolve(word), 1, 2, 3)) {
+        group.put(word);
+        group.settled(1);
+        awaitOneIdentity(group);
+      }
     }
+  }
+
+  private static void copy(String template, Path target) throws IOException {
+    Command.of("cp", "-R", templates.resolve(template) + "/.", target).runSuccessfully();
   }
 
   @ParameterizedTest
   @EnumSource
   void node_of_another_group_is_refused_until_it_is_emptied(Stored identity, @TempDir Path files)
       throws Exception {
-    fill(files.resolve("home"), "tea");
-    fill(files.resolve("other"), "coffee");
+    copy("tea", files.resolve("home"));
     Path third = files.resolve("home/node-3");
     Files.move(third, files.resolve("lost"));
-    Files.move(files.resolve("other/node-3"), third);
+    copy("coffee/node-3", third);
     identity.leaveIn(third);
     try (Group group = Group.of(files.resolve("home"), 1, 2, 3)) {
       long lastIndex = get(group.node(3).status()).lastIndex();
@@ -99,7 +110,7 @@ class GroupIdentityTest {
   @EnumSource(names = {"NONE", "PROVISIONAL"})
   void member_that_crashed_before_storing_the_identity_rejoins(Stored identity, @TempDir Path files)
       throws Exception {
-    fill(files, "tea");
+    copy("tea", files);
     identity.leaveIn(files.resolve("node-3"));
     try (Group group = Group.of(files, 1, 2, 3)) {
       group.put("milk");
@@ -138,7 +149,7 @@ class GroupIdentityTest {
 
   @Test
   void nodes_with_entries_but_no_identity_agree_on_one(@TempDir Path files) throws Exception {
-    fill(files, "tea");
+    copy("tea", files);
     List<String> words = new ArrayList<>(List.of("tea"));
     // An upgrade, and then a crash before two nodes have stored the new identity.
     for (int nodesWithout : List.of(3, 2)) {

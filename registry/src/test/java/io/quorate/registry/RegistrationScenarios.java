@@ -11,6 +11,7 @@ import io.quorate.etcd.api.LeaseGrpc;
 import io.quorate.etcd.api.LeaseLeasesRequest;
 import io.quorate.etcd.api.LeaseRevokeRequest;
 import io.quorate.etcd.api.LeaseStatus;
+import io.quorate.testsupport.Scaled;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -220,23 +221,25 @@ abstract class RegistrationScenarios {
   }
 
   @Tag("integration")
+  @Tag("scaled")
   @Test
   void registrations_after_an_outage_are_spread_by_jitter() {
     RegistryConfig config = world.config().reregisterJitter(Duration.ofSeconds(10));
+    int ports = Scaled.count(2, 10);
     List<Registry> all = new ArrayList<>();
     List<Faults> connections = new ArrayList<>();
     List<Registration> registrations = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       connections.add(new Faults());
       all.add(world.registry(connections.get(i), config));
-      for (int port = 1; port <= 10; port++) {
+      for (int port = 1; port <= ports; port++) {
         registrations.add(
             all.get(i).register(Instance.of("many", "10.0.0." + i).port("grpc", port)));
       }
     }
     String keys = "quorate/v1/services/many/";
     IntSupplier count = () -> world.all(keys).size(); // Formatting 1,000 keys is slow.
-    world.await(() -> assertThat(count.getAsInt()).isEqualTo(1_000));
+    world.await(() -> assertThat(count.getAsInt()).isEqualTo(100 * ports));
     connections.forEach(Faults::kill);
     // A pending update must not request a new lease before the jittered delay has passed.
     registrations.forEach(each -> each.update(instance -> instance.weight(1)));
@@ -246,7 +249,7 @@ abstract class RegistrationScenarios {
     world.await(() -> assertThat(count.getAsInt()).isPositive());
     // In real time, a busy machine can delay the first registration or its observation.
     long first = world instanceof VirtualWorld ? world.nanos() : healed;
-    world.await(() -> assertThat(count.getAsInt()).isEqualTo(1_000));
+    world.await(() -> assertThat(count.getAsInt()).isEqualTo(100 * ports));
     assertThat(Duration.ofNanos(world.nanos() - first)).isGreaterThan(Duration.ofSeconds(7));
     all.forEach(Registry::close);
   }

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.resilience.ConcurrencyLimit.Signal;
 import io.quorate.testkit.sim.SimWorld;
+import io.quorate.testsupport.Scaled;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The adaptive concurrency limit, in virtual time. */
@@ -40,8 +43,9 @@ class AdaptiveLimitTest {
 
   /** Calls take ten times as long for a while. */
   @Tag("integration")
+  @Tag("scaled")
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @MethodSource("seeds")
   void a_service_that_becomes_slow_keeps_its_goodput(long seed) {
     SimWorld world = new SimWorld(seed);
     SimulatedService service = service(world);
@@ -90,6 +94,7 @@ class AdaptiveLimitTest {
   }
 
   @Tag("integration")
+  @Tag("scaled")
   @ParameterizedTest(name = "load {0}")
   @ValueSource(doubles = {1.5, 3, 10})
   void an_overloaded_service_uses_its_capacity(double load) {
@@ -98,12 +103,14 @@ class AdaptiveLimitTest {
     service.call(service.capacity() * load, 0);
     world.advance(Duration.ofSeconds(10));
 
-    assertThat(goodput(world, service, Duration.ofSeconds(60))).isGreaterThan(0.9);
+    assertThat(goodput(world, service, Duration.ofSeconds(Scaled.count(15, 60))))
+        .isGreaterThan(0.9);
   }
 
   /** Most calls time out at first, so the new latency cannot be measured until load is shed. */
+  @Tag("scaled")
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @MethodSource("seeds")
   void goodput_recovers_after_a_slowdown_that_causes_timeouts(long seed) {
     SimWorld world = new SimWorld(seed);
     SimulatedService service = service(world, WORK.multipliedBy(20));
@@ -163,6 +170,7 @@ class AdaptiveLimitTest {
   }
 
   @Tag("integration")
+  @Tag("scaled")
   @ParameterizedTest(name = "{0} calls a second, {1} over quota")
   @CsvSource({
     "200,0.08",
@@ -176,7 +184,7 @@ class AdaptiveLimitTest {
   })
   void rejections_that_do_not_fall_with_the_limit_stop_lowering_it(
       int perSecond, double overQuota) {
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = 1; seed <= Scaled.count(4, 20); seed++) {
       assertThat(rejected(seed, perSecond, overQuota, 1_000)[0])
           .as("seed %d", seed)
           .isLessThan(0.05);
@@ -189,5 +197,9 @@ class AdaptiveLimitTest {
     double[] ratios = rejected(1, 1_000, 0, capacity);
 
     assertThat(ratios[0]).as("rejected by the gate").isGreaterThan(3 * ratios[1]);
+  }
+
+  static LongStream seeds() {
+    return Scaled.seeds(2, 5);
   }
 }

@@ -3,11 +3,13 @@ package io.quorate.resilience;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testkit.sim.SimWorld;
+import io.quorate.testsupport.Scaled;
 import java.time.Duration;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Admission by priority when permits are scarce. */
 class ConcurrencyGateTest {
@@ -57,8 +59,9 @@ class ConcurrencyGateTest {
 
   /** Three times as many calls as the service can handle, a tenth of them critical. */
   @Tag("integration")
+  @Tag("scaled")
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @MethodSource("seeds")
   void critical_calls_succeed_under_overload(long seed) {
     SimWorld world = new SimWorld(seed);
     ConcurrencyGate gate = new ConcurrencyGate(4, 1_000, StateListener.NONE, world.nanos());
@@ -72,5 +75,9 @@ class ConcurrencyGateTest {
     SimulatedService.Count critical = service.count(Importance.CRITICAL);
     assertThat((double) critical.succeeded / critical.called).isGreaterThan(0.99);
     assertThat(service.succeeded() / (service.capacity() * 60)).isGreaterThan(0.8);
+  }
+
+  static LongStream seeds() {
+    return Scaled.seeds(2, 5);
   }
 }

@@ -13,6 +13,7 @@ import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.machine.Resolution;
 import io.quorate.core.tx.machine.TxEvent;
 import io.quorate.harness.Postgres;
+import io.quorate.testsupport.Scaled;
 import java.io.IOException;
 import java.sql.Connection;
 import java.time.Duration;
@@ -128,9 +129,11 @@ class TimerTest extends LongRunning {
     assertThat(awaitOutcome(ID)).isInstanceOf(Outcome.Done.class);
   }
 
+  @Tag("scaled")
   @ParameterizedTest
   @EnumSource
-  void waking_after_ten_thousand_retries_reads_the_history_once(Setup setup) throws Exception {
+  void waking_after_thousands_of_retries_reads_the_history_once(Setup setup) throws Exception {
+    int retries = Scaled.count(2_000, 10_000);
     var order =
         saga(
             1,
@@ -138,7 +141,7 @@ class TimerTest extends LongRunning {
                 .retriable(
                     "flaky",
                     (c, input) -> {
-                      if (c.attempt() <= 10_000) {
+                      if (c.attempt() <= retries) {
                         throw new IOException("down");
                       }
                     })
@@ -148,7 +151,7 @@ class TimerTest extends LongRunning {
             steps.retriable("last", (c, input) -> calls.add("last")));
     start(setup, order);
     awaitWaiting(ID);
-    assertThat(ownersLog().head(ID).orElseThrow().seq()).isGreaterThan(10_000);
+    assertThat(ownersLog().head(ID).orElseThrow().seq()).isGreaterThan(retries);
     restart(order);
     historyReads.set(0);
 

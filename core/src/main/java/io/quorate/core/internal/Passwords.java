@@ -34,7 +34,8 @@ public final class Passwords {
           // User information without a colon, which is a password or a token for many clients,
           // unless the @ belongs to a parameter or a file name. In a gRPC target, it follows the
           // name server.
-          Pattern.compile("(?<!unix|file)://(?![^:@/]*+/[^:@]*[?&;]\\w+=)(?>(?<=dns://)[^:@/]*/|/*)([^:]+)@"),
+          Pattern.compile(
+              "(?<!unix|file)://(?![^:@/]*+/[^:@]*[?&;]\\w+=)(?>(?<=dns://)[^:@/]*/|/*)([^:]+)@"),
           // The same without a scheme. The port distinguishes it from an email address.
           Pattern.compile("^([^:]+)@[\\w.-]+:\\d"),
           // A YAML field without the space after its colon, unless that is HOST:PORT.

@@ -38,7 +38,7 @@ public final class CoreLab {
     this.trace = trace;
   }
 
-  static String check(Supplier<Program> programs) {
+  static String check(Supplier<Program> programs, int seeds) {
     var runs = new Exploration<>(trace -> new CoreLab(programs.get(), trace));
     var saga =
         SagaDefinition.named("pay", 1, String.class)
@@ -47,6 +47,7 @@ public final class CoreLab {
                     .pivot("payments", (call, order) -> runs.state().charge(order, call.attempt())))
             .build();
     return runs.run(
+        seeds,
         CrashPoints.of(saga.protocol(), saga.input().encode("order-1")),
         saga.input().encode("order-2"));
   }

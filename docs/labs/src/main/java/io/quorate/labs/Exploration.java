@@ -16,7 +16,6 @@ import java.util.function.Function;
  * @param <S> the state of one run, which adds one line to the trace for each call
  */
 final class Exploration<S> {
-  private static final int SEEDS = 2_000;
 
   private final Function<Trace, S> states;
   private Trace trace = new Trace();
@@ -32,10 +31,10 @@ final class Exploration<S> {
   }
 
   /** Explores one transaction, whose failures are the shortest, and then samples two. */
-  String run(CrashPoints first, byte[] second) {
+  String run(int seeds, CrashPoints first, byte[] second) {
     return "no mistake in "
         + (explore(first, one -> one.faultsMax(2).exhaust())
-            + explore(first.and(second), both -> both.sample(SEEDS)))
+            + explore(first.and(second), both -> both.sample(seeds)))
         + " runs with crashes and with lost, late and repeated calls";
   }
 

@@ -27,7 +27,6 @@ import java.util.function.Supplier;
  * its results.
  */
 final class RaftLab implements StateMachine {
-  private static final int SEEDS = 12;
   private static final int COMMANDS_SHOWN = 5;
 
   /**
@@ -55,10 +54,10 @@ final class RaftLab implements StateMachine {
     this.trace = trace;
   }
 
-  static String check(Supplier<StateMachine> programs) {
+  static String check(Supplier<StateMachine> programs, int seeds) {
     long crashes = 0;
     long installs = 0;
-    for (int seed = 1; seed <= SEEDS; seed++) {
+    for (int seed = 1; seed <= seeds; seed++) {
       Trace trace = new Trace();
       Random random = new Random(seed);
       Map<Long, Written> snapshots = new HashMap<>();
@@ -79,7 +78,7 @@ final class RaftLab implements StateMachine {
       installs += report.installs();
     }
     return "no mistake in %d simulated groups, with %d crashes and %d snapshot transfers"
-        .formatted(SEEDS, crashes, installs);
+        .formatted(seeds, crashes, installs);
   }
 
   @Override

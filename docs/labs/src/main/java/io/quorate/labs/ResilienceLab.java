@@ -11,7 +11,6 @@ import java.util.function.Supplier;
  */
 final class ResilienceLab implements RetryRule {
   private static final int BACKOFF_MILLIS_MAX = 4_000;
-  private static final int SEEDS = 3;
   private static final int SUCCESS_PERCENT = 98;
 
   private final RetryRule program;
@@ -41,8 +40,8 @@ final class ResilienceLab implements RetryRule {
     return backoff;
   }
 
-  static String check(Supplier<RetryRule> programs) {
-    for (int seed = 1; seed <= SEEDS; seed++) {
+  static String check(Supplier<RetryRule> programs, int seeds) {
+    for (int seed = 1; seed <= seeds; seed++) {
       new ResilienceLab(programs.get(), seed).run();
     }
     return "retries hide the lost requests, and the service recovers within 15 s of a slowdown";

@@ -34,7 +34,7 @@ public final class SagaLab {
     stock = new Reservations(trace, () -> program.free() + " free", (free, held) -> free + " free");
   }
 
-  static String check(Supplier<Program> programs) {
+  static String check(Supplier<Program> programs, int seeds) {
     var runs = new Exploration<>(trace -> new SagaLab(programs.get(), trace));
     var steps = Step.on(String.class);
     var saga =
@@ -50,6 +50,7 @@ public final class SagaLab {
             .build();
     String passed =
         runs.run(
+            seeds,
             CrashPoints.of(saga.protocol(), saga.input().encode("order-1")),
             saga.input().encode(Reservations.ACCEPTED));
     Reservations.alternate(trace -> new SagaLab(programs.get(), trace)::warehouse);

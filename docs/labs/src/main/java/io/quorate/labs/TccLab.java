@@ -44,7 +44,7 @@ public final class TccLab {
     return free + " free and " + held + " held";
   }
 
-  static String check(Supplier<Program> programs) {
+  static String check(Supplier<Program> programs, int seeds) {
     var runs = new Exploration<>(trace -> new TccLab(programs.get(), trace));
     var airline = participant("airline", (phase, order) -> runs.state().airline(phase, order));
     var hotel = participant("hotel", (phase, order) -> runs.state().hotel(phase, order));
@@ -52,6 +52,7 @@ public final class TccLab {
         order -> TccCoordinator.plan(Duration.ofMinutes(1), airline.with(order), hotel.with(order));
     String passed =
         runs.run(
+            seeds,
             CrashPoints.of(
                 TccCoordinator.protocol(TccConfig.defaults(), airline, hotel),
                 trip.apply("order-1")),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.raft.StateMachine;
+import io.quorate.testsupport.Scaled;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Each lab rejects its program, the plausible wrong repairs and an empty program, and accepts its
  * solution.
  */
+@Tag("scaled")
 class LabsTest {
   private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
   private static final Path MODULE = ROOT.resolve("docs/labs");
@@ -33,7 +36,11 @@ class LabsTest {
   @TempDir Path folder;
 
   static Stream<Named<Lab<?>>> labs() {
-    return Lab.ALL.stream().map(lab -> Named.of(lab.name(), lab));
+    return Lab.ALL.stream().map(lab -> Named.of(lab.name(), scaled(lab)));
+  }
+
+  private static Lab<?> scaled(Lab<?> lab) {
+    return lab.withSeeds(Scaled.count(Math.ceilDiv(lab.seeds(), 10), lab.seeds()));
   }
 
   private String run(Lab<?> lab, int exitCode) throws InterruptedException {
@@ -136,7 +143,11 @@ class LabsTest {
   void a_spoiled_solution_fails(String name, String before, String after, String explanation)
       throws Exception {
     Lab<?> lab =
-        Lab.ALL.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();
+        labs()
+            .map(Named::getPayload)
+            .filter(each -> each.name().equals(name))
+            .findFirst()
+            .orElseThrow();
     apply(lab, MODULE.resolve("solutions/" + name + ".patch"));
     Path copy = folder.resolve(lab.program() + ".java");
     Files.writeString(copy, Files.readString(copy).replace(before, after));

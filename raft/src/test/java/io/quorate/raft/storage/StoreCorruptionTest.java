@@ -10,6 +10,7 @@ import io.quorate.raft.log.EntryBatch;
 import io.quorate.raft.log.SnapshotMark;
 import io.quorate.testkit.disk.Choices;
 import io.quorate.testkit.disk.SimDisk;
+import io.quorate.testsupport.Scaled;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -214,16 +215,18 @@ class StoreCorruptionTest {
   }
 
   @Tag("integration")
+  @Tag("scaled")
   @Test
   void corruption_of_any_byte_never_loses_the_hard_state_or_silently_changes_the_log()
       throws Exception {
     StoreWorld world = written();
+    int stride = Scaled.count(3, 1);
     int doubts = 0;
     int flips = 0;
     for (String name : world.disk.list()) {
       byte[] contents = world.disk.contents(name);
       int used = name.endsWith(".wal") ? usedBytes(contents) : contents.length;
-      for (int at = 0; at < used; at++) {
+      for (int at = 0; at < used; at += at < SEGMENT_HEADER ? 1 : stride) {
         if (at >= SEGMENT_HEADER && at % 5 != 0 && contents[at] == contents[at - 1]) {
           continue; // Only sample the bytes within a run of equal ones.
         }
@@ -235,7 +238,7 @@ class StoreCorruptionTest {
       }
     }
     System.out.println(flips + " bytes flipped, " + doubts + " times in doubt");
-    assertThat(doubts).isGreaterThan(500);
+    assertThat(doubts).isGreaterThan(500 / stride);
   }
 
   private static int usedBytes(byte[] contents) {

@@ -26,6 +26,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.security.config.Customizer;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
+import org.springframework.security.crypto.bcrypt.BCryptPasswordEncoder;
+import org.springframework.security.crypto.password.PasswordEncoder;
 import org.springframework.security.web.SecurityFilterChain;
 
 /** Spring Boot applications as their users start them, on one new PostgreSQL database. */
@@ -35,6 +37,7 @@ final class Applications implements AutoCloseable {
       "spring.autoconfigure.exclude=org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration";
   static final String ADMIN = "Basic YWRtaW46c2VjcmV0";
 
+  private static final PasswordEncoder PASSWORDS = new BCryptPasswordEncoder(4);
   private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
   final String url;
@@ -43,6 +46,12 @@ final class Applications implements AutoCloseable {
   @SpringBootConfiguration(proxyBeanMethods = false)
   @EnableAutoConfiguration
   static class Base {
+    /** The default cost of bcrypt would dominate the time of every request. */
+    @Bean
+    PasswordEncoder passwords() {
+      return PASSWORDS;
+    }
+
     /** Protects the operators' paths, as the reference recommends. */
     @Bean
     @ConditionalOnWebApplication
@@ -97,7 +106,7 @@ final class Applications implements AutoCloseable {
             "spring.datasource.url=" + url,
             "spring.datasource.hikari.minimum-idle=0",
             "spring.security.user.name=admin",
-            "spring.security.user.password=secret",
+            "spring.security.user.password=" + PASSWORDS.encode("secret"),
             "quorate.log.initialize-schema=always",
             "quorate.registry.enabled=false",
             "quorate.registry.host=127.0.0.1",

@@ -52,7 +52,9 @@ record BarrierStore(Backend backend) implements Store {
             }
             return bytes("result of " + call);
           };
-      backend.barrier().execute(database, ref(tx, Phase.valueOf(call.split(" ")[1]), 42, STARTED), work);
+      backend
+          .barrier()
+          .execute(database, ref(tx, Phase.valueOf(call.split(" ")[1]), 42, STARTED), work);
     }
     BarrierGc.of(backend.barrier()).collect(database, COLLECTED, 100);
   }

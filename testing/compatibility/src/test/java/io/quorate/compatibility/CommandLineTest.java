@@ -154,9 +154,7 @@ final class CommandLineTest {
         .allSatisfy(
             form ->
                 assertThat(
-                        launcher
-                            .run(form.command() + " /".repeat(form.operands()) + etcd)
-                            .output())
+                        launcher.run(form.command() + " /".repeat(form.operands()) + etcd).output())
                     .contains("registry: ")
                     .doesNotContain(unknown));
   }

@@ -3,6 +3,7 @@ package io.quorate.raftsim;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.raft.StateMachine;
+import io.quorate.testsupport.Scaled;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,9 +42,10 @@ final class CounterExampleTest {
   }
 
   @Tag("integration")
+  @Tag("scaled")
   @Test
   void a_counter_never_decreases() {
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = 1; seed <= Scaled.count(4, 20); seed++) {
       AtomicLong known = new AtomicLong();
       RaftSimulation.of(Counter::new)
           .nodes(3)

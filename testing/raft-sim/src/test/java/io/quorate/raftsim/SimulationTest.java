@@ -10,6 +10,7 @@ import io.quorate.raftsim.net.NetworkHabits;
 import io.quorate.raftsim.node.Counts;
 import io.quorate.raftsim.node.NodeHabits;
 import io.quorate.raftsim.world.World;
+import io.quorate.testsupport.Scaled;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -25,12 +26,14 @@ final class SimulationTest {
   }
 
   @Tag("integration")
+  @Tag("scaled")
   @Test
   void no_invariant_is_violated_under_random_faults() {
-    Totals totals = Seeds.run(1, 160, 2, 10, SimulationTest::mixed);
+    int seeds = Scaled.count(40, 160);
+    Totals totals = Seeds.run(1, seeds, 2, 10, SimulationTest::mixed);
 
     assertThat(totals.violations()).isEmpty();
-    assertThat(totals.seeds()).isEqualTo(160);
+    assertThat(totals.seeds()).isEqualTo(seeds);
   }
 
   /**
@@ -50,9 +53,10 @@ final class SimulationTest {
     mixed(900_640).faultyNanos(60_000_000_000L).run().requireSound();
   }
 
+  @Tag("scaled")
   @Test
   void the_same_seed_reproduces_the_same_run() {
-    for (long seed : new long[] {3, 4, 5}) {
+    for (long seed = 3; seed < 3 + Scaled.count(1, 3); seed++) {
       SimulationReport first = mixed(seed).run();
 
       assertThat(mixed(seed).run()).isEqualTo(first);
@@ -61,15 +65,17 @@ final class SimulationTest {
   }
 
   @Tag("integration")
+  @Tag("scaled")
   @Test
   void tracing_and_the_number_of_threads_do_not_affect_the_result() {
+    int seeds = Scaled.count(4, 12);
     List<String> lines = new ArrayList<>();
     SimulationReport read = mixed(7).trace(lines::add).run();
 
     assertThat(read).isEqualTo(mixed(7).run());
     assertThat(lines).hasSizeGreaterThan(1_000);
-    assertThat(Seeds.run(1, 12, 1, 10, SimulationTest::mixed).hash())
-        .isEqualTo(Seeds.run(1, 12, 3, 10, SimulationTest::mixed).hash());
+    assertThat(Seeds.run(1, seeds, 1, 10, SimulationTest::mixed).hash())
+        .isEqualTo(Seeds.run(1, seeds, 3, 10, SimulationTest::mixed).hash());
   }
 
   @Test
@@ -82,6 +88,7 @@ final class SimulationTest {
   }
 
   @Tag("integration")
+  @Tag("scaled")
   @Test
   void a_disk_that_falsely_reports_writes_as_durable_is_detected() {
     Faults crashes =
@@ -102,7 +109,7 @@ final class SimulationTest {
     Totals totals =
         Seeds.run(
             1,
-            40,
+            Scaled.count(12, 40),
             2,
             10,
             seed -> RaftSimulation.ofRegisters().seed(seed).faults(crashes).lyingDisks());

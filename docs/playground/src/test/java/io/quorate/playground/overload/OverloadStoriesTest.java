@@ -10,11 +10,15 @@ import io.quorate.playground.run.Run;
 import io.quorate.playground.run.Story;
 import io.quorate.resilience.SimulatedPolicy;
 import io.quorate.resilience.SimulatedPolicy.BreakerState;
+import io.quorate.testsupport.Scaled;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks each stage of the stories against its narration, also with other seeds. */
@@ -167,8 +171,13 @@ final class OverloadStoriesTest {
     stage("adaptive-limit", "healthy").afterSeconds(1).assertHealthy();
   }
 
+  static IntStream otherSeeds() {
+    return IntStream.of(0, 999_999_999, 2, 3, 77).limit(Scaled.count(2, 5));
+  }
+
+  @Tag("scaled")
   @ParameterizedTest
-  @ValueSource(ints = {0, 2, 3, 77, 999_999_999})
+  @MethodSource("otherSeeds")
   void with_other_seeds_either_fault_causes_a_storm_unless_a_remedy_is_on(int seed) {
     for (String fault : List.of("t20.s.t50.s.t230", "t20.u.t50.u.t230")) {
       freePlay(seed, fault).afterSeconds(20).assertStorm();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.tx.commitment.Registration;
+import io.quorate.testsupport.Scaled;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,25 +33,28 @@ class CommitmentCrashTest {
   }
 
   @Tag("integration")
+  @Tag("scaled")
   @Test
   void three_branches_with_a_deadline_survive_every_fault_and_many_pairs() {
     CrashPoints points = Commitments.of(3, Duration.ofSeconds(5), Registration.FORCED);
     System.out.println(points.faultsMax(1).exhaust());
-    System.out.println(points.sample(4_000));
+    System.out.println(points.sample(Scaled.count(800, 4_000)));
   }
 
+  @Tag("scaled")
   @Test
   void crash_loop_detection_survives_further_faults() {
+    int seeds = Scaled.count(250, 1_000);
     CrashPoints points =
         Commitments.of(2, null, Registration.FORCED)
             .without(Fault.PAUSE)
             .crashesMax(5)
             .faultsMax(7);
-    CrashReport report = points.with(points.settings().detectingCrashLoops()).sample(1_000);
+    CrashReport report = points.with(points.settings().detectingCrashLoops()).sample(seeds);
     assertThat(report.ends()).containsKeys("done", "undone");
     assertThat(report.hash())
         .as("crash loop detection changes the trace")
-        .isNotEqualTo(points.sample(1_000).hash());
+        .isNotEqualTo(points.sample(seeds).hash());
   }
 
   @Test
@@ -62,12 +66,13 @@ class CommitmentCrashTest {
   }
 
   @Tag("integration")
+  @Tag("scaled")
   @Test
   void staged_commit_stays_atomic_under_faults() {
     CrashReport report = Commitments.staged(2).exhaust();
     System.out.println("staged " + report);
     assertThat(report.ends()).containsKeys("done", "undone");
     System.out.println("staged " + Commitments.staged(3).faultsMax(1).exhaust());
-    System.out.println("staged " + Commitments.staged(3).sample(4_000));
+    System.out.println("staged " + Commitments.staged(3).sample(Scaled.count(800, 4_000)));
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.testkit.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testsupport.Scaled;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
@@ -90,9 +91,10 @@ final class CorrectProtocolTest {
         .isEqualTo(2 * (report.runs() - report.faults().getOrDefault(Fault.PAUSE, 0L)));
   }
 
+  @Tag("scaled")
   @Test
   void the_same_exploration_has_the_same_hash() {
-    CrashPoints points = of(Relay.chain("a", "b"));
+    CrashPoints points = of(Relay.chain("a", "b")).faultsMax(Scaled.count(1, 2));
     CrashReport first = points.exhaust();
     CrashReport second = points.exhaust();
     assertThat(second.hash()).isEqualTo(first.hash());

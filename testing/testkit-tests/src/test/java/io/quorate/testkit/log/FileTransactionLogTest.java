@@ -6,7 +6,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The transaction log contract on the file log. */
 @Tag("repeat")
-final class FileTransactionLogTest extends TransactionLogContract {
+final class FileTransactionLogTest extends ScaledLogContract {
   @TempDir Path root;
 
   @Override

@@ -4,7 +4,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The contract on H2 in memory. */
 @Tag("integration")
-final class H2MemoryTransactionLogTest extends TransactionLogContract {
+final class H2MemoryTransactionLogTest extends ScaledLogContract {
   @Override
   protected LogHome newHome() {
     return new JdbcHome(

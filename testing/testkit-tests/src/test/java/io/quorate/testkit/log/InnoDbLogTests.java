@@ -66,7 +66,7 @@ abstract class InnoDbLogTests {
   }
 
   @Nested
-  final class Log extends TransactionLogContract {
+  final class Log extends ScaledLogContract {
     @Override
     protected LogHome newHome() {
       return new JdbcHome(JdbcHome.mysql(server.product()));

@@ -4,7 +4,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The contract on PostgreSQL. */
 @Tag("repeat")
-final class PostgresTransactionLogTest extends TransactionLogContract {
+final class PostgresTransactionLogTest extends ScaledLogContract {
   @Override
   protected LogHome newHome() {
     return new JdbcHome(JdbcHome.postgres());

@@ -2,14 +2,14 @@ package io.quorate.testkit.sim;
 
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.testkit.log.LogHome;
-import io.quorate.testkit.log.TransactionLogContract;
+import io.quorate.testkit.log.ScaledLogContract;
 import io.quorate.testkit.seed.SeededRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** The transaction log contract on the simulated log. */
-final class SimTransactionLogContractTest extends TransactionLogContract {
+final class SimTransactionLogContractTest extends ScaledLogContract {
 
   @Override
   protected LogHome newHome() {

@@ -8,19 +8,22 @@ import io.quorate.testkit.disk.Choices;
 import io.quorate.testkit.disk.Fault;
 import io.quorate.testkit.disk.FaultPlan;
 import io.quorate.testkit.disk.SimDisk;
+import io.quorate.testsupport.Scaled;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs random workloads with repeated crashes on a simulated disk. A failure reports its seed. */
 class WalSimTest {
-  private static final int SEEDS = Integer.getInteger("quorate.wal.seeds", 300);
+  private static final int SEEDS = Integer.getInteger("quorate.wal.seeds", Scaled.count(75, 300));
   private static final long FIRST_SEED = Long.getLong("quorate.wal.seed", 1L);
 
+  @Tag("scaled")
   @Test
   @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void repeated_crashes_lose_nothing_acknowledged() {
