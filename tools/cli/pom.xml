@@ -163,6 +163,8 @@
         <configuration>
           <systemPropertyVariables>
             <quorate.version>${project.version}</quorate.version>
+            <!-- Otherwise the responses of the test participants wait for delayed ACKs. -->
+            <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
           </systemPropertyVariables>
         </configuration>
       </plugin>

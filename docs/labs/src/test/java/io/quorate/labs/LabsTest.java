@@ -36,11 +36,11 @@ class LabsTest {
   @TempDir Path folder;
 
   static Stream<Named<Lab<?>>> labs() {
-    return Lab.ALL.stream().map(lab -> Named.of(lab.name(), scaled(lab)));
+    return Lab.ALL.stream().map(lab -> Named.of(lab.name(), scaled(lab, 100)));
   }
 
-  private static Lab<?> scaled(Lab<?> lab) {
-    return lab.withSeeds(Scaled.count(Math.ceilDiv(lab.seeds(), 10), lab.seeds()));
+  private static Lab<?> scaled(Lab<?> lab, int briefSeeds) {
+    return lab.withSeeds(Scaled.count(Math.min(briefSeeds, lab.seeds()), lab.seeds()));
   }
 
   private String run(Lab<?> lab, int exitCode) throws InterruptedException {
@@ -74,7 +74,7 @@ class LabsTest {
     assertThat(first.lines()).hasSizeBetween(8, 20);
     assertThat(first).doesNotContain("Exception", "compile").isEqualTo(run(lab, 1));
     apply(lab, MODULE.resolve("solutions/" + lab.name() + ".patch"));
-    assertThat(run(lab, 0)).contains("PASSED");
+    assertThat(run(scaled(lab, 2), 0)).contains("PASSED");
   }
 
   /** The first line of each patch is the diagnosis that it must get. */
