@@ -40,7 +40,7 @@ final class PostgresPrograms {
       return new PostgresPrograms(bin, List.of(), false);
     }
     try {
-      return new PostgresPrograms(bin, checked("unshare", "-U"), false);
+      return new PostgresPrograms(bin, checked("unshare -U"), false);
     } catch (IOException noNamespaces) {
       return new PostgresPrograms(bin, asNobody(), true);
     }
@@ -49,13 +49,15 @@ final class PostgresPrograms {
   /** The capability lets the server reach its data below a folder that only root may enter. */
   private static List<String> asNobody() throws IOException {
     try {
-      return checked(
-          "setpriv",
-          "--reuid=nobody",
-          "--regid=" + Command.of("id", "-g", "nobody").runSuccessfully().strip(),
-          "--clear-groups",
-          "--inh-caps=+dac_override",
-          "--ambient-caps=+dac_override");
+      String setpriv =
+          "setpriv --reuid=nobody --regid=%s --clear-groups --inh-caps=+dac_override --ambient-caps=+dac_override"
+              .formatted(Command.of("id", "-g", "nobody").runSuccessfully().strip());
+      try {
+        // Without this bit, access(2) ignores the capability, so the binaries must be public.
+        return checked(setpriv + " --securebits=+no_setuid_fixup");
+      } catch (IOException notPermitted) {
+        return checked(setpriv);
+      }
     } catch (IOException failure) {
       throw new IOException(
           "PostgreSQL does not run as root, and neither unshare nor setpriv works here"
@@ -65,9 +67,10 @@ final class PostgresPrograms {
   }
 
   /** Returns a wrapper that runs a program as a user with a name, which initdb looks up. */
-  private static List<String> checked(String... wrapper) throws IOException {
-    String unused = Command.of("id", "-un").under(List.of(wrapper)).runSuccessfully();
-    return List.of(wrapper);
+  private static List<String> checked(String line) throws IOException {
+    List<String> wrapper = List.of(line.split(" "));
+    String unused = Command.of("id", "-un").under(wrapper).runSuccessfully();
+    return wrapper;
   }
 
   /** Each user has a copy, because the library may write to it again. */

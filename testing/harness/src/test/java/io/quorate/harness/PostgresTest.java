@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +56,16 @@ final class PostgresTest {
         .isEqualTo(USER.equals("root") ? "nobody" : Files.getOwner(directory).getName());
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)))
         .isEqualTo("rwx------");
+  }
+
+  @Tag("integration")
+  @Test
+  void it_starts_without_user_namespaces_from_binaries_in_a_private_folder() throws IOException {
+    serverWithFailing("unshare")
+        .environment(Map.of("JDK_JAVA_OPTIONS", "-Djava.io.tmpdir=" + directory))
+        .runSuccessfully();
+
+    assertThat(directory).isDirectoryContaining("glob:**/embedded-pg-*");
   }
 
   @Test
