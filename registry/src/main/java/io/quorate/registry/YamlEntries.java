@@ -81,7 +81,13 @@ final class YamlEntries {
     } catch (MarkedYamlEngineException e) {
       Optional<Mark> mark = e.getProblemMark().or(e::getContextMark);
       // The exception is not kept as the cause, because it quotes the line.
-      throw new IllegalArgumentException(message(mark, YamlErrors.problem(e.getProblem()), "YAML"));
+      String found =
+          YamlErrors.problem(e.getProblem())
+              + mark.map(at -> " at column " + (at.getColumn() + 1)).orElse("")
+              + e.getContextMark()
+                  .map(at -> ", in a value from line " + (at.getLine() + 1))
+                  .orElse("");
+      throw new IllegalArgumentException(message(mark, found, "YAML"));
     } catch (YamlEngineException | NumberFormatException e) {
       // The parser throws the latter for an escape sequence that exceeds an int.
       throw new IllegalArgumentException(

@@ -92,6 +92,7 @@ class ConfigFormatTest {
           a=1                 | yaml:1: not a mapping
           a:;\tb: 1           | yaml:2:
           a:;\u00A0\u00A0b: 1 | yaml:2: a no-break space
+          a: 1;b: "x;c: 1     | yaml:3: found unexpected end of stream at column 5, in a value from line 2
           a: !include b.yaml  | yaml:1: a: a tag
           a: &a {b: *a}       | yaml:1: recursive
           a: &a {<<: *a}      | yaml:1: recursive
@@ -109,10 +110,10 @@ class ConfigFormatTest {
       delimiter = '|',
       textBlock =
           """
-          password: *PW              | yaml:1: found undefined alias (
+          password: *PW              | yaml:1: found undefined alias at column 11
           password: !PW              | yaml:1: password: a tag (
-          password: !PW!x            | yaml:1: found undefined tag handle (
-          password: "PW              | yaml:1: found unexpected end of stream (
+          password: !PW!x            | yaml:1: found undefined tag handle at column
+          password: "PW              | yaml:1: found unexpected end of stream at column
           password: "\\UPW"          | (expected: YAML)
           {password:PW, password:PW} | yaml:1: password…: defined twice
           """)

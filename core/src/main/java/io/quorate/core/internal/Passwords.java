@@ -35,11 +35,13 @@ public final class Passwords {
           // unless the @ belongs to a parameter or a file name. In a gRPC target, it follows the
           // name server.
           Pattern.compile(
-              "(?<!unix|file)://(?![^:@/]*+/[^:@]*[?&;]\\w+=)(?>(?<=dns://)[^:@/]*/|/*)([^:]+)@"),
+              "(?<!unix|file)://(?![^:@/]*+/[^:@]*[?&;]\\w+=|[^:@]*[?&;](?i:user\\w*)=)(?>(?<=dns://)[^:@/]*/|/*)([^:]+)@"),
           // The same without a scheme. The port distinguishes it from an email address.
           Pattern.compile("^([^:]+)@[\\w.-]+:\\d"),
           // A YAML field without the space after its colon, unless that is HOST:PORT.
-          Pattern.compile("(?is)(?<!\\S)password:(?!\\d{1,5}\\b)(\\S.*)"),
+          Pattern.compile("(?is)(?<!\\S)password:(?!\\d{1,5}(?![\\w!#$%*+@-]))(\\S.*)"),
+          // The option of redis-cli, pasted after a URL.
+          Pattern.compile("(?s)\\s(?:-a|--pass)\\s+(.+)"),
           // USER:PASSWORD, cut off from its host by a shell or a list separator. A short typo in
           // a port is shown.
           Pattern.compile(

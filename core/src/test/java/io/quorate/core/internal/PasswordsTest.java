@@ -27,6 +27,8 @@ final class PasswordsTest {
           http://p@a:1,http://q@b:2                  | http://***@a:1,http://***@b:2
           dns:///p@host:1                            | dns:///***@host:1
           dns://server/p@host:1                      | dns://server/***@host:1
+          password:2024-p                            | password:***
+          redis://host -a p                          | redis://host -a ***
           p@host                                     | ***@host
           user:me password:p                         | user:me password:***
           http://me:pw                               | http://me:***
@@ -43,6 +45,8 @@ final class PasswordsTest {
         "jdbc:postgresql://db:5432/x?user=me@server",
         "passengers=jdbc:mysql://db/x?password=&ssl=true",
         "jdbc:postgresql://db/x?user=me@server",
+        "jdbc:sqlserver://db;user=me@server",
+        "jdbc:mysql://db?ssl=true&username=me@server",
         "unix:///run/shop@1.sock",
         "resolved by ann@example.com",
         "password:50051",

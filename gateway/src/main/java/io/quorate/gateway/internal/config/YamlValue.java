@@ -88,7 +88,7 @@ final class YamlValue {
   private static String place(Path file, @org.jspecify.annotations.Nullable Mark mark) {
     return mark == null
         ? file + ": "
-        : "%s:%d:%d: ".formatted(file, mark.getLine() + 1, mark.getColumn() + 1);
+        : file + ":" + (mark.getLine() + 1) + ":" + (mark.getColumn() + 1) + ": ";
   }
 
   /** Returns the fields of a mapping, and rejects unknown or duplicate names. */
@@ -126,10 +126,10 @@ final class YamlValue {
     return mayBeValue && !List.of(known).contains(key.replace("…", "")) ? "…" : key;
   }
 
-  /** Rejects this value in place of a mapping. It may be a field with no space after its colon. */
+  /** Rejects this value in place of a mapping. It may be a secret without the name of its field. */
   private GatewayConfigException noMapping(String expected) {
-    return node instanceof ScalarNode scalar && !isVariable()
-        ? problem(quoted(YamlErrors.key(Passwords.maskUrl(scalar.getValue()))), expected)
+    return node instanceof ScalarNode scalar && !isVariable() && !scalar.getValue().isEmpty()
+        ? problem("a single value", expected)
         : wrong(expected);
   }
 

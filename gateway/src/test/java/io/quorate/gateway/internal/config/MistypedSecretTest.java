@@ -42,7 +42,8 @@ final class MistypedSecretTest {
           redis: {pasword: PW}                | redis.pasword: no such field
           redis: {!env KEY : a}               | redis.KEY: no such field
           redis: {password: PW, password: PW} | redis.password: is there twice
-          callers: keys:PW                    | callers: "keys…" (expected: fields
+          callers: keys:PW                    | callers: a single value (expected: fields
+          callers: {keys: [PW]}               | callers.keys[0]: a single value (expected: fields
           callers: {keys: {name: a, sha256: PW}} | sha256: "***" (expected: the SHA-256
           """)
   void a_password_is_not_quoted(String line, String message) throws IOException {
@@ -54,7 +55,7 @@ final class MistypedSecretTest {
       delimiter = '|',
       textBlock =
           """
-          x-key:PW         | set: "x-key…" (expected: NAME: VALUE)
+          x-key:PW         | set: a single value (expected: NAME: VALUE)
           {x-key:PW}       | set: "…" (expected: the name of a header
           {x-key:PW: a}    | set: "x-key…" (expected: the name of a header
           {x-key: a,PW}    | set.…: "" (expected: text)
