@@ -36,13 +36,11 @@ final class SimulationTest {
     assertThat(totals.seeds()).isEqualTo(seeds);
   }
 
-  /**
-   * Each of these seeds detects a bug in {@code testing/mutants} that hundreds of lower seeds miss.
-   */
+  /** Seeds that have detected a bug in {@code testing/mutants} which the lower ones miss. */
   @Tag("integration")
   @Test
   void seeds_that_expose_rare_bugs_pass() {
-    for (long seed : new long[] {208, 340}) {
+    for (long seed : new long[] {57, 66, 85, 208, 340, 451, 525, 2238}) {
       mixed(seed).run().requireSound();
     }
   }
