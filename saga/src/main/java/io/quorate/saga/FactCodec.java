@@ -68,6 +68,8 @@ final class FactCodec {
   private static final Resolution TIME =
       new Resolution(TRACE_BRANCH, Resolution.Action.UNDO, "#", "#time");
 
+  private static final byte[] ENCODED_TIME = toBytes(out -> resolution(out, TIME));
+
   /**
    * Marks a {@link SagaFact.Due} in a resolution of {@link #TRACE_BRANCH}, followed by the phase.
    * Earlier releases ignore it, and count the age of a call from the start of its saga.
@@ -78,6 +80,10 @@ final class FactCodec {
   private static final String APPLIED = "#applied";
 
   private FactCodec() {}
+
+  private interface Fields {
+    void writeTo(DataOutputStream out) throws IOException;
+  }
 
   /** Writes without the lock that would otherwise be taken for every field. */
   @SuppressWarnings("UnsynchronizedOverridesSynchronized")
@@ -112,9 +118,13 @@ final class FactCodec {
 
   /** Encodes a later record, together with its time, which {@link #decode} skips. */
   static byte[] encodeAt(Instant time, List<SagaFact> facts) {
-    SagaFact[] all = facts.toArray(new SagaFact[facts.size() + 1]);
-    all[facts.size()] = new SagaFact.Resolved(TIME, time);
-    return encode(NO_PREFIX, Arrays.asList(all), null);
+    return encode(
+        NO_PREFIX,
+        facts,
+        out -> {
+          out.write(ENCODED_TIME);
+          instant(out, time);
+        });
   }
 
   /** Encodes a first record. Its {@link StoredTags} count as a fact, which decoding skips. */
@@ -127,24 +137,33 @@ final class FactCodec {
         return body;
       }
     }
-    return encode(prefix, facts, tags);
+    return encode(prefix, facts, out -> StoredTags.write(out, tags));
   }
 
-  private static byte[] encode(
-      byte[] prefix, List<SagaFact> facts, @Nullable Map<String, String> tags) {
+  /**
+   * Encodes facts, followed by the fields of one more {@link SagaFact.Resolved} if there is one.
+   */
+  private static byte[] encode(byte[] prefix, List<SagaFact> facts, @Nullable Fields trailer) {
+    List<SagaFact> stored = withKeptKeys(facts);
+    return toBytes(
+        out -> {
+          out.write(prefix);
+          out.writeByte(FORMAT);
+          out.writeShort(stored.size() + (trailer == null ? 0 : 1));
+          for (SagaFact fact : stored) {
+            write(out, fact);
+          }
+          if (trailer != null) {
+            out.writeByte(10);
+            trailer.writeTo(out);
+          }
+        });
+  }
+
+  private static byte[] toBytes(Fields fields) {
     Buffer bytes = new Buffer();
     try (DataOutputStream out = new DataOutputStream(bytes)) {
-      out.write(prefix);
-      out.writeByte(FORMAT);
-      List<SagaFact> stored = withKeptKeys(facts);
-      out.writeShort(stored.size() + (tags == null ? 0 : 1));
-      for (SagaFact fact : stored) {
-        write(out, fact);
-      }
-      if (tags != null) {
-        out.writeByte(10);
-        StoredTags.write(out, tags);
-      }
+      fields.writeTo(out);
     } catch (IOException impossible) {
       throw new UncheckedIOException("writing to memory", impossible);
     }

@@ -59,7 +59,7 @@ final class SagaShape<I> {
                         after(s.name()),
                         s.role(),
                         s.isConditional()))
-            .toList();
+            .collect(Collectors.toUnmodifiableList()); // Unlike toList(), no saga has to copy it.
     ordered.forEach(step -> step.list().ifPresent(lists::add));
   }
 

@@ -118,17 +118,20 @@ record Frame(
     for (int shift = Long.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
       crc.update((int) (salt >>> shift));
     }
-    int position = buffer.position();
-    int limit = buffer.limit();
-    buffer.limit(at + HEADER_BYTES).position(at + CRC_START);
-    crc.update(buffer);
-    buffer.limit(limit).position(position);
-    return (int) crc.getValue();
+    return update(crc, buffer, at + CRC_START, at + HEADER_BYTES);
   }
 
   static int payloadCrc(ByteBuffer buffer, int at, int length, CRC32C crc) {
     crc.reset();
-    crc.update(buffer.slice(at, length));
+    return update(crc, buffer, at, at + length);
+  }
+
+  /** Adds a range to the checksum without allocating a slice, and returns the checksum. */
+  private static int update(CRC32C crc, ByteBuffer buffer, int from, int to) {
+    int position = buffer.position();
+    int limit = buffer.limit();
+    crc.update(buffer.limit(to).position(from));
+    buffer.limit(limit).position(position);
     return (int) crc.getValue();
   }
 

@@ -20,6 +20,9 @@ final class LogClock {
   /** How far {@link #now} may run ahead of the timestamp of the last durable record. */
   static final Duration AHEAD = Duration.ofSeconds(1);
 
+  /** How close to the ceiling a record's timestamp must be to raise it. */
+  private static final Duration RAISE_WITHIN = AHEAD.minus(AHEAD.dividedBy(4));
+
   /** Writes a TIME record and waits until it is durable. */
   interface Mark {
     void write(Instant time);
@@ -62,10 +65,9 @@ final class LogClock {
 
   /** Raises the ceiling after a record with this timestamp has become durable. */
   void recorded(Instant time) {
-    Instant allowed = time.plus(AHEAD);
     // Raised in coarse steps, so that appenders rarely contend for the lock.
-    if (allowed.minus(AHEAD.dividedBy(4)).isAfter(ceiling)) {
-      raise(allowed);
+    if (time.plus(RAISE_WITHIN).isAfter(ceiling)) {
+      raise(time.plus(AHEAD));
     }
   }
 
