@@ -65,7 +65,7 @@ public final class JmhRuns {
 
   /**
    * Runs the single-threaded benchmarks of the published table of hot paths. A full run overrides
-   * their annotations with two forks, a fixed heap size and warm-up iterations of 1.5 seconds.
+   * their annotations with two forks, a fixed heap size and warm-up iterations of three seconds.
    */
   public static Report hotPaths(boolean quick, Path work, Machine machine, Instant date)
       throws RunnerException {
@@ -77,7 +77,7 @@ public final class JmhRuns {
             .mode(Mode.AverageTime)
             .timeUnit(TimeUnit.NANOSECONDS)
             .forks(quick ? 1 : 2)
-            .warmupTime(TimeValue.milliseconds(quick ? 100 : 1500))
+            .warmupTime(TimeValue.milliseconds(quick ? 100 : 3000))
             .measurementIterations(quick ? 3 : 5)
             .measurementTime(TimeValue.milliseconds(quick ? 200 : 1000));
     return report(HOT_PATHS, options, quick, machine, date);
