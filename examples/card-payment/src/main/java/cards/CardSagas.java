@@ -2,6 +2,7 @@ package cards;
 
 import com.stripe.Stripe;
 import com.stripe.StripeClient;
+import io.quorate.core.retry.Retry;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.Step;
 import java.time.Duration;
@@ -21,10 +22,11 @@ class CardSagas {
         steps.compensatable("authorize", String.class, provider::authorize, provider::release);
     var capture =
         steps.pivot("capture", (call, payment) -> provider.capture(call, call.result(authorize)));
+    var retry = Retry.exponential(Duration.ofSeconds(1), Duration.ofSeconds(10)).attempts(20);
     return SagaDefinition.named("purchase", 1, Payment.class)
-        .then(authorize.external(Provider.API))
+        .then(authorize.external(Provider.API).retry(retry))
         .then(AUTHORIZED)
-        .then(capture.external(Provider.API))
+        .then(capture.external(Provider.API).retry(retry))
         .build();
   }
 

@@ -173,6 +173,16 @@ class CardPaymentTest {
   }
 
   @Test
+  void a_slow_authorization_does_not_lose_the_order() {
+    provider.inject(Fault.STILL_RUNNING);
+    start(Card.GOOD);
+    clock.advance(MINUTE);
+    finishRequests();
+
+    expect(Done.class, 0, 40);
+  }
+
+  @Test
   void a_second_retry_overrides_the_expiry_of_a_capture() {
     retryCaptureAfterThreeDays(Fault.REQUEST_DELAYED);
     resolve("capture", RETRY);
