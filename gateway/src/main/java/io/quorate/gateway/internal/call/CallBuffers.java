@@ -98,7 +98,7 @@ final class CallBuffers {
     }
     Level ofReadOnly = isLarge ? Level.REFUSE_LARGE : Level.REFUSE_GROWTH;
     Level ofOthers = bytes > BufferBudget.SMALL_BYTES ? Level.REFUSE_GROWTH : Level.REFUSE_ALL;
-    // Charge double, because each frame of the message retains a larger read buffer.
+    // Charge double, because each frame of the message may retain a larger read buffer.
     reserve(
         2 * bytes + (bytes > SMALL_BYTES ? windowBytes : 0),
         exchange.isReadOnly() || isStream ? ofReadOnly : ofOthers);

@@ -76,6 +76,7 @@ public final class Sockets {
                 // One stalled stream keeps a whole read in memory, with the frames of other
                 // streams.
                 ReadSizes.install(channel, budget, () -> false);
+                channel.pipeline().addFirst(FrameCopies.installer(budget));
               }
               return channel;
             })

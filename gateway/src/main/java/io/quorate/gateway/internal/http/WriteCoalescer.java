@@ -1,6 +1,7 @@
 package io.quorate.gateway.internal.http;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -9,6 +10,8 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Copies the small writes between two flushes into one buffer. A call is about ten of them, and the
@@ -24,6 +27,9 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
   static final int SMALL_BYTES = 1 << 10;
 
   private static final int BATCH_BYTES = 8 << 10;
+
+  private static final Logger LOG = LoggerFactory.getLogger(WriteCoalescer.class);
+  private static final LogThrottle FAILURES = new LogThrottle();
 
   private final List<ByteBuf> parts = new ArrayList<>();
   private final List<ChannelPromise> promises = new ArrayList<>();
@@ -48,7 +54,7 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
     if (!(message instanceof ByteBuf data) || data.readableBytes() > SMALL_BYTES) {
       writeBatch(context, bytes);
-      context.write(message, promise);
+      writeOrClose(context, message, promise);
       return;
     }
     parts.add(data);
@@ -65,7 +71,7 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
     if (parts.isEmpty()) {
       return;
     }
-    ByteBuf batch = context.alloc().directBuffer(capacity);
+    ByteBuf batch = allocate(context, capacity);
     // Joined on the heap first, because each copy to direct memory has a fixed cost.
     byte[] joined = new byte[bytes];
     int end = 0;
@@ -83,7 +89,32 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
     parts.clear();
     promises.clear();
     bytes = 0;
-    context.write(batch, written);
+    writeOrClose(context, batch, written);
+  }
+
+  private static ByteBuf allocate(ChannelHandlerContext context, int capacity) {
+    try {
+      return context.alloc().directBuffer(capacity);
+    } catch (OutOfMemoryError exhausted) {
+      return Unpooled.buffer(capacity); // The socket tries again, and reports a failure.
+    }
+  }
+
+  /**
+   * If the socket cannot copy a buffer to direct memory, it fails only that write. The later ones
+   * would then deliver a stream with a gap.
+   */
+  private static void writeOrClose(
+      ChannelHandlerContext context, Object message, ChannelPromise promise) {
+    ChannelPromise written = promise.unvoid();
+    context.write(message, written);
+    if (written.cause() instanceof OutOfMemoryError exhausted) {
+      context.close();
+      long count = FAILURES.count();
+      if (count > 0) {
+        LOG.error("gateway.memory.exhausted count={} cause={}", count, exhausted.toString());
+      }
+    }
   }
 
   @Override
@@ -101,7 +132,7 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
     try {
       writeBatch(context, bytes);
     } finally {
-      context.close(promise); // Even if direct memory is exhausted.
+      context.close(promise); // Even if the heap is exhausted.
     }
   }
 
