@@ -947,7 +947,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Tests that are selected by -Dtest run in whichever tier they are, unless they need Docker. -->
+      <!-- Tests that are selected by -Dtest run in whichever tier they are. -->
       <id>selected-by-test</id>
       <activation>
         <property>
@@ -955,7 +955,7 @@
         </property>
       </activation>
       <properties>
-        <surefire.excluded.groups>containers</surefire.excluded.groups>
+        <surefire.excluded.groups/>
       </properties>
     </profile>
     <profile>
@@ -967,11 +967,11 @@
         </property>
       </activation>
       <properties>
-        <surefire.excluded.groups>containers</surefire.excluded.groups>
+        <surefire.excluded.groups/>
       </properties>
     </profile>
     <profile>
-      <!-- Only the tests that need installed servers, external test vectors or many processes. See .ci/run. -->
+      <!-- Only the second tier; MAINTAINING.md lists its kinds of tests. See .ci/run. -->
       <id>integration</id>
       <properties>
         <surefire.groups>integration</surefire.groups>

@@ -49,6 +49,24 @@ jobs:
           name: reports-ci
           path: "**/target/surefire-reports*/"
 
+  # With the runner's own Docker daemon, the script pulls the official images, as on a contributor's machine.
+  containers:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "25"
+          cache: maven
+      - run: .ci/containers
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports-containers
+          path: "**/target/surefire-reports*/"
+
   # The default tier needs nothing but a JDK, on every supported platform.
   verify:
     strategy:

@@ -2,6 +2,7 @@ package io.quorate.demo.deploy;
 
 import io.quorate.harness.ChildProcess;
 import io.quorate.harness.Command;
+import io.quorate.harness.Containers;
 import io.quorate.harness.Installed;
 import io.quorate.harness.Ports;
 import java.io.IOException;
@@ -20,7 +21,7 @@ final class Compose {
       Path.of(System.getProperty("quorate.root"), "demo", "deploy", "compose.yaml");
   private static final Duration COMMAND_MAX = Duration.ofMinutes(4);
   private static final Map<String, String> IMAGES =
-      Map.of("quorate", "SHOP_IMAGE", "etcd", "SHOP_ETCD_IMAGE", "postgres", "SHOP_POSTGRES_IMAGE");
+      Map.of("etcd", "SHOP_ETCD_IMAGE", "postgres", "SHOP_POSTGRES_IMAGE");
 
   private final int port = Ports.reserve();
   private final Map<String, String> variables = new HashMap<>();
@@ -33,6 +34,7 @@ final class Compose {
     variables.put("SHOP_GATEWAY_PORT", Integer.toString(port));
     variables.put("SHOP_JAVA_OPTS", "-Xmx128m " + String.join(" ", Command.SHORT_LIVED));
     variables.put("COMPOSE_HTTP_TIMEOUT", Long.toString(COMMAND_MAX.toSeconds()));
+    variables.put("SHOP_IMAGE", Containers.image("quorate").asCanonicalNameString());
     IMAGES.forEach(
         (name, variable) ->
             variables.put(variable, System.getProperty("quorate.image." + name, "")));

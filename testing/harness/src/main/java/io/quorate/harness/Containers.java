@@ -2,6 +2,7 @@ package io.quorate.harness;
 
 import static java.util.Objects.requireNonNull;
 
+import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.ExposedPort;
 import com.github.dockerjava.api.model.PortBinding;
 import com.github.dockerjava.api.model.Ports.Binding;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.containers.wait.strategy.WaitStrategy;
@@ -40,11 +42,31 @@ public final class Containers {
 
   private Containers() {}
 
-  /** Returns the image of etcd, postgres, mariadb, redis or quorate. */
+  /**
+   * Returns the image of etcd, postgres, mariadb, redis or quorate.
+   *
+   * @throws IllegalStateException if Quorate's image has not been built. No registry has it
+   */
   public static DockerImageName image(String name) {
     String standard = requireNonNull(IMAGES.get(name), name);
-    return DockerImageName.parse(System.getProperty("quorate.image." + name, standard))
-        .asCompatibleSubstituteFor(name);
+    String image = System.getProperty("quorate.image." + name, standard);
+    if (name.equals("quorate")) {
+      requireBuilt(image);
+    }
+    return DockerImageName.parse(image).asCompatibleSubstituteFor(name);
+  }
+
+  private static void requireBuilt(String image) {
+    try {
+      DockerClientFactory.lazyClient().inspectImageCmd(image).exec();
+    } catch (NotFoundException e) {
+      throw new IllegalStateException(
+          """
+          Docker has no image %s. Run .ci/containers, or build it with: \
+          ./mvnw -q -Pdist package -DskipTests && docker build --tag %s tools/cli"""
+              .formatted(image, image),
+          e);
+    }
   }
 
   /**
