@@ -87,7 +87,10 @@ final class YamlEntries {
               + e.getContextMark()
                   .map(at -> ", in a value from line " + (at.getLine() + 1))
                   .orElse("");
-      throw new IllegalArgumentException(message(mark, found, "YAML"));
+      throw new IllegalArgumentException(
+          mark.flatMap(at -> YamlErrors.wrongWhitespace(text, at.getLine()))
+              .map(cause -> place(mark) + cause)
+              .orElse(message(mark, found, "YAML")));
     } catch (YamlEngineException | NumberFormatException e) {
       // The parser throws the latter for an escape sequence that exceeds an int.
       throw new IllegalArgumentException(
@@ -185,7 +188,10 @@ final class YamlEntries {
   }
 
   private String message(Optional<Mark> mark, String found, String expected) {
-    String line = mark.map(at -> ":" + (at.getLine() + 1)).orElse("");
-    return "%s%s: %s (expected: %s)".formatted(source, line, found, expected);
+    return "%s%s (expected: %s)".formatted(place(mark), found, expected);
+  }
+
+  private String place(Optional<Mark> mark) {
+    return source + mark.map(at -> ":" + (at.getLine() + 1)).orElse("") + ": ";
   }
 }

@@ -90,7 +90,9 @@ class ConfigFormatTest {
           a: 1;---;a: 2       | yaml:3: a second document
           - a                 | yaml:1: not a mapping
           a=1                 | yaml:1: not a mapping
-          a:;\tb: 1           | yaml:2:
+          a:;\tb: 1           | yaml:2: a tab
+          a:\u00A01;b: 2      | yaml:2: a no-break space
+          a: 1;b:\u00A02;c: 3 | yaml:3: a no-break space
           a:;\u00A0\u00A0b: 1 | yaml:2: a no-break space
           a: 1;b: "x;c: 1     | yaml:3: found unexpected end of stream at column 5, in a value from line 2
           a: !include b.yaml  | yaml:1: a: a tag

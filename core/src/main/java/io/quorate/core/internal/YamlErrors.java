@@ -1,5 +1,6 @@
 package io.quorate.core.internal;
 
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,25 @@ public final class YamlErrors {
     }
     Matcher safe = WITHOUT_SOURCE.matcher(text);
     return safe.lookingAt() ? safe.group() : "a syntax error";
+  }
+
+  /**
+   * Names the invisible character that probably caused a syntax error, with the rule it breaks.
+   *
+   * @param line the line that the parser reported, counted from 0
+   */
+  public static Optional<String> wrongWhitespace(String text, int line) {
+    if (line(text, line).contains("\t")) {
+      return Optional.of("a tab (expected: spaces)");
+    }
+    // The parser may report a no-break space only on the following line.
+    return (line(text, line - 1) + line(text, line)).contains("\u00A0")
+        ? Optional.of("a no-break space (expected: a space)")
+        : Optional.empty();
+  }
+
+  private static String line(String text, int number) {
+    return number < 0 ? "" : text.lines().skip(number).findFirst().orElse("").stripTrailing();
   }
 
   /** Cuts a key where a value may begin, such as at a colon, an equals sign or a space. */

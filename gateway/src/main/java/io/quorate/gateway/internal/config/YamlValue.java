@@ -34,6 +34,9 @@ final class YamlValue {
   private static final String ENV_TAG = "!env";
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{\\w+}");
 
+  /** Text after a variable's name, which may be a secret that was meant as its default. */
+  private static final Pattern AFTER_VARIABLE = Pattern.compile("(?s)\\W.*");
+
   private final Path file;
   private final Map<String, String> environment;
   private final String name;
@@ -65,24 +68,15 @@ final class YamlValue {
       return new YamlValue(file, environment, "", root);
     } catch (MarkedYamlEngineException e) {
       Mark mark = e.getProblemMark().or(e::getContextMark).orElse(null);
-      // The parser may report a no-break space only on the following line.
-      int at = mark == null ? -1 : mark.getLine();
       String why =
-          line(text, at).contains("\t")
-              ? "a tab (expected: spaces)"
-              : (line(text, at - 1) + line(text, at)).contains("\u00A0")
-                  ? "a no-break space (expected: a space)"
-                  : YamlErrors.problem(e.getProblem()) + " (expected: YAML)";
+          YamlErrors.wrongWhitespace(text, mark == null ? -1 : mark.getLine())
+              .orElse(YamlErrors.problem(e.getProblem()) + " (expected: YAML)");
       throw new GatewayConfigException(place(file, mark) + why);
     } catch (YamlEngineException | NumberFormatException e) {
       // The parser throws the latter for an escape sequence that exceeds an int.
       throw new GatewayConfigException(
           file + ": " + YamlErrors.problem(e.getMessage()) + " (expected: YAML)");
     }
-  }
-
-  private static String line(String text, int number) {
-    return number < 0 ? "" : text.lines().skip(number).findFirst().orElse("").stripTrailing();
   }
 
   private static String place(Path file, @org.jspecify.annotations.Nullable Mark mark) {
@@ -277,7 +271,7 @@ final class YamlValue {
       return "no text";
     }
     return isVariable()
-        ? ENV_TAG + " " + scalar.getValue()
+        ? ENV_TAG + " " + AFTER_VARIABLE.matcher(scalar.getValue()).replaceFirst("…")
         : quoted(Passwords.maskUrl(scalar.getValue()));
   }
 

@@ -41,6 +41,10 @@ final class MistypedSecretTest {
           redis: {password: a,PW}             | redis.…: no such field
           redis: {pasword: PW}                | redis.pasword: no such field
           redis: {!env KEY : a}               | redis.KEY: no such field
+          redis: {url: redis://h, password: !env A:PW}       | redis.password: !env A… (expected
+          redis: {url: redis://h, password: !env A-PW}       | redis.password: !env A… (expected
+          redis: {url: redis://h, password: !env A PW}       | redis.password: !env A… (expected
+          redis: {url: redis://h, password: !env "${A:-PW}"} | redis.password: !env … (expected
           redis: {password: PW, password: PW} | redis.password: is there twice
           callers: keys:PW                    | callers: a single value (expected: fields
           callers: {keys: [PW]}               | callers.keys[0]: a single value (expected: fields
