@@ -32,7 +32,7 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 /** Compares each saga's outcome with the provider's ledger. The order only fixes the output. */
 @SpringBootTest(
     webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
-    properties = {"server.address=127.0.0.1", "spring.main.banner-mode=off"})
+    properties = "spring.main.banner-mode=off")
 @AutoConfigureSagas
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class CardPaymentTest {
