@@ -35,7 +35,9 @@ final class FaultScript {
       case COORDINATOR_KILLED -> killCoordinator(process);
       case FAILURE_SWALLOWED -> execute(process, Order.MOVE_AFTER_FAILURE);
       case SERVER_PROCESS_ENDED -> {
-        fixture.proxy().injectAt(COMMIT, 1, link -> fixture.server().terminate(link.sourcePort()));
+        fixture
+            .proxy()
+            .injectAt(COMMIT, 1, link -> fixture.server().terminate(link.server.getLocalPort()));
         yield execute(process, Order.MOVE);
       }
       case CONNECTION_HALF_OPEN -> loseConnection(process);
@@ -69,7 +71,7 @@ final class FaultScript {
         yield execute(process, Order.MOVE);
       }
       case POOLER_ERROR -> {
-        fixture.proxy().injectAt(COMMIT, 1, FaultProxy.Link::respondWithError);
+        fixture.proxy().injectAt(COMMIT, 1, FaultProxy::respondWithError);
         yield execute(process, Order.MOVE);
       }
       case SILENCE -> hangSecondCommit(process);
@@ -98,7 +100,7 @@ final class FaultScript {
   }
 
   private Optional<String> loseConnection(TransferProcess process) throws Exception {
-    fixture.proxy().injectAt(XA_COMMIT, 1, FaultProxy.Link::disconnectClient);
+    fixture.proxy().injectAt(XA_COMMIT, 1, FaultProxy::disconnectClient);
     process.send(Order.MOVE);
     return awaitOutcomeAndEndFault(process, fixture.proxy()::closeHalfOpen);
   }

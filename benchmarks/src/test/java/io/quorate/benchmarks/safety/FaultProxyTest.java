@@ -79,7 +79,7 @@ final class FaultProxyTest {
 
   @Test
   void disconnecting_the_client_leaves_the_server_side_half_open() throws Exception {
-    proxy.injectAt("xa commit", 1, FaultProxy.Link::disconnectClient);
+    proxy.injectAt("xa commit", 1, FaultProxy::disconnectClient);
     try (Socket client = connect()) {
       assertThat(roundTrip(client, "hello")).isEqualTo("hello");
       assertThat(roundTrip(client, "xa commit")).isEmpty();

@@ -10,6 +10,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.quorate.core.retry.Retry;
+import io.quorate.harness.RoundTripProxy;
 import io.quorate.raft.core.Message;
 import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.membership.Membership;
@@ -149,7 +150,7 @@ class PeerStreamTest {
     Recorder other = new Recorder();
     GrpcTransport two = new GrpcTransport(GrpcTransportConfig.builder("c", 2, BIND).build());
     two.start(other);
-    try (PartitionProxy link = new PartitionProxy(two.port())) {
+    try (RoundTripProxy link = new RoundTripProxy(two.port())) {
       GrpcTransport one =
           new GrpcTransport(
               GrpcTransportConfig.builder("c", 1, BIND)
@@ -159,7 +160,7 @@ class PeerStreamTest {
       transport = one;
       one.start(receiver);
       sendUntilReceived(one, other, List.of(MESSAGE, ENTRIES_MESSAGE));
-      link.cutAndHeal();
+      link.silence();
       sendUntilReceived(
           one, other, List.of(new Message.TermIsOver(2), new Message.AppendAck(2, 1, 1, 1)));
     } finally {
