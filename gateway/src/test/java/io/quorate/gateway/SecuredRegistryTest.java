@@ -35,15 +35,8 @@ class SecuredRegistryTest {
                 TlsChannelCredentials.newBuilder().trustManager(certificate.toFile()).build())
             .user("root", "secret");
     ChildProcess etcd =
-        Installed.command(
-                "etcd",
-                List.of(
-                    "--data-dir=" + files.resolve("data"),
-                    "--listen-client-urls=" + url,
-                    "--advertise-client-urls=" + url,
-                    "--listen-peer-urls=http://127.0.0.1:" + Ports.reserve(),
-                    "--cert-file=" + certificate,
-                    "--key-file=" + files.resolve("etcd.key")))
+        Installed.etcd(files.resolve("data"), url, Ports.reserve())
+            .with("--cert-file=" + certificate, "--key-file=" + files.resolve("etcd.key"))
             .logTo(files.resolve("etcd.log"))
             .start();
     try (etcd;

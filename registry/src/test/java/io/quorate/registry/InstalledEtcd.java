@@ -42,14 +42,8 @@ final class InstalledEtcd implements AutoCloseable {
   }
 
   private ChildProcess serve() throws IOException {
-    return Installed.command(
-            "etcd",
-            "--data-dir=" + directory.resolve("data"),
-            "--listen-client-urls=" + url(),
-            "--advertise-client-urls=" + url(),
-            "--listen-peer-urls=http://127.0.0.1:" + peerPort,
-            flags)
-        .withoutVariables("ETCD_")
+    return Installed.etcd(directory.resolve("data"), url(), peerPort)
+        .with(flags)
         .redirectTo(directory.resolve("etcd.log"))
         .start();
   }

@@ -13,8 +13,6 @@ import java.nio.file.Path;
 
 /** A single-node cluster of the locally installed etcd, with default settings. */
 public final class InstalledEtcd implements DiscoveryServer {
-  private static final String URL = "http://127.0.0.1:";
-
   private final ChildProcess process;
   private final String address;
 
@@ -34,20 +32,8 @@ public final class InstalledEtcd implements DiscoveryServer {
   }
 
   static DiscoveryServer start(ProcessGroup processes, Path directory, Path log) throws Exception {
-    String clients = URL + Ports.reserve();
-    String peers = URL + Ports.reserve();
-    Command command =
-        Installed.command(
-                "etcd",
-                "--name=n",
-                "--data-dir=" + directory,
-                "--listen-client-urls=" + clients,
-                "--advertise-client-urls=" + clients,
-                "--listen-peer-urls=" + peers,
-                "--initial-advertise-peer-urls=" + peers,
-                "--initial-cluster=n=" + peers)
-            .withoutVariables("ETCD_")
-            .redirectTo(log);
+    String clients = "http://127.0.0.1:" + Ports.reserve();
+    Command command = Installed.etcd(directory, clients, Ports.reserve()).redirectTo(log);
     InstalledEtcd etcd = new InstalledEtcd(processes.start(command), clients);
     etcd.process.awaitReady(() -> etcd.get("/health").contains("true"));
     return etcd;

@@ -33,4 +33,13 @@ public final class Installed {
                 () -> new IOException(program + ": not installed (expected: on the PATH)"));
     return Command.of(found, arguments).named(program);
   }
+
+  /** Returns a command that runs a single etcd node, which ignores {@code ETCD_} variables. */
+  public static Command etcd(Path data, String clientUrl, int peerPort) throws IOException {
+    String peerUrl = "http://127.0.0.1:" + peerPort;
+    return command("etcd", "--name=n", "--data-dir=" + data, "--initial-cluster=n=" + peerUrl)
+        .with("--listen-client-urls=" + clientUrl, "--advertise-client-urls=" + clientUrl)
+        .with("--listen-peer-urls=" + peerUrl, "--initial-advertise-peer-urls=" + peerUrl)
+        .withoutVariables("ETCD_");
+  }
 }

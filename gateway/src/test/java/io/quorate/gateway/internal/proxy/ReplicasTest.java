@@ -60,15 +60,7 @@ class ReplicasTest {
 
   @BeforeEach
   void start() throws Exception {
-    etcd =
-        launch(
-            Installed.command(
-                    "etcd",
-                    "--data-dir=" + files.resolve("etcd"),
-                    "--listen-client-urls=" + etcdUrl,
-                    "--advertise-client-urls=" + etcdUrl,
-                    "--listen-peer-urls=http://" + HOST + Ports.reserve())
-                .withoutVariables("ETCD_"));
+    etcd = launch(Installed.etcd(files.resolve("etcd"), etcdUrl, Ports.reserve()));
     redis =
         launch(
             Installed.command(
