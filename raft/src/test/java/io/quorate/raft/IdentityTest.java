@@ -4,6 +4,7 @@ import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.harness.WorkDirectory;
 import io.quorate.raft.core.CoreConfig;
 import io.quorate.raft.core.Role;
 import io.quorate.raft.core.RoleChange;
@@ -16,7 +17,6 @@ import io.quorate.raft.transport.grpc.GrpcTransport;
 import io.quorate.raft.transport.grpc.GrpcTransportConfig;
 import io.quorate.raft.transport.grpc.PeerAddress;
 import io.quorate.raft.transport.local.LocalNetwork;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,14 +79,6 @@ final class IdentityTest {
     assertThat(identity).content().contains("cluster=green\n");
   }
 
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> all = Files.walk(directory)) {
-      for (Path each : all.sorted(java.util.Comparator.reverseOrder()).toList()) {
-        Files.delete(each);
-      }
-    }
-  }
-
   @Tag("repeat")
   @Test
   void a_voter_with_a_wiped_directory_is_readmitted_and_votes() throws Exception {
@@ -95,7 +87,7 @@ final class IdentityTest {
       long lost = group.leader().self() % 3 + 1;
       long third = lost % 3 + 1;
       group.stop(lost);
-      delete(root.resolve("node-" + lost));
+      WorkDirectory.delete(root.resolve("node-" + lost));
 
       group.start(lost);
       group.put("b");
@@ -120,8 +112,8 @@ final class IdentityTest {
       for (long node = 1; node <= 3; node++) {
         group.stop(node);
       }
-      delete(root.resolve("node-2"));
-      delete(root.resolve("node-3"));
+      WorkDirectory.delete(root.resolve("node-2"));
+      WorkDirectory.delete(root.resolve("node-3"));
       String directory = root.resolve("node-1").toString();
       assertThat(
               RecoverTool.run(
@@ -159,9 +151,9 @@ final class IdentityTest {
         group.stop(node);
       }
       for (long node = 1; node <= 3; node++) {
-        delete(root.resolve("node-" + node).resolve("log"));
+        WorkDirectory.delete(root.resolve("node-" + node).resolve("log"));
         if (node > 1) {
-          delete(root.resolve("node-" + node));
+          WorkDirectory.delete(root.resolve("node-" + node));
           Path to = Files.createDirectories(root.resolve("node-" + node + "/snapshots-0"));
           try (Stream<Path> files = Files.list(snapshots)) {
             for (Path file : files.toList()) {

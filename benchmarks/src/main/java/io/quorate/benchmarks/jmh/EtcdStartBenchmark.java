@@ -8,16 +8,13 @@ import io.quorate.etcd.EtcdNode;
 import io.quorate.etcd.api.KVGrpc;
 import io.quorate.etcd.api.PutRequest;
 import io.quorate.etcd.api.PutResponse;
+import io.quorate.harness.WorkDirectory;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -50,26 +47,15 @@ public class EtcdStartBenchmark {
   @Setup(Level.Invocation)
   public void setUp() throws IOException {
     directory = Files.createTempDirectory(Files.createDirectories(JmhRuns.work()), "etcd-start-");
-    cleanups.push(this::delete);
   }
 
-  private void delete() {
-    try (Stream<Path> all = Files.walk(directory)) {
-      List<Path> deepestFirst = all.sorted(Comparator.reverseOrder()).toList();
-      for (Path each : deepestFirst) {
-        Files.delete(each);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /** Stops the nodes. */
+  /** Stops the nodes and deletes their data. */
   @TearDown(Level.Invocation)
-  public void tearDown() {
+  public void tearDown() throws IOException {
     while (!cleanups.isEmpty()) {
       cleanups.pop().run();
     }
+    WorkDirectory.delete(directory);
   }
 
   private PutResponse put(int port) {
