@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
@@ -16,10 +17,12 @@ import io.quorate.core.tx.remote.BranchHandler;
 import io.quorate.core.tx.remote.MalformedHeaderException;
 import io.quorate.core.tx.remote.TxHeaders;
 import io.quorate.core.tx.remote.grpc.GrpcParticipant;
+import io.quorate.core.tx.remote.grpc.TxGrpc;
 import io.quorate.core.tx.remote.http.HttpInquiry;
 import io.quorate.core.tx.remote.http.HttpParticipant;
 import io.quorate.core.tx.remote.http.TxHttp;
 import io.quorate.testkit.sim.SimTransactionLog;
+import io.quorate.testsupport.ByteService;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -69,7 +72,7 @@ class RemoteTest {
   @Test
   void a_transfer_works_across_http_and_grpc_participants() throws Exception {
     server.createContext("/bank-a", TxHttp.participant(a.participant().handler()));
-    try (var grpcServer = new GrpcBytes(b.participant().handler());
+    try (var grpcServer = serveOverGrpc(b.participant().handler());
         var http = HttpParticipant.builder(base.resolve("/bank-a")).build()) {
       var grpc = GrpcParticipant.of(grpcServer.stub());
       // #region tcc-remote
@@ -77,7 +80,7 @@ class RemoteTest {
       var bankA = Participant.named("bank-a", Move.class, String.class).http(http);
       var bankB =
           Participant.named("bank-b", moves, Codec.string())
-              .calls((ref, m) -> grpc.call(ref, TIMEOUT, stub -> stub.move(moves.encode(m))));
+              .calls((ref, m) -> grpc.call(ref, TIMEOUT, stub -> stub.send(moves.encode(m))));
       // #endregion
       try (var tcc = TccCoordinator.open(log, bankA, bankB)) {
         var debit = bankA.with(Move.from("alice", 300));
@@ -98,6 +101,20 @@ class RemoteTest {
             .containsExactly(700L, 0L, 300L, 0L);
       }
     }
+  }
+
+  private static ByteService serveOverGrpc(BranchHandler handler) throws IOException {
+    return new ByteService(
+        NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+            .intercept(TxGrpc.serverInterceptor()),
+        (move, response) -> {
+          try {
+            response.onNext(TxGrpc.resultOf(handler.handle(TxGrpc.current().orElseThrow(), move)));
+            response.onCompleted();
+          } catch (Exception refused) {
+            response.onError(refused);
+          }
+        });
   }
 
   /** A fault that is injected before or after the participant handles a call. */

@@ -12,6 +12,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.opentelemetry.api.trace.Span;
@@ -24,7 +25,9 @@ import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.remote.Refs;
 import io.quorate.core.tx.remote.TraceHeaders;
 import io.quorate.core.tx.remote.TxHeaders;
+import io.quorate.testsupport.ByteService;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
@@ -57,7 +60,11 @@ class GrpcParticipantTest {
 
   @BeforeEach
   void start() throws Exception {
-    bytes = new ByteService((request, response) -> service.get().accept(request, response));
+    bytes =
+        new ByteService(
+            NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                .intercept(TxGrpc.serverInterceptor()),
+            (request, response) -> service.get().accept(request, response));
   }
 
   @AfterEach
@@ -83,7 +90,7 @@ class GrpcParticipantTest {
 
   private Verdict call(Duration timeout) {
     return GrpcParticipant.of(bytes.stub())
-        .call(REF, timeout, stub -> stub.call("payload".getBytes(UTF_8)));
+        .call(REF, timeout, stub -> stub.send("payload".getBytes(UTF_8)));
   }
 
   @Test
@@ -109,7 +116,7 @@ class GrpcParticipantTest {
           seen.set(TxGrpc.current());
           return request;
         });
-    bytes.stub().call(new byte[0]);
+    bytes.stub().send(new byte[0]);
     assertThat(seen.get()).isEmpty();
   }
 
@@ -124,7 +131,7 @@ class GrpcParticipantTest {
       headers.put(TxMetadata.key(header), "x");
       var stub = bytes.stub().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
       assertThatExceptionOfType(StatusRuntimeException.class)
-          .isThrownBy(() -> stub.call(new byte[0]))
+          .isThrownBy(() -> stub.send(new byte[0]))
           .satisfies(
               e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT))
           .withMessageContaining(header.equals("tx-id") ? "Tx-Branch: missing" : "Tx-Id: missing");
@@ -141,7 +148,7 @@ class GrpcParticipantTest {
                 MetadataUtils.newAttachHeadersInterceptor(extra),
                 MetadataUtils.newAttachHeadersInterceptor(other));
     assertThatExceptionOfType(StatusRuntimeException.class)
-        .isThrownBy(() -> twice.call(new byte[0]))
+        .isThrownBy(() -> twice.send(new byte[0]))
         .withMessageContaining("Tx-Epoch: 2 values (expected: one)");
   }
 
@@ -241,7 +248,7 @@ class GrpcParticipantTest {
       try {
         Verdict verdict =
             GrpcParticipant.of(new ByteService.Stub(channel, CallOptions.DEFAULT))
-                .call(REF, TIMEOUT, stub -> stub.call(new byte[0]));
+                .call(REF, TIMEOUT, stub -> stub.send(new byte[0]));
 
         assertThat(verdict)
             .asInstanceOf(type(Verdict.Unknown.class))
@@ -298,7 +305,7 @@ class GrpcParticipantTest {
                 REF,
                 TIMEOUT,
                 stub -> {
-                  stub.call(new byte[0]);
+                  stub.send(new byte[0]);
                   throw new IllegalStateException("cannot convert");
                 });
     assertThat(verdict).isEqualTo(new Verdict.Unknown("IllegalStateException: cannot convert"));
@@ -309,7 +316,7 @@ class GrpcParticipantTest {
     respondWith(request -> new byte[100_000]);
     Verdict verdict =
         GrpcParticipant.of(bytes.stub().withMaxInboundMessageSize(1000))
-            .call(REF, TIMEOUT, stub -> stub.call(new byte[0]));
+            .call(REF, TIMEOUT, stub -> stub.send(new byte[0]));
     assertThat(verdict)
         .asInstanceOf(type(Verdict.Unknown.class))
         .satisfies(unknown -> assertThat(unknown.cause()).startsWith("RESOURCE_EXHAUSTED"));
@@ -321,7 +328,7 @@ class GrpcParticipantTest {
     respondWith(request -> request);
     var stub = bytes.stub().withInterceptors(new Capturing(sent));
     var traced = GrpcParticipant.of(stub).trace(ref -> Map.of("traceparent", "00-mine"));
-    traced.call(REF, TIMEOUT, s -> s.call(new byte[0]));
+    traced.call(REF, TIMEOUT, s -> s.send(new byte[0]));
     assertThat(sent.poll().get(TxMetadata.key("traceparent"))).isEqualTo("00-mine");
 
     Metadata before = new Metadata();
@@ -331,7 +338,7 @@ class GrpcParticipantTest {
         TIMEOUT,
         s ->
             s.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(before))
-                .call(new byte[0]));
+                .send(new byte[0]));
     assertThat(sent.poll().getAll(TxMetadata.key("traceparent"))).containsExactly("00-agent");
   }
 

@@ -1,73 +1,67 @@
-package io.quorate.core.tx.remote.grpc;
+package io.quorate.testsupport;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
+import io.grpc.ServerBuilder;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.AbstractBlockingStub;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
-import io.grpc.stub.StreamObserver;
+import io.grpc.stub.ServerCalls.UnaryMethod;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 
-/** A real server and channel on the loopback with one unary method, bytes to bytes. */
-final class ByteService implements AutoCloseable {
+/** A gRPC server and channel on loopback with one unary method, bytes to bytes. */
+public final class ByteService implements AutoCloseable {
+  /** Passes messages through as raw bytes. */
+  public static final MethodDescriptor.Marshaller<byte[]> BYTES = new Bytes();
+
   private static final MethodDescriptor<byte[], byte[]> CALL =
-      MethodDescriptor.<byte[], byte[]>newBuilder()
+      MethodDescriptor.newBuilder(BYTES, BYTES)
           .setType(MethodDescriptor.MethodType.UNARY)
           .setFullMethodName("quorate.test.Bytes/Call")
-          .setRequestMarshaller(new Bytes())
-          .setResponseMarshaller(new Bytes())
           .build();
 
   private final Server server;
   private final ManagedChannel channel;
 
-  ByteService(BiConsumer<byte[], StreamObserver<byte[]>> service) throws IOException {
-    server =
-        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .addService(
-                ServerServiceDefinition.builder("quorate.test.Bytes")
-                    .addMethod(CALL, ServerCalls.asyncUnaryCall(service::accept))
-                    .build())
-            .intercept(TxGrpc.serverInterceptor())
-            .build()
-            .start();
+  /** Starts the server, whose builder must have a loopback address. */
+  public ByteService(ServerBuilder<?> builder, UnaryMethod<byte[], byte[]> method)
+      throws IOException {
+    var service = ServerServiceDefinition.builder("quorate.test.Bytes");
+    service.addMethod(CALL, ServerCalls.asyncUnaryCall(method));
+    server = builder.addService(service.build()).build().start();
     channel = channelTo(server.getPort());
   }
 
-  static ManagedChannel channelTo(int port) {
-    return NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
+  public static ManagedChannel channelTo(int port) {
+    return ManagedChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
   }
 
-  Stub stub() {
+  public Stub stub() {
     return new Stub(channel, CallOptions.DEFAULT);
   }
 
-  void stopServer() throws InterruptedException {
+  public void stopServer() throws InterruptedException {
     server.shutdownNow().awaitTermination(60, TimeUnit.SECONDS);
   }
 
   @Override
-  public void close() throws InterruptedException {
-    channel.shutdownNow().awaitTermination(60, TimeUnit.SECONDS);
-    stopServer();
+  public void close() {
+    channel.shutdownNow();
+    server.shutdownNow();
   }
 
   /** A blocking stub like those that protoc generates. */
-  static final class Stub extends AbstractBlockingStub<Stub> {
-    Stub(Channel channel, CallOptions options) {
+  public static final class Stub extends AbstractBlockingStub<Stub> {
+    public Stub(Channel channel, CallOptions options) {
       super(channel, options);
     }
 
@@ -76,7 +70,7 @@ final class ByteService implements AutoCloseable {
       return new Stub(channel, options);
     }
 
-    byte[] call(byte[] request) {
+    public byte[] send(byte[] request) {
       return ClientCalls.blockingUnaryCall(getChannel(), CALL, getCallOptions(), request);
     }
   }
