@@ -24,11 +24,12 @@ export async function openDemo(...options: string[]) {
     throw new Error(`no ${pattern} in:\n${printed.join('\n')}`);
   }
 
+  const shopUrl = (await awaitLine(/to order yourself: (\S+)/))[1]!;
   const url = (await awaitLine(/break the shop: (\S+)/))[1]!;
   const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium' });
 
-  /** Opens the live page in a new profile. `problems` collects the exceptions and console errors of all its tabs. */
-  async function open(visitor: BrowserContextOptions = {}) {
+  /** Opens a page in a new profile. `problems` collects the exceptions and console errors of all its tabs. */
+  async function open(visitor: BrowserContextOptions = {}, address = url) {
     const context = await browser.newContext({
       locale: 'en-US',
       viewport: { width: 1400, height: 900 },
@@ -40,7 +41,7 @@ export async function openDemo(...options: string[]) {
     context.on('console', (message) => message.type() === 'error' && problems.push(message.text()));
     context.on('weberror', (error) => problems.push(error.error().message));
     const page = await context.newPage();
-    await page.goto(url);
+    await page.goto(address);
     return { page, problems };
   }
 
@@ -50,5 +51,5 @@ export async function openDemo(...options: string[]) {
     await exited;
   }
 
-  return { awaitLine, open, close };
+  return { shopUrl, awaitLine, open, close };
 }

@@ -24,26 +24,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("integration")
 final class DemoTest {
-  /**
-   * A script that places an order and returns the page's progress text once it shows the outcome.
-   */
-  private static final String ORDER =
-      """
-      new Promise((resolve) => {
-        const progress = document.getElementById("progress");
-        if (document.readyState !== "complete" || !progress) {
-          resolve("");
-          return;
-        }
-        new MutationObserver(() => {
-          if (/DONE/.test(progress.innerText)) {
-            resolve(progress.innerText);
-          }
-        }).observe(progress, { childList: true });
-        document.getElementById("order").click();
-      })\
-      """;
-
   @TempDir Path root;
 
   private List<Path> runs() throws IOException {
@@ -101,18 +81,6 @@ final class DemoTest {
       assertThat(demo.output())
           .contains("the tills are not settled")
           .doesNotContain("not all could");
-    }
-  }
-
-  @Tag("long")
-  @Test
-  void an_order_can_be_placed_in_a_browser(@TempDir Path profile) throws Exception {
-    try (DemoProcess demo = DemoProcess.demo(root, "--headless", "--orders", "400", "--no-kill")) {
-      String line = demo.awaitLine("to order yourself: ");
-      try (Browser browser = Browser.open(profile, line.substring(line.indexOf("http://")))) {
-        assertThat(browser.evaluate(ORDER)).endsWith("DONE");
-      }
-      assertThat(demo.awaitExit()).as(demo.output()).isZero();
     }
   }
 
