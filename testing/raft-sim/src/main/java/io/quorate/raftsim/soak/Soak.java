@@ -1,5 +1,6 @@
 package io.quorate.raftsim.soak;
 
+import io.quorate.core.internal.FileTrees;
 import io.quorate.core.internal.cli.Arguments;
 import io.quorate.core.internal.cli.Usage;
 import io.quorate.raftsim.soak.SoakConfig.Network;
@@ -109,7 +110,7 @@ public final class Soak {
     try (Stream<Path> all = Files.list(directory)) {
       for (Path each : all.toList()) {
         if (each.getFileName().toString().matches("node-\\d+")) {
-          Trees.delete(each);
+          FileTrees.delete(each);
         }
       }
     }

@@ -2,6 +2,7 @@ package io.quorate.raftsim.soak;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.FileTrees;
 import io.quorate.raftsim.soak.link.Links;
 import io.quorate.raftsim.soak.node.SoakNode;
 import java.io.IOException;
@@ -142,7 +143,7 @@ final class SoakGroup implements ClientEndpoints, AutoCloseable {
     nodes.remove(number);
     links.remove(number);
     nodes.values().forEach(NodeProcess::updatePeers);
-    Trees.delete(node.data());
+    FileTrees.delete(node.data());
   }
 
   /** Kills nodes, and waits until they have ended. */
@@ -164,7 +165,7 @@ final class SoakGroup implements ClientEndpoints, AutoCloseable {
     Path folder = socketDirectory;
     try {
       if (folder != null) {
-        Trees.delete(folder);
+        FileTrees.delete(folder);
       }
     } catch (IOException e) {
       // Only unused sockets in a temporary directory are left.
