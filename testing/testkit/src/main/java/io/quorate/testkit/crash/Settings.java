@@ -5,6 +5,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -55,167 +56,78 @@ record Settings(
   }
 
   Settings inputs(List<byte[]> changed) {
-    return new Settings(
-        changed,
-        twoPhase,
-        faults,
-        limits,
-        runsMax,
-        work,
-        participants,
-        inquiring,
-        logs,
-        detectsCrashLoops,
-        values);
+    return with(copy -> copy.inputs = changed);
   }
 
   Settings twoPhase(boolean changed) {
-    return new Settings(
-        inputs,
-        changed,
-        faults,
-        limits,
-        runsMax,
-        work,
-        participants,
-        inquiring,
-        logs,
-        detectsCrashLoops,
-        values);
+    return with(copy -> copy.twoPhase = changed);
   }
 
   Settings faults(Set<Fault> changed) {
-    return new Settings(
-        inputs,
-        twoPhase,
-        Set.copyOf(changed),
-        limits,
-        runsMax,
-        work,
-        participants,
-        inquiring,
-        logs,
-        detectsCrashLoops,
-        values);
+    return with(copy -> copy.faults = Set.copyOf(changed));
   }
 
   Settings limits(Budget.Limits changed) {
-    return new Settings(
-        inputs,
-        twoPhase,
-        faults,
-        changed,
-        runsMax,
-        work,
-        participants,
-        inquiring,
-        logs,
-        detectsCrashLoops,
-        values);
+    return with(copy -> copy.limits = changed);
   }
 
   Settings runsMax(int changed) {
-    return new Settings(
-        inputs,
-        twoPhase,
-        faults,
-        limits,
-        changed,
-        work,
-        participants,
-        inquiring,
-        logs,
-        detectsCrashLoops,
-        values);
+    return with(copy -> copy.runsMax = changed);
   }
 
   Settings work(Work changed) {
-    return new Settings(
-        inputs,
-        twoPhase,
-        faults,
-        limits,
-        runsMax,
-        changed,
-        participants,
-        inquiring,
-        logs,
-        detectsCrashLoops,
-        values);
+    return with(copy -> copy.work = changed);
   }
 
   Settings participants(Supplier<? extends ParticipantRule> changed) {
-    return new Settings(
-        inputs,
-        twoPhase,
-        faults,
-        limits,
-        runsMax,
-        work,
-        changed,
-        inquiring,
-        logs,
-        detectsCrashLoops,
-        values);
+    return with(copy -> copy.participants = changed);
   }
 
   Settings logs(Function<InstantSource, LogHandle> changed) {
-    return new Settings(
-        inputs,
-        twoPhase,
-        faults,
-        limits,
-        runsMax,
-        work,
-        participants,
-        inquiring,
-        changed,
-        detectsCrashLoops,
-        values);
+    return with(copy -> copy.logs = changed);
   }
 
   Settings detectingCrashLoops() {
-    return new Settings(
-        inputs,
-        twoPhase,
-        faults,
-        limits,
-        runsMax,
-        work,
-        participants,
-        inquiring,
-        logs,
-        true,
-        values);
+    return with(copy -> copy.detectsCrashLoops = true);
   }
 
   Settings inquiring(boolean changed) {
-    return new Settings(
-        inputs,
-        twoPhase,
-        faults,
-        limits,
-        runsMax,
-        work,
-        participants,
-        changed,
-        logs,
-        detectsCrashLoops,
-        values);
+    return with(copy -> copy.inquiring = changed);
   }
 
   Settings values(Map<String, byte[]> changed) {
+    return with(copy -> copy.values = changed);
+  }
+
+  private Settings with(Consumer<Copy> change) {
+    Copy copy = new Copy();
+    change.accept(copy);
     return new Settings(
-        inputs,
-        twoPhase,
-        faults,
-        limits,
-        runsMax,
-        work,
-        participants,
-        inquiring,
-        logs,
-        detectsCrashLoops,
-        changed);
+        copy.inputs,
+        copy.twoPhase,
+        copy.faults,
+        copy.limits,
+        copy.runsMax,
+        copy.work,
+        copy.participants,
+        copy.inquiring,
+        copy.logs,
+        copy.detectsCrashLoops,
+        copy.values);
+  }
+
+  /** A mutable copy of the components. */
+  private final class Copy {
+    List<byte[]> inputs = inputs();
+    boolean twoPhase = twoPhase();
+    Set<Fault> faults = faults();
+    Budget.Limits limits = limits();
+    int runsMax = runsMax();
+    Work work = work();
+    Supplier<? extends ParticipantRule> participants = participants();
+    boolean inquiring = inquiring();
+    Function<InstantSource, LogHandle> logs = logs();
+    boolean detectsCrashLoops = detectsCrashLoops();
+    Map<String, byte[]> values = values();
   }
 }
