@@ -3,6 +3,7 @@ package io.quorate.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.harness.Release;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("compatibility")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class ChargeInDoubtTest {
-  private static final String HANDOVERS =
+  private static final String WITHOUT_SETTLING =
       """
       old hangs, new ok                           | TRY TRY Done
       new hangs, old ok                           | TRY TRY Done
@@ -28,20 +29,59 @@ final class ChargeInDoubtTest {
       new lost lost hangs, old lost hangs, new ok | TRY TRY TRY CANCEL:none CANCEL:none CANCEL:none Undone
       """;
 
+  private static final String WITH_SETTLING =
+      """
+      old hangs, new ok                              | TRY TRY Done
+      new hangs, old ok                              | TRY TRY Done
+      old hangs, new lost ok ok                      | TRY TRY TRY CANCEL:ch_1 Undone
+      new hangs, old lost ok ok                      | TRY TRY TRY CANCEL:ch_1 Undone
+      old lost hangs, new ok ok                      | TRY TRY TRY CANCEL:ch_1 Undone
+      new lost hangs, old ok ok                      | TRY TRY TRY CANCEL:ch_1 Undone
+      old lost ok hangs, new ok                      | TRY TRY CANCEL:ch_1 CANCEL:ch_1 Undone
+      new lost ok hangs, old ok                      | TRY TRY CANCEL:ch_1 CANCEL:ch_1 Undone
+      new lost lost hangs, old lost hangs, new ok ok | TRY TRY TRY TRY TRY TRY CANCEL:ch_1 Undone
+      """;
+
+  @TempDir Path directory;
+
   @ParameterizedTest
-  @CsvSource(delimiter = '|', textBlock = HANDOVERS)
+  @CsvSource(delimiter = '|', textBlock = WITHOUT_SETTLING)
   void the_action_is_sent_under_one_key_and_never_after_its_compensation(
-      String runs, String expected, @TempDir Path directory) throws Exception {
-    Release withoutSettling = Release.since("3661fcea", ChargeInDoubt.class).getFirst();
+      String runs, String expected) throws Exception {
+    Release withoutSettling =
+        Release.earlier(ChargeInDoubt.class).stream()
+            .filter(release -> release.name().equals("3661fcea"))
+            .findAny()
+            .orElseThrow();
+
+    assertRequests(withoutSettling, runs, expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = WITH_SETTLING)
+  void either_release_settles_the_action_before_it_compensates(String runs, String expected)
+      throws Exception {
+    List<Release> withSettling = Release.since("bcf0be03", ChargeInDoubt.class);
+    assertThat(withSettling).isNotEmpty();
+
+    for (Release earlier : withSettling) {
+      assertRequests(earlier, runs, expected);
+    }
+  }
+
+  private void assertRequests(Release earlier, String runs, String expected) throws Exception {
+    Path data = Files.createDirectory(directory.resolve(earlier.name()));
     List<String> printed = new ArrayList<>();
     for (String run : List.of(runs.split(", "))) {
-      Release release = run.startsWith("old") ? withoutSettling : Release.current();
-      ChildJvm.run(release, ChargeInDoubt.class, directory, run.substring(4))
+      Release release = run.startsWith("old") ? earlier : Release.current();
+      ChildJvm.run(release, ChargeInDoubt.class, data, run.substring(4))
           .lines()
           .filter(line -> line.matches("\\S+"))
           .forEach(printed::add);
     }
 
-    assertThat(String.join(" ", printed)).isEqualTo(expected.replaceAll("TRY|CANCEL", "7#pay/$0"));
+    assertThat(String.join(" ", printed))
+        .as("handover with %s", earlier)
+        .isEqualTo(expected.replaceAll("TRY|CANCEL", "7#pay/$0"));
   }
 }
