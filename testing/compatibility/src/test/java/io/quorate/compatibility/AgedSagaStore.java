@@ -94,7 +94,8 @@ record AgedSagaStore(Backend backend) implements Store {
     return verdict;
   }
 
-  private static TransactionLog logAt(Fixture fixture, Instant now) throws IOException {
+  /** Opens the file log with a fixed clock. */
+  static TransactionLog logAt(Fixture fixture, Instant now) throws IOException {
     var config = FileLogConfig.defaults().withWal(Backend.smallSegments());
     var wal = WriteAheadLog.open(fixture.directory.resolve("log"), config.wal());
     return FileTransactionLog.open(

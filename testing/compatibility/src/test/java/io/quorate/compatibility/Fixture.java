@@ -32,19 +32,26 @@ final class Fixture implements AutoCloseable {
   final Path directory;
   final String postgresUrl;
   final String mysqlUrl;
+
+  /** Loopback ports that stay reserved until the reader has finished. */
+  final List<Integer> ports;
+
+  /** The first of {@link #ports}. */
   final int port;
+
   private final Map<String, String> remembered = new HashMap<>();
   private final Queue<String> report = new ConcurrentLinkedQueue<>();
   private final Queue<String> calls = new ConcurrentLinkedQueue<>();
   private final Semaphore stalled = new Semaphore(0);
   private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
-  Fixture(boolean isWriting, Path directory, String postgresUrl, String mysqlUrl, int port) {
+  Fixture(boolean isWriting, Path directory, String postgresUrl, String mysqlUrl, int... ports) {
     this.isWriting = isWriting;
     this.directory = directory;
     this.postgresUrl = postgresUrl;
     this.mysqlUrl = mysqlUrl;
-    this.port = port;
+    this.ports = Arrays.stream(ports).boxed().toList();
+    this.port = ports[0];
   }
 
   static byte[] bytes(String text) {

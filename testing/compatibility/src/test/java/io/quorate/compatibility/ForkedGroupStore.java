@@ -25,26 +25,26 @@ final class ForkedGroupStore implements Store {
   private static final String SNAPSHOTS = "raft/snapshots-" + RaftGroupStore.GROUP;
 
   /** Returns the fixture of a separate group. Closing it stops the group's node. */
-  private static Fixture group(Fixture fixture, String name) throws IOException {
+  static Fixture group(Fixture fixture, String name) throws IOException {
     Path directory = Files.createDirectories(fixture.directory.resolve(name));
     return new Fixture(fixture.isWriting, directory, "", "", 0);
   }
 
-  private static RaftNode start(Fixture group, StateMachine machine) {
+  static RaftNode start(Fixture group, StateMachine machine) {
     RaftNode node = RaftGroupStore.join(group, machine);
     RaftGroupStore.elect(group, node);
     await("identity").until(() -> !node.health().join().identity().isEmpty());
     return node;
   }
 
-  private static Path backup(Fixture fixture) throws IOException {
+  static Path backup(Fixture fixture) throws IOException {
     try (var files = Files.list(fixture.directory.resolve("original").resolve(SNAPSHOTS))) {
       return files.filter(file -> file.toString().endsWith(".snapshot")).findAny().orElseThrow();
     }
   }
 
   /** Runs a tool of this JVM's release. The writer cannot use the harness for that. */
-  private static String run(Class<?> tool, Object... arguments) throws Exception {
+  static String run(Class<?> tool, Object... arguments) throws Exception {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), tool.getName()));
@@ -61,13 +61,18 @@ final class ForkedGroupStore implements Store {
     return run(RestoreTool.class, backup(fixture), directory, "--node=" + RaftGroupStore.NODE);
   }
 
-  @Override
-  public void write(Fixture fixture) throws Exception {
+  /** Creates the group {@code original}, with a snapshot that {@link #backup} returns. */
+  static void createBackup(Fixture fixture) throws Exception {
     try (Fixture group = group(fixture, "original")) {
       RaftNode node = start(group, new RaftGroupStore.Journal());
       node.propose(bytes("in backup")).join();
       RaftGroupStore.snapshot(node);
     }
+  }
+
+  @Override
+  public void write(Fixture fixture) throws Exception {
+    createBackup(fixture);
     fixture.remember("restored", restore(fixture, "restored").replace('\n', ' '));
     try (Fixture group = group(fixture, "recovered")) {
       start(group, new DurableGroupStore.Journal(group)).propose(bytes("stored")).join();

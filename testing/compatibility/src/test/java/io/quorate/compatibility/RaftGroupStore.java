@@ -40,6 +40,10 @@ final class RaftGroupStore implements Store {
   static final class Journal implements StateMachine {
     private String text = "";
 
+    String text() {
+      return text;
+    }
+
     @Override
     public byte[] apply(long index, ByteBuffer command) {
       text += "[" + UTF_8.decode(command) + "]";

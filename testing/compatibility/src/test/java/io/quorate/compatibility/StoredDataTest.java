@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,9 +54,10 @@ class StoredDataTest {
     Postgres postgres = Postgres.shared();
     String url = postgres.url(requireNonNull(postgres.newDatabase().getDatabaseName()));
     String mysql = MySql.shared(MySql.Product.MYSQL).newDatabase();
-    try (var fixture = new Fixture(false, directory, url, mysql, Ports.reserve())) {
+    int[] ports = IntStream.generate(Ports::reserve).limit(RaftAddressStore.PORTS).toArray();
+    try (var fixture = new Fixture(false, directory, url, mysql, ports)) {
       fixture.load(
-          ChildJvm.run(release, Stores.class, store.name(), directory, url, mysql, fixture.port));
+          ChildJvm.run(release, Stores.class, store.name(), directory, url, mysql, fixture.ports));
 
       store.store().get().read(fixture);
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The stores under test, and the main class of the child JVM that writes one of them. */
 final class Stores {
@@ -29,6 +30,7 @@ final class Stores {
   private static final String THIRD = "3db5b5dc";
   private static final String FOURTH = "8bbf46f1";
   private static final String FIFTH = "3661fcea";
+  private static final String SIXTH = "bcf0be03";
 
   private Stores() {}
 
@@ -59,10 +61,14 @@ final class Stores {
       all.add(new Entry("indexes/" + backend, FIFTH, () -> new IndexStore(backend)));
     }
     all.add(new Entry("receipts", FIFTH, () -> new ReceiptStore()));
+    all.add(new Entry("settling", SIXTH, () -> new SettlingSagaStore()));
+    all.add(new Entry("shortened-keys", SIXTH, () -> new ShortenedKeyStore()));
     all.add(new Entry("raft", FIRST, () -> new RaftGroupStore()));
     all.add(new Entry("raft-identity", SECOND, () -> new RaftIdentityStore()));
     all.add(new Entry("raft-durable", FOURTH, () -> new DurableGroupStore()));
     all.add(new Entry("raft-fork", FIFTH, () -> new ForkedGroupStore()));
+    all.add(new Entry("raft-voters", SIXTH, () -> new RestoredVotersStore()));
+    all.add(new Entry("raft-addresses", SIXTH, () -> new RaftAddressStore()));
     all.add(new Entry("etcd", SECOND, () -> new EtcdStore()));
     all.add(new Entry("etcd-lineage", THIRD, () -> new EtcdLineageStore()));
     all.add(new Entry("registry", SECOND, () -> new RegistryStore()));
@@ -76,8 +82,8 @@ final class Stores {
   }
 
   /**
-   * Takes the name of a store, a directory, the URLs of a PostgreSQL and a MySQL database, and a
-   * free port.
+   * Takes the name of a store, a directory, the URLs of a PostgreSQL and a MySQL database, and free
+   * ports.
    */
   public static void main(String[] arguments) {
     // A writer that hangs must not outlive its test.
@@ -85,11 +91,11 @@ final class Stores {
         .execute(() -> Runtime.getRuntime().halt(2));
     try {
       Entry entry = all().stream().filter(e -> e.name().equals(arguments[0])).findAny().get();
-      int port = Integer.parseInt(arguments[4]);
+      int[] ports = Stream.of(arguments).skip(4).mapToInt(Integer::parseInt).toArray();
       entry
           .store()
           .get()
-          .write(new Fixture(true, Path.of(arguments[1]), arguments[2], arguments[3], port));
+          .write(new Fixture(true, Path.of(arguments[1]), arguments[2], arguments[3], ports));
       Runtime.getRuntime().halt(0);
     } catch (Throwable failure) {
       failure.printStackTrace();
