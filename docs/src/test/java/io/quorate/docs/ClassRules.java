@@ -94,7 +94,7 @@ final class ClassRules {
                     .matches(
                         "io\\.quorate\\.core\\.internal\\."
                             + "(Internal|DetachedThreads|Minimum|ClassPath|Passwords|DataSources"
-                            + "|YamlErrors|FileTrees|(cli|concurrent|tx)\\..*)"),
+                            + "|Require|YamlErrors|FileTrees|(cli|concurrent|tx)\\..*)"),
         "internal to another module");
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.raft;
 
+import io.quorate.core.internal.Require;
 import io.quorate.raft.core.CoreConfig;
 import io.quorate.raft.replica.ReplicaConfig;
 import io.quorate.raft.storage.RaftStoreConfig;
@@ -44,12 +45,8 @@ public final class MemoryCeiling {
       RaftStoreConfig store,
       int nodes,
       long batchBytes) {
-    if (nodes < 1) {
-      throw new IllegalArgumentException("nodes: " + nodes + " (expected: >= 1)");
-    }
-    if (batchBytes < 1) {
-      throw new IllegalArgumentException("batchBytes: " + batchBytes + " (expected: >= 1)");
-    }
+    Require.atLeast("nodes", nodes, 1);
+    Require.atLeast("batchBytes", batchBytes, 1);
     CoreConfig core = replica.core();
     long waiting = server.inboxBytesMax() + server.proposalBytesMax();
     long unanswered = core.uncommittedBytesMax() + replica.unappliedBytesMax();

@@ -2,6 +2,7 @@ package io.quorate.raft;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.raft.core.Refusal;
 import io.quorate.raft.core.RoleChange;
 import io.quorate.raft.core.Status;
@@ -221,9 +222,7 @@ public final class RaftNode {
    */
   public <T> CompletableFuture<T> staleRead(Duration maxAge, Supplier<T> lookup) {
     requireNonNull(lookup, "lookup");
-    if (maxAge.isNegative()) {
-      throw new IllegalArgumentException("maxAge: " + maxAge + " (expected: >= 0)");
-    }
+    Require.notNegative("maxAge", maxAge);
     CompletableFuture<T> result = new CompletableFuture<>();
     CompletableFuture<T> observed = telemetry == null ? result : telemetry.read(result);
     runner.run(replica -> replica.staleRead(maxAge, new ReadTask<>(lookup, result)));

@@ -2,6 +2,7 @@ package io.quorate.raft;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.raft.quorum.NodeIds;
 import io.quorate.raft.telemetry.RaftTelemetry;
 import java.nio.file.Path;
@@ -47,18 +48,9 @@ public record ServerConfig(
     if (tickInterval.compareTo(Duration.ofMillis(1)) < 0) {
       throw new IllegalArgumentException("tickInterval: " + tickInterval + " (expected: >= 1 ms)");
     }
-    if (handoverPatience.isNegative()) {
-      throw new IllegalArgumentException(
-          "transferTimeout: " + handoverPatience + " (expected: >= 0)");
-    }
-    requirePositive("inboxBytesMax", inboxBytesMax);
-    requirePositive("proposalBytesMax", proposalBytesMax);
-  }
-
-  private static void requirePositive(String field, long value) {
-    if (value < 1) {
-      throw new IllegalArgumentException("%s: %d (expected: >= 1)".formatted(field, value));
-    }
+    Require.notNegative("transferTimeout", handoverPatience);
+    Require.atLeast("inboxBytesMax", inboxBytesMax, 1);
+    Require.atLeast("proposalBytesMax", proposalBytesMax, 1);
   }
 
   /** Returns the default options for the given node id and data directory. */

@@ -2,6 +2,7 @@ package io.quorate.registry;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.time.Timers;
 import io.quorate.registry.internal.EventLoop;
 import java.time.Duration;
@@ -75,17 +76,10 @@ final class HealthCheck {
     this.loop = loop;
     this.executor = executor;
     this.instance = instance;
-    this.every = requirePositive("every", every);
-    this.timeout = requirePositive("timeout", timeout);
+    this.every = Require.positive("every", every);
+    this.timeout = Require.positive("timeout", timeout);
     this.check = requireNonNull(check, "check");
     this.listener = listener;
-  }
-
-  private static Duration requirePositive(String name, Duration value) {
-    if (!requireNonNull(value, name).isPositive()) {
-      throw new IllegalArgumentException("%s: %s (expected: > 0)".formatted(name, value));
-    }
-    return value;
   }
 
   void begin() {

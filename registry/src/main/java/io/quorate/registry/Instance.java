@@ -2,6 +2,7 @@ package io.quorate.registry;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -74,10 +75,7 @@ public record Instance(
                 "port: %s %d (expected: 1..%d)".formatted(protocol, port, PORT_MAX));
           }
         });
-    if (weight < 0 || weight > WEIGHT_MAX) {
-      throw new IllegalArgumentException(
-          "weight: %d (expected: 0..%d)".formatted(weight, WEIGHT_MAX));
-    }
+    Require.within("weight", weight, 0, WEIGHT_MAX);
     requireNonNull(zone, "zone");
     requireNonNull(status, "status");
     ports = Map.copyOf(ports);

@@ -3,6 +3,7 @@ package io.quorate.registry;
 import static java.util.Objects.requireNonNull;
 
 import io.opentelemetry.api.OpenTelemetry;
+import io.quorate.core.internal.Require;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -55,27 +56,15 @@ public record RegistryConfig(
       throw new IllegalArgumentException(
           "ttl: %s (expected: %s..%s, in whole seconds)".formatted(ttl, TTL_MIN, TTL_MAX));
     }
-    requirePositive("timeout", timeout);
-    requirePositive("watchTimeout", silence);
-    requirePositive("checkEvery", checkEvery);
-    requireNotNegative("reregisterJitter", spread);
-    requireNotNegative("selfPreservation", hold);
+    Require.positive("timeout", timeout);
+    Require.positive("watchTimeout", silence);
+    Require.positive("checkEvery", checkEvery);
+    Require.notNegative("reregisterJitter", spread);
+    Require.notNegative("selfPreservation", hold);
   }
 
   private static boolean isWhole(Duration time) {
     return time.equals(Duration.ofSeconds(time.toSeconds()));
-  }
-
-  private static void requirePositive(String name, Duration value) {
-    if (value.isNegative() || value.isZero()) {
-      throw new IllegalArgumentException("%s: %s (expected: > 0)".formatted(name, value));
-    }
-  }
-
-  private static void requireNotNegative(String name, Duration value) {
-    if (value.isNegative()) {
-      throw new IllegalArgumentException("%s: %s (expected: >= 0)".formatted(name, value));
-    }
   }
 
   /** Returns the default configuration. */

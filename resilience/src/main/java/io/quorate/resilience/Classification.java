@@ -1,7 +1,6 @@
 package io.quorate.resilience;
 
-import static java.util.Objects.requireNonNull;
-
+import io.quorate.core.internal.Require;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -126,9 +125,7 @@ public final class Classification {
    * @throws IllegalArgumentException if the delay is negative
    */
   public Classification retryAfter(Duration delay) {
-    if (requireNonNull(delay, "delay").isNegative()) {
-      throw new IllegalArgumentException("delay: %s (expected: >= 0)".formatted(delay));
-    }
+    Require.notNegative("delay", delay);
     return new Classification(
         kind, Retry.ALWAYS, delay.compareTo(DELAY_MAX) > 0 ? DELAY_MAX : delay, httpStatus);
   }

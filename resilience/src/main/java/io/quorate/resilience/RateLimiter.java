@@ -2,6 +2,7 @@ package io.quorate.resilience;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.time.Ticker;
 import java.time.Duration;
 import java.util.Optional;
@@ -90,21 +91,14 @@ public final class RateLimiter {
 
   static RateLimiter of(int permits, Duration period, int burst, int keysMax, Ticker ticker) {
     long interval = requireRate(permits, period, burst);
-    if (keysMax < 1 || keysMax > KEYS_MAX_BOUND) {
-      throw new IllegalArgumentException(
-          "keysMax: %d (expected: 1..%d)".formatted(keysMax, KEYS_MAX_BOUND));
-    }
+    Require.within("keysMax", keysMax, 1, KEYS_MAX_BOUND);
     return new RateLimiter(interval, burst, keysMax, ticker);
   }
 
   /** Validates a rate, and returns the interval between two permits in nanoseconds. */
   static long requireRate(int permits, Duration period, int burst) {
-    if (permits < 1) {
-      throw new IllegalArgumentException("permits: %d (expected: >= 1)".formatted(permits));
-    }
-    if (burst < 1) {
-      throw new IllegalArgumentException("burst: %d (expected: >= 1)".formatted(burst));
-    }
+    Require.atLeast("permits", permits, 1);
+    Require.atLeast("burst", burst, 1);
     long interval = requireNonNull(period, "period").toNanos() / permits;
     if (interval < 1) {
       throw new IllegalArgumentException(

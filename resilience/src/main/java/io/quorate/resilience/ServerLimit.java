@@ -13,6 +13,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import io.quorate.core.internal.Require;
 import io.quorate.core.time.Ticker;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -65,12 +66,8 @@ public final class ServerLimit {
 
   static ServerLimit protect(
       ServerBuilder<?> builder, String name, int min, int max, Ticker ticker) {
-    if (min < 1) {
-      throw new IllegalArgumentException("min: %d (expected: >= 1)".formatted(min));
-    }
-    if (max < min) {
-      throw new IllegalArgumentException("max: %d (expected: >= %d)".formatted(max, min));
-    }
+    Require.atLeast("min", min, 1);
+    Require.atLeast("max", max, min);
     ServerLimit limit = new ServerLimit(requireNonNull(name, "name"), min, max, ticker);
     builder.addStreamTracerFactory(limit.new Arrivals()).intercept(limit.new Refusals());
     return limit;

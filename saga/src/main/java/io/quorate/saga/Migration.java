@@ -2,6 +2,7 @@ package io.quorate.saga;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.machine.ProtocolId;
 import java.util.ArrayList;
@@ -52,9 +53,7 @@ public final class Migration<I> {
    * @param from the older version, at least 1
    */
   public static <I> Migration<I> from(int from) {
-    if (from < 1) {
-      throw new IllegalArgumentException("from: " + from + " (expected: >= 1)");
-    }
+    Require.atLeast("from", from, 1);
     return new Migration<>(from, null, Map.of(), Set.of(), Map.of());
   }
 

@@ -2,6 +2,7 @@ package io.quorate.saga;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.internal.tx.SharedLog;
 import io.quorate.core.internal.tx.SignalStore;
@@ -242,11 +243,7 @@ public final class SagaCoordinator implements AutoCloseable {
    */
   public <I> Outcome<SagaResults> run(SagaDefinition<I> saga, TxId id, I input, Duration wait)
       throws LogFullException {
-    requireNonNull(wait, "wait");
-    if (wait.isNegative() || wait.compareTo(RuntimeConfig.DURATION_MAX) > 0) {
-      throw new IllegalArgumentException(
-          "wait: %s (expected: PT0S..%s)".formatted(wait, RuntimeConfig.DURATION_MAX));
-    }
+    Require.within("wait", wait, Duration.ZERO, RuntimeConfig.DURATION_MAX);
     return runAndWait(saga, id, input, wait);
   }
 
@@ -393,9 +390,7 @@ public final class SagaCoordinator implements AutoCloseable {
    * @param attempt the {@link StepContext#attempt} of the request; at least 1
    */
   public boolean reply(String key, int attempt, Verdict verdict) {
-    if (attempt < 1) {
-      throw new IllegalArgumentException("attempt: " + attempt + " (expected: >= 1)");
-    }
+    Require.atLeast("attempt", attempt, 1);
     return signals.reply(key, attempt, verdict, null);
   }
 
@@ -434,10 +429,7 @@ public final class SagaCoordinator implements AutoCloseable {
     requireNonNull(id, "id");
     byte[] encoded = saga.input().encode(requireNonNull(input, "input"));
     int bytesMax = INPUT_BYTES_MAX - (saga.tags().isEmpty() ? 0 : StoredTags.BYTES_MAX);
-    if (encoded.length > bytesMax) {
-      throw new IllegalArgumentException(
-          "input: %d bytes encoded (expected: <= %d)".formatted(encoded.length, bytesMax));
-    }
+    Require.atMost("input", encoded.length, bytesMax, "bytes encoded");
     return encoded;
   }
 

@@ -2,6 +2,7 @@ package io.quorate.saga;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.internal.tx.SharedLog;
 import io.quorate.core.internal.tx.SignalStore;
@@ -75,10 +76,7 @@ final class Signals implements SignalPort {
   }
 
   SagaFact.Signaled create(String step, byte[] value, String by, String why) {
-    if (value.length > VALUE_BYTES_MAX) {
-      throw new IllegalArgumentException(
-          "value: %d bytes encoded (expected: <= %d)".formatted(value.length, VALUE_BYTES_MAX));
-    }
+    Require.atMost("value", value.length, VALUE_BYTES_MAX, "bytes encoded");
     return new SagaFact.Signaled(step, value, log.now(), by, why);
   }
 

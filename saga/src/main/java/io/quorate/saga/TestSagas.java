@@ -1,5 +1,6 @@
 package io.quorate.saga;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.internal.tx.UncommittedChange;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
@@ -145,9 +146,7 @@ public final class TestSagas implements AutoCloseable {
 
   /** Advances the clock, and fires each timer on the way at its exact time. */
   public void advance(Duration duration) {
-    if (duration.isNegative()) {
-      throw new IllegalArgumentException("duration: " + duration + " (expected: >= 0)");
-    }
+    Require.notNegative("duration", duration);
     port.advanceTo(port.now().plus(duration));
   }
 

@@ -2,6 +2,7 @@ package io.quorate.tcc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.tx.runtime.RuntimeConfig;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -36,20 +37,14 @@ public record TccConfig(RuntimeConfig runtime, Duration patience, @Nullable Dura
 
   public TccConfig {
     requireNonNull(runtime, "runtime");
-    if (patience.isNegative() || patience.compareTo(OUTCOME_WAIT_MAX) > 0) {
-      throw new IllegalArgumentException(
-          "outcomeWait: %s (expected: PT0S..%s)".formatted(patience, OUTCOME_WAIT_MAX));
-    }
+    Require.within("outcomeWait", patience, Duration.ZERO, OUTCOME_WAIT_MAX);
     if (lease != null) {
       requireLease(lease);
     }
   }
 
   static void requireLease(Duration lease) {
-    if (lease.compareTo(LEASE_MIN) < 0 || lease.compareTo(RuntimeConfig.DURATION_MAX) > 0) {
-      throw new IllegalArgumentException(
-          "lease: %s (expected: %s..%s)".formatted(lease, LEASE_MIN, RuntimeConfig.DURATION_MAX));
-    }
+    Require.within("lease", lease, LEASE_MIN, RuntimeConfig.DURATION_MAX);
   }
 
   /**

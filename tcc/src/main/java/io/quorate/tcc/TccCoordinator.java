@@ -2,6 +2,7 @@ package io.quorate.tcc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.internal.tx.call.CallbackFailures;
 import io.quorate.core.internal.tx.engine.OutcomeWait;
@@ -310,11 +311,7 @@ public final class TccCoordinator implements AutoCloseable {
                   new TccScope(
                       new Interaction(runtime.get(), scheduler, registry, pendingReservations, id),
                       "")));
-      if (value.length > ParticipantTable.VALUE_BYTES_MAX) {
-        throw new IllegalArgumentException(
-            "value: %d bytes (expected: <= %d)"
-                .formatted(value.length, ParticipantTable.VALUE_BYTES_MAX));
-      }
+      Require.atMost("value", value.length, ParticipantTable.VALUE_BYTES_MAX, "bytes");
     } catch (Refusal refusal) {
       requestCancel(id, refusal.reason());
       return;

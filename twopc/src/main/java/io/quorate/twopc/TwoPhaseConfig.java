@@ -2,6 +2,7 @@ package io.quorate.twopc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.tx.runtime.RuntimeConfig;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -54,11 +55,7 @@ public record TwoPhaseConfig(
   }
 
   static void within(String field, Duration value, Duration least) {
-    requireNonNull(value, field);
-    if (value.compareTo(least) < 0 || value.compareTo(DAY) > 0) {
-      throw new IllegalArgumentException(
-          "%s: %s (expected: %s..%s)".formatted(field, value, least, DAY));
-    }
+    Require.within(field, value, least, DAY);
   }
 
   /** Returns the default configuration for a coordinator with the given {@link #name}. */

@@ -2,6 +2,7 @@ package io.quorate.core.retry;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import java.time.Duration;
 
 /**
@@ -28,15 +29,11 @@ public record Retry(Duration first, Duration cap, int attemptsMax, double jitter
   public Retry {
     requireNonNull(first, "first");
     requireNonNull(cap, "cap");
-    if (first.isNegative() || first.isZero()) {
-      throw new IllegalArgumentException("first: " + first + " (expected: > 0)");
-    }
+    Require.positive("first", first);
     if (cap.compareTo(first) < 0) {
       throw new IllegalArgumentException("cap: " + cap + " (expected: >= first, " + first + ")");
     }
-    if (attemptsMax < 1) {
-      throw new IllegalArgumentException("attemptsMax: " + attemptsMax + " (expected: >= 1)");
-    }
+    Require.atLeast("attemptsMax", attemptsMax, 1);
     if (!(jitter >= 0 && jitter <= 1)) {
       throw new IllegalArgumentException("jitter: " + jitter + " (expected: 0..1)");
     }
@@ -82,9 +79,7 @@ public record Retry(Duration first, Duration cap, int attemptsMax, double jitter
    * @param seed determines the jitter; the same seed and attempt always give the same backoff
    */
   public Duration pauseAfter(int attempt, long seed) {
-    if (attempt < 1) {
-      throw new IllegalArgumentException("attempt: " + attempt + " (expected: >= 1)");
-    }
+    Require.atLeast("attempt", attempt, 1);
     Duration pause = first;
     for (int doubling = 1; doubling < attempt && pause.compareTo(cap) < 0; doubling++) {
       pause = pause.compareTo(cap.dividedBy(2)) > 0 ? cap : pause.multipliedBy(2);

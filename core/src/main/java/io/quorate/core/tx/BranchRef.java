@@ -2,6 +2,7 @@ package io.quorate.core.tx;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import java.time.Instant;
 
 /**
@@ -39,9 +40,7 @@ public record BranchRef(
     requireNonNull(phase, "phase");
     requireNonNull(epoch, "epoch");
     requireNonNull(startedAt, "startedAt");
-    if (attempt < 1) {
-      throw new IllegalArgumentException("attempt: " + attempt + " (expected: >= 1)");
-    }
+    Require.atLeast("attempt", attempt, 1);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.quorate.core.tx;
 
+import io.quorate.core.internal.Require;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -15,9 +16,7 @@ public final class CallLimit {
    * @param calls the maximum number of concurrent calls; at least 1
    */
   public CallLimit(int calls) {
-    if (calls < 1) {
-      throw new IllegalArgumentException("atMost: " + calls + " (expected: >= 1)");
-    }
+    Require.atLeast("atMost", calls, 1);
     slots = new Semaphore(calls, true);
   }
 

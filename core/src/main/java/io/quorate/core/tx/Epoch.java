@@ -2,6 +2,8 @@ package io.quorate.core.tx;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
+
 /**
  * The fencing token that a transaction log issues to its coordinator. Each acquisition of the log
  * yields a larger number. The log, and every participant that uses a barrier, rejects requests with
@@ -24,9 +26,7 @@ public record Epoch(String owner, long number) implements Comparable<Epoch> {
   public Epoch {
     requireNonNull(owner, "owner");
     Names.requirePrintable("owner", owner, OWNER_LENGTH_MAX);
-    if (number < 0) {
-      throw new IllegalArgumentException("number: " + number + " (expected: >= 0)");
-    }
+    Require.atLeast("number", number, 0);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.quorate.core.tx;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.internal.tx.call.Check;
 import io.quorate.core.internal.tx.call.Exchange;
 import java.time.Duration;
@@ -130,10 +131,7 @@ public final class ExternalApi {
    * @param length at least 34
    */
   public ExternalApi withKeyLengthMax(int length) {
-    if (length < Check.DIGEST_LENGTH + 2) {
-      throw new IllegalArgumentException(
-          "keyLengthMax: %d (expected: >= %d)".formatted(length, Check.DIGEST_LENGTH + 2));
-    }
+    Require.atLeast("keyLengthMax", length, Check.DIGEST_LENGTH + 2);
     return new ExternalApi(refusals, nothingToUndo, keyLifetime, hasOwnClient, isSettling, length);
   }
 

@@ -2,6 +2,7 @@ package io.quorate.core.tx;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.internal.tx.call.Causes;
 import io.quorate.core.internal.tx.call.Failure;
 import java.time.Duration;
@@ -131,10 +132,7 @@ public sealed interface Verdict {
    */
   record Ongoing(Duration pollAfter) implements Verdict {
     public Ongoing {
-      requireNonNull(pollAfter, "pollAfter");
-      if (pollAfter.isNegative()) {
-        throw new IllegalArgumentException("pollAfter: " + pollAfter + " (expected: >= 0)");
-      }
+      Require.notNegative("pollAfter", pollAfter);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.core.wal;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import java.time.Duration;
 
 /**
@@ -79,13 +80,8 @@ public record WalConfig(
           "queueBytesMax: %d (expected: %d..%d, one record to one segment)"
               .formatted(queueBytesMax, Frame.bytes(recordBytesMax), segmentBytes));
     }
-    if (freeBytesMin < 0) {
-      throw new IllegalArgumentException("freeBytesMin: " + freeBytesMin + " (expected: >= 0)");
-    }
-    if (idleAfter.compareTo(IDLE_MIN) < 0 || idleAfter.compareTo(IDLE_MAX) > 0) {
-      throw new IllegalArgumentException(
-          "idleAfter: %s (expected: %s..%s)".formatted(idleAfter, IDLE_MIN, IDLE_MAX));
-    }
+    Require.atLeast("freeBytesMin", freeBytesMin, 0);
+    Require.within("idleAfter", idleAfter, IDLE_MIN, IDLE_MAX);
   }
 
   /**

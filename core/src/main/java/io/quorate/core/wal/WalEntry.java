@@ -2,6 +2,7 @@ package io.quorate.core.wal;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import java.nio.ByteBuffer;
 
 /**
@@ -35,12 +36,7 @@ public record WalEntry(int type, int stream, long word0, long word1, ByteBuffer 
   }
 
   static void require(int type, int stream) {
-    if (type < 0 || type > TYPE_MAX) {
-      throw new IllegalArgumentException("type: %d (expected: 0..%d)".formatted(type, TYPE_MAX));
-    }
-    if (stream < 0 || stream > STREAM_MAX) {
-      throw new IllegalArgumentException(
-          "stream: %d (expected: 0..%d)".formatted(stream, STREAM_MAX));
-    }
+    Require.within("type", type, 0, TYPE_MAX);
+    Require.within("stream", stream, 0, STREAM_MAX);
   }
 }

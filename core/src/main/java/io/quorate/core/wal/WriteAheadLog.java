@@ -2,6 +2,7 @@ package io.quorate.core.wal;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -412,10 +413,7 @@ public final class WriteAheadLog implements AutoCloseable {
     long limit = gate.durable();
     List<Segment> segments = store.segments();
     long first = segments.getFirst().first();
-    if (from < first || from > limit) {
-      throw new IllegalArgumentException(
-          "from: %d (expected: %d..%d)".formatted(from, first, limit));
-    }
+    Require.within("from", from, first, limit);
     try {
       return new Replay(disk, recovery.lost(), limit).run(segments, from, visitor);
     } catch (IOException e) {

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import com.google.protobuf.ByteString;
 import io.quorate.core.internal.Minimum;
+import io.quorate.core.internal.Require;
 import io.quorate.etcd.api.CompactionRequest;
 import io.quorate.etcd.api.DeleteRangeRequest;
 import io.quorate.etcd.api.LeaseRevokeRequest;
@@ -107,10 +108,7 @@ public final class EtcdCluster implements AutoCloseable {
   }
 
   private int index(int node) {
-    if (node < 1 || node > members.size()) {
-      throw new IllegalArgumentException(
-          "node: %d (expected: 1..%d)".formatted(node, members.size()));
-    }
+    Require.within("node", node, 1, members.size());
     return node - 1;
   }
 

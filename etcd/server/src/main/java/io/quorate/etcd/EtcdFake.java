@@ -5,6 +5,7 @@ import io.grpc.SynchronizationContext;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.quorate.core.internal.Minimum;
+import io.quorate.core.internal.Require;
 import io.quorate.etcd.api.Member;
 import io.quorate.etcd.internal.HeapShare;
 import io.quorate.etcd.internal.ServerOptions;
@@ -107,9 +108,7 @@ public final class EtcdFake implements AutoCloseable {
    * @throws IllegalArgumentException if {@code time} is negative
    */
   public void advance(Duration time) {
-    if (time.isNegative()) {
-      throw new IllegalArgumentException("time: %s (expected: >= 0)".formatted(time));
-    }
+    Require.notNegative("time", time);
     CompletableFuture<Void> passed =
         CompletableFuture.runAsync(() -> nanos += time.toNanos(), thread);
     while (!passed.thenCompose(done -> group.read(this::revokeExpiredLeases)).join()) {

@@ -3,6 +3,7 @@ package io.quorate.raft.codec;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.Internal;
+import io.quorate.core.internal.Require;
 import io.quorate.raft.log.Payload;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
@@ -37,10 +38,7 @@ public final class CommandList {
     for (ByteBuffer command : commands) {
       bytes += Integer.BYTES + command.remaining();
     }
-    if (bytes > Integer.MAX_VALUE) {
-      throw new IllegalArgumentException(
-          "commands: %d bytes (expected: <= %d)".formatted(bytes, Integer.MAX_VALUE));
-    }
+    Require.atMost("commands", bytes, Integer.MAX_VALUE, "bytes");
     ByteBuffer packed = ByteBuffer.allocate((int) bytes);
     for (ByteBuffer command : commands) {
       packed.putInt(command.remaining()).put(command.duplicate());

@@ -2,6 +2,7 @@ package io.quorate.raft.core;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.raft.quorum.NodeIds;
 import java.time.Duration;
 
@@ -78,32 +79,19 @@ public record CoreConfig(
   public CoreConfig {
     NodeIds.requireNode(self);
     requireNonNull(leases, "leases");
-    requireAtLeast("heartbeatInterval", heartbeatInterval, Duration.ofNanos(1));
-    requireAtLeast("electionTimeout", electionTimeout, heartbeatInterval.multipliedBy(3));
-    requireAtLeast("commitNoticeDelay", commitNoticeDelay, Duration.ZERO);
-    requireAtLeast("diskStallLimit", diskStallLimit, heartbeatInterval);
-    requireAtLeast("messageBytesMax", messageBytesMax, 1);
-    requireAtLeast("inflightMessagesMax", inflightMessagesMax, 1);
-    requireAtLeast("inflightBytesMax", inflightBytesMax, 1);
-    requireAtLeast("uncommittedBytesMax", uncommittedBytesMax, 1);
-    requireAtLeast("retainBytesMax", retainBytesMax, 0);
-    requireAtLeast("readsMax", readsMax, 1);
-    requireAtLeast("promotionLagBytesMax", promotionLagBytesMax, 0);
+    Require.atLeast("heartbeatInterval", heartbeatInterval, Duration.ofNanos(1));
+    Require.atLeast("electionTimeout", electionTimeout, heartbeatInterval.multipliedBy(3));
+    Require.atLeast("commitNoticeDelay", commitNoticeDelay, Duration.ZERO);
+    Require.atLeast("diskStallLimit", diskStallLimit, heartbeatInterval);
+    Require.atLeast("messageBytesMax", messageBytesMax, 1);
+    Require.atLeast("inflightMessagesMax", inflightMessagesMax, 1);
+    Require.atLeast("inflightBytesMax", inflightBytesMax, 1);
+    Require.atLeast("uncommittedBytesMax", uncommittedBytesMax, 1);
+    Require.atLeast("retainBytesMax", retainBytesMax, 0);
+    Require.atLeast("readsMax", readsMax, 1);
+    Require.atLeast("promotionLagBytesMax", promotionLagBytesMax, 0);
     if (!(clockDriftMax >= 0 && clockDriftMax <= 1)) {
       throw new IllegalArgumentException("clockDriftMax: " + clockDriftMax + " (expected: 0..1)");
-    }
-  }
-
-  private static void requireAtLeast(String field, long value, long least) {
-    if (value < least) {
-      throw new IllegalArgumentException("%s: %d (expected: >= %d)".formatted(field, value, least));
-    }
-  }
-
-  private static void requireAtLeast(String field, Duration value, Duration least) {
-    requireNonNull(value, field);
-    if (value.compareTo(least) < 0) {
-      throw new IllegalArgumentException("%s: %s (expected: >= %s)".formatted(field, value, least));
     }
   }
 

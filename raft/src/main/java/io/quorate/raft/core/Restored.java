@@ -2,6 +2,7 @@ package io.quorate.raft.core;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.raft.log.LogIndex;
 import io.quorate.raft.log.SnapshotMark;
 
@@ -40,9 +41,7 @@ public record Restored(
           "hardState: term %d (expected: >= %d, the last entry's)"
               .formatted(hardState.term(), log.lastTerm()));
     }
-    if (boot < 1) {
-      throw new IllegalArgumentException("boot: " + boot + " (expected: >= 1)");
-    }
+    Require.atLeast("boot", boot, 1);
   }
 
   /** Creates the state of a node whose store does not keep a start history. */

@@ -2,6 +2,8 @@ package io.quorate.raft.log;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
+
 /**
  * Consecutive entries of one term that a leader appended together. A batch is never split or
  * merged: it is proposed, stored, sent, truncated and applied as a unit, so any node that has one
@@ -21,12 +23,8 @@ public record EntryBatch(long term, long firstIndex, Payload payload) {
 
   public EntryBatch {
     requireNonNull(payload, "payload");
-    if (term < 1) {
-      throw new IllegalArgumentException("term: " + term + " (expected: >= 1)");
-    }
-    if (firstIndex < 1) {
-      throw new IllegalArgumentException("firstIndex: " + firstIndex + " (expected: >= 1)");
-    }
+    Require.atLeast("term", term, 1);
+    Require.atLeast("firstIndex", firstIndex, 1);
   }
 
   /** The index of its last entry. */

@@ -2,6 +2,7 @@ package io.quorate.raft.log;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.raft.membership.Membership;
 import java.nio.ByteBuffer;
 
@@ -23,9 +24,7 @@ public sealed interface Payload {
   record Commands(int count, ByteBuffer bytes) implements Payload {
     public Commands {
       requireNonNull(bytes, "bytes");
-      if (count < 1) {
-        throw new IllegalArgumentException("count: " + count + " (expected: >= 1)");
-      }
+      Require.atLeast("count", count, 1);
     }
 
     @Override

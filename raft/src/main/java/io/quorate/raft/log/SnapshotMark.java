@@ -2,6 +2,7 @@ package io.quorate.raft.log;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.raft.membership.Membership;
 
 /**
@@ -14,9 +15,7 @@ import io.quorate.raft.membership.Membership;
 public record SnapshotMark(long index, long term, Membership membership) {
   public SnapshotMark {
     requireNonNull(membership, "membership");
-    if (index < 0) {
-      throw new IllegalArgumentException("index: " + index + " (expected: >= 0)");
-    }
+    Require.atLeast("index", index, 0);
     if (term < 0 || (index == 0) != (term == 0)) {
       throw new IllegalArgumentException(
           "term: %d (expected: >= 1, or 0 at index 0; the index is %d)".formatted(term, index));

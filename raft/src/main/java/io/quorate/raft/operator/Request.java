@@ -1,5 +1,6 @@
 package io.quorate.raft.operator;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.raft.replica.ReplicaConfig;
 import java.time.Duration;
@@ -42,10 +43,7 @@ record Request(
   }
 
   Request {
-    if (group < 0 || group > ReplicaConfig.GROUP_MAX) {
-      throw new IllegalArgumentException(
-          "group: " + group + " (expected: 0.." + ReplicaConfig.GROUP_MAX + ")");
-    }
+    Require.within("group", group, 0, ReplicaConfig.GROUP_MAX);
     if (timeoutMillis < 1 || timeoutMillis > TIMEOUT_MAX.toMillis()) {
       throw new IllegalArgumentException(
           "timeout: " + timeoutMillis + " ms (expected: 1 ms to 1 day)");

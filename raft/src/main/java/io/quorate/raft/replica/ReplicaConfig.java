@@ -2,6 +2,7 @@ package io.quorate.raft.replica;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.raft.core.CoreConfig;
 
 /**
@@ -43,19 +44,11 @@ public record ReplicaConfig(
 
   public ReplicaConfig {
     requireNonNull(core, "core");
-    if (group < 0 || group > GROUP_MAX) {
-      throw new IllegalArgumentException("group: %d (expected: 0..%d)".formatted(group, GROUP_MAX));
-    }
-    requirePositive("applyBytesMax", applyBytesMax);
-    requirePositive("unappliedBytesMax", unappliedBytesMax);
-    requirePositive("snapshotBytes", snapshotBytes);
-    requirePositive("commandBytesMax", commandBytesMax);
-  }
-
-  private static void requirePositive(String field, long value) {
-    if (value < 1) {
-      throw new IllegalArgumentException("%s: %d (expected: >= 1)".formatted(field, value));
-    }
+    Require.within("group", group, 0, GROUP_MAX);
+    Require.atLeast("applyBytesMax", applyBytesMax, 1);
+    Require.atLeast("unappliedBytesMax", unappliedBytesMax, 1);
+    Require.atLeast("snapshotBytes", snapshotBytes, 1);
+    Require.atLeast("commandBytesMax", commandBytesMax, 1);
   }
 
   /** Returns the default options for the given core options and group id. */

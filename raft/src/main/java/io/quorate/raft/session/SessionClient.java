@@ -2,6 +2,7 @@ package io.quorate.raft.session;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.time.Timers;
 import io.quorate.raft.RaftException;
 import io.quorate.raft.RaftNode;
@@ -80,9 +81,7 @@ public final class SessionClient {
       Function<byte[], CompletableFuture<byte[]>> proposer, Timers timers, Duration pause) {
     requireNonNull(proposer, "proposer");
     requireNonNull(timers, "timers");
-    if (pause.isNegative() || pause.isZero()) {
-      throw new IllegalArgumentException("pause: " + pause + " (expected: > 0)");
-    }
+    Require.positive("pause", pause);
     // If the response is lost, the opened session stays unused and is evicted like any idle one.
     byte[] opening = SessionCommand.encode(new SessionCommand.Open());
     return new Attempts(proposer, timers, pause, opening, () -> true)

@@ -2,6 +2,7 @@ package io.quorate.raft.session;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.raft.DurableStateMachine;
 import io.quorate.raft.StateMachine;
 import java.io.DataInputStream;
@@ -85,9 +86,7 @@ public final class SessionMachine implements StateMachine {
     this.onChange = onChange;
     this.inner = requireNonNull(inner, "inner");
     this.sessionsMax = sessionsMax;
-    if (sessionsMax < 1) {
-      throw new IllegalArgumentException("sessionsMax: " + sessionsMax + " (expected: >= 1)");
-    }
+    Require.atLeast("sessionsMax", sessionsMax, 1);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.quorate.raft.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.wal.Disk;
 import io.quorate.core.wal.FileSystemDisk;
 import io.quorate.core.wal.Recovery;
@@ -191,7 +192,7 @@ public final class RaftStore implements AutoCloseable {
       SnapshotStore snapshots,
       @Nullable StoredIdentity identity,
       Runnable changed) {
-    requireGroup(group);
+    Require.within("group", group, 0, GROUP_MAX);
     requireNonNull(snapshots, "snapshots");
     requireNonNull(changed, "changed");
     if (beginning.index() != 0) {
@@ -234,7 +235,7 @@ public final class RaftStore implements AutoCloseable {
    * @throws StorageFailedException if the disk fails
    */
   public void drop(int group, Runnable deleteSnapshots) {
-    requireGroup(group);
+    Require.within("group", group, 0, GROUP_MAX);
     background.drain();
     lock.lock();
     try {
@@ -321,12 +322,6 @@ public final class RaftStore implements AutoCloseable {
       return disk.usableBytes();
     } catch (IOException unknown) {
       return -1;
-    }
-  }
-
-  private static void requireGroup(int group) {
-    if (group < 0 || group > GROUP_MAX) {
-      throw new IllegalArgumentException("group: %d (expected: 0..%d)".formatted(group, GROUP_MAX));
     }
   }
 

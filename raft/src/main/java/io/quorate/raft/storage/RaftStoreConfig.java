@@ -2,6 +2,7 @@ package io.quorate.raft.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.wal.WalConfig;
 
 /**
@@ -18,9 +19,7 @@ import io.quorate.core.wal.WalConfig;
 public record RaftStoreConfig(WalConfig wal, long cacheBytesMax) {
   public RaftStoreConfig {
     requireNonNull(wal, "wal");
-    if (cacheBytesMax < 0) {
-      throw new IllegalArgumentException("cacheBytesMax: " + cacheBytesMax + " (expected: >= 0)");
-    }
+    Require.atLeast("cacheBytesMax", cacheBytesMax, 0);
     wal = wal.onRot(WalConfig.OnRot.REPORT);
   }
 

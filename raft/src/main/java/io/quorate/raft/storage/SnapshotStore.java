@@ -2,6 +2,7 @@ package io.quorate.raft.storage;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.wal.Disk;
 import io.quorate.core.wal.DiskFile;
 import io.quorate.core.wal.FileSystemDisk;
@@ -102,10 +103,7 @@ public final class SnapshotStore {
    */
   public static SnapshotStore open(Disk disk, int chunkBytes) {
     requireNonNull(disk, "disk");
-    if (chunkBytes < 1 || chunkBytes > SnapshotFile.CHUNK_BYTES_MAX) {
-      throw new IllegalArgumentException(
-          "chunkBytes: %d (expected: 1..%d)".formatted(chunkBytes, SnapshotFile.CHUNK_BYTES_MAX));
-    }
+    Require.within("chunkBytes", chunkBytes, 1, SnapshotFile.CHUNK_BYTES_MAX);
     SnapshotStore store = new SnapshotStore(disk, chunkBytes);
     try {
       store.load();

@@ -2,6 +2,7 @@ package io.quorate.raft.txlog;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.quorate.core.internal.Require;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.DateTimeException;
@@ -63,10 +64,7 @@ final class Bytes {
 
   private static int nanos(ByteBuffer in) {
     int nanos = in.getInt();
-    if (nanos < 0 || nanos > NANOS_MAX) {
-      throw new IllegalArgumentException(
-          "nanoseconds: %d (expected: 0..%d)".formatted(nanos, NANOS_MAX));
-    }
+    Require.within("nanoseconds", nanos, 0, NANOS_MAX);
     return nanos;
   }
 

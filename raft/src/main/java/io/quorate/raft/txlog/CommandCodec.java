@@ -1,5 +1,6 @@
 package io.quorate.raft.txlog;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
@@ -113,9 +114,7 @@ final class CommandCodec {
 
   private static Acquire acquire(ByteBuffer in, Instant reading) {
     Duration lease = Bytes.duration(in);
-    if (lease.isNegative() || lease.isZero()) {
-      throw new IllegalArgumentException("lease: " + lease + " (expected: > 0)");
-    }
+    Require.positive("lease", lease);
     TableLimits limits = Bytes.limits(in);
     return new Acquire(reading, new Epoch(Bytes.name(in), 0).owner(), lease, limits);
   }

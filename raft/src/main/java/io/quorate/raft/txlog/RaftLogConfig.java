@@ -2,6 +2,7 @@ package io.quorate.raft.txlog;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.time.Ticker;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -35,22 +36,11 @@ public record RaftLogConfig(
 
   public RaftLogConfig {
     requireNonNull(limits, "limits");
-    requirePositive("timeout", patience);
-    requirePositive("backoff", pause);
+    Require.positive("timeout", patience);
+    Require.positive("backoff", pause);
     requireNonNull(ticker, "ticker");
     requireNonNull(wall, "wall");
-    if (appendBytesMax < APPEND_BYTES_MIN || appendBytesMax > APPEND_BYTES_MAX) {
-      throw new IllegalArgumentException(
-          "appendBytesMax: %d (expected: %d..%d)"
-              .formatted(appendBytesMax, APPEND_BYTES_MIN, APPEND_BYTES_MAX));
-    }
-  }
-
-  private static void requirePositive(String field, Duration value) {
-    requireNonNull(value, field);
-    if (value.isNegative() || value.isZero()) {
-      throw new IllegalArgumentException("%s: %s (expected: > 0)".formatted(field, value));
-    }
+    Require.within("appendBytesMax", appendBytesMax, APPEND_BYTES_MIN, APPEND_BYTES_MAX);
   }
 
   /** Returns the default options, which use the system clocks. */

@@ -2,6 +2,7 @@ package io.quorate.raft.txlog;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.time.Timers;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
@@ -125,9 +126,7 @@ public final class RaftTransactionLog implements TransactionLog {
   public Epoch acquire(String owner, Duration lease) throws EpochHeldException {
     requireOpen();
     Epoch requested = new Epoch(owner, 0); // Validates the owner's name.
-    if (lease.isNegative() || lease.isZero()) {
-      throw new IllegalArgumentException("lease: " + lease + " (expected: > 0)");
-    }
+    Require.positive("lease", lease);
     clock.advancePastReserved(calls.read(table::stats).latest());
     Instant reading = clock.reading();
     Outcome outcome =
@@ -264,7 +263,7 @@ public final class RaftTransactionLog implements TransactionLog {
 
   @Override
   public List<TxHead> due(Epoch epoch, int limit) throws FencedException {
-    requireLimit(limit);
+    Require.atLeast("limit", limit, 1);
     requireOpen();
     Instant reading = clock.reading();
     ReadResult<Optional<List<TxHead>>> seen =
@@ -277,16 +276,10 @@ public final class RaftTransactionLog implements TransactionLog {
 
   @Override
   public List<TxHead> list(Set<TxHead.Status> statuses, @Nullable TxId after, int limit) {
-    requireLimit(limit);
+    Require.atLeast("limit", limit, 1);
     requireOpen();
     Set<TxHead.Status> wanted = Set.copyOf(statuses);
     return linearizableRead(() -> table.list(wanted, after, limit)).value();
-  }
-
-  private static void requireLimit(int limit) {
-    if (limit < 1) {
-      throw new IllegalArgumentException("limit: " + limit + " (expected: >= 1)");
-    }
   }
 
   /** Returns the current size of the table, using a linearizable read. */

@@ -1,5 +1,6 @@
 package io.quorate.raft.txlog;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.LogRecord.Force;
@@ -73,10 +74,7 @@ final class RecordCodec {
 
   private static Set<String> locks(ByteBuffer in) {
     int count = in.getInt();
-    if (count < 1 || count > in.remaining()) {
-      throw new IllegalArgumentException(
-          "locks: %d (expected: 1..%d)".formatted(count, in.remaining()));
-    }
+    Require.within("locks", count, 1, in.remaining());
     Set<String> locks = new HashSet<>();
     String before = "";
     for (int i = 0; i < count; i++) {

@@ -1,5 +1,6 @@
 package io.quorate.raft.txlog;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.raft.StateMachine;
@@ -106,8 +107,8 @@ final class StateCodec {
                       new Holder(epoch, owner, Bytes.duration(all), Bytes.instant(all)),
                       Bytes.limits(all)));
       int count = in.readInt();
-      requireAtLeast("transactions", count, 0);
-      requireAtLeast("epoch", epoch, 0);
+      Require.atLeast("transactions", count, 0);
+      Require.atLeast("epoch", epoch, 0);
       TxId before = null;
       for (int i = 0; i < count; i++) {
         before = transaction(state, before);
@@ -135,7 +136,7 @@ final class StateCodec {
                 .formatted(id, startedAt, changedAt, state.latest()));
       }
       int count = in.readInt();
-      requireAtLeast("records", count, 1);
+      Require.atLeast("records", count, 1);
       List<LogRecord> records = new ArrayList<>();
       for (int seq = 0; seq < count; seq++) {
         records.add(record(id, seq));
@@ -146,15 +147,8 @@ final class StateCodec {
 
     private LogRecord record(TxId id, int seq) throws IOException {
       int size = in.readInt();
-      requireAtLeast("record", size, 1);
+      Require.atLeast("record", size, 1);
       return Bytes.decodeFully(bytes(size), all -> RecordCodec.decode(all, id, seq));
-    }
-
-    private static void requireAtLeast(String field, long value, long minimum) {
-      if (value < minimum) {
-        throw new IllegalArgumentException(
-            "%s: %d (expected: >= %d)".formatted(field, value, minimum));
-      }
     }
 
     private String name() throws IOException {

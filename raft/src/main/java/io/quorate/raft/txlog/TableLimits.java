@@ -2,6 +2,7 @@ package io.quorate.raft.txlog;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import java.time.Duration;
 
 /**
@@ -26,17 +27,9 @@ public record TableLimits(long liveBytesMax, Duration retention, long retainedBy
 
   public TableLimits {
     requireNonNull(retention, "retention");
-    if (liveBytesMax < LIVE_BYTES_MIN) {
-      throw new IllegalArgumentException(
-          "liveBytesMax: %d (expected: >= %d)".formatted(liveBytesMax, LIVE_BYTES_MIN));
-    }
-    if (retention.isNegative()) {
-      throw new IllegalArgumentException("retention: " + retention + " (expected: >= 0)");
-    }
-    if (retainedBytesMax < 0) {
-      throw new IllegalArgumentException(
-          "retainedBytesMax: " + retainedBytesMax + " (expected: >= 0)");
-    }
+    Require.atLeast("liveBytesMax", liveBytesMax, LIVE_BYTES_MIN);
+    Require.notNegative("retention", retention);
+    Require.atLeast("retainedBytesMax", retainedBytesMax, 0);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.quorate.spring;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.internal.tx.UncommittedChange;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
@@ -65,10 +66,7 @@ final class InMemorySagas extends DelegatingSagas {
   @Override
   public <I> Outcome<SagaResults> run(SagaDefinition<I> saga, String id, I input, Duration wait) {
     prepareToWait(id);
-    if (wait.isNegative() || wait.compareTo(RuntimeConfig.DURATION_MAX) > 0) {
-      throw new IllegalArgumentException(
-          "wait: %s (expected: PT0S..%s)".formatted(wait, RuntimeConfig.DURATION_MAX));
-    }
+    Require.within("wait", wait, Duration.ZERO, RuntimeConfig.DURATION_MAX);
     start(saga, id, input);
     return sagas.get().outcome(new TxId(id));
   }

@@ -2,6 +2,7 @@ package io.quorate.raftsim;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.raft.StateMachine;
 import io.quorate.raftsim.fault.Faults;
 import io.quorate.raftsim.node.SimMember;
@@ -143,10 +144,7 @@ public final class RaftSimulation {
   }
 
   private static int requireWithin(String field, int value, int least, int most) {
-    if (value < least || value > most) {
-      throw new IllegalArgumentException(
-          "%s: %d (expected: %d..%d)".formatted(field, value, least, most));
-    }
+    Require.within(field, value, least, most);
     return value;
   }
 

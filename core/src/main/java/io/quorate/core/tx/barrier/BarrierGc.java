@@ -3,6 +3,7 @@ package io.quorate.core.tx.barrier;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.DataSources;
+import io.quorate.core.internal.Require;
 import io.quorate.core.internal.tx.call.DueTimes;
 import io.quorate.core.tx.sql.SqlFailures;
 import java.sql.Connection;
@@ -71,10 +72,7 @@ public final class BarrierGc {
    * @throws IllegalArgumentException if an argument is out of range; nothing was changed
    */
   public int collect(DataSource dataSource, Duration retention, int limit) throws SQLException {
-    if (retention.compareTo(RETENTION_LEAST) < 0 || retention.compareTo(RETENTION_MAX) > 0) {
-      throw new IllegalArgumentException(
-          "retention: %s (expected: %s..%s)".formatted(retention, RETENTION_LEAST, RETENTION_MAX));
-    }
+    Require.within("retention", retention, RETENTION_LEAST, RETENTION_MAX);
     return collectAt(dataSource, now -> now.minus(retention), limit);
   }
 
@@ -107,9 +105,7 @@ public final class BarrierGc {
 
   private int collectAt(DataSource dataSource, UnaryOperator<Instant> startedBefore, int limit)
       throws SQLException {
-    if (limit < 1) {
-      throw new IllegalArgumentException("limit: " + limit + " (expected: >= 1)");
-    }
+    Require.atLeast("limit", limit, 1);
     try (Connection connection = DataSources.connect(dataSource)) {
       boolean autoCommit = connection.getAutoCommit();
       connection.setAutoCommit(false);

@@ -2,6 +2,7 @@ package io.quorate.core.tx.barrier;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.tx.TxId;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -78,9 +79,7 @@ public final class HeldBranches {
       Connection connection, Duration lease, @Nullable HeldBranch after, int limit)
       throws SQLException {
     requireNonNull(lease, "lease");
-    if (limit < 1) {
-      throw new IllegalArgumentException("limit: " + limit + " (expected: >= 1)");
-    }
+    Require.atLeast("limit", limit, 1);
     long before = BranchRows.micros(now(connection).minus(lease));
     String sql =
         COLUMNS

@@ -2,6 +2,7 @@ package io.quorate.core.tx.commitment;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.retry.Retry;
 import java.time.Duration;
 
@@ -18,9 +19,7 @@ public record Terms(Duration timeout, Retry tries, Retry deliveries) {
   public Terms {
     requireNonNull(tries, "tries");
     requireNonNull(deliveries, "deliveries");
-    if (timeout.isNegative() || timeout.isZero()) {
-      throw new IllegalArgumentException("timeout: " + timeout + " (expected: > 0)");
-    }
+    Require.positive("timeout", timeout);
   }
 
   /**

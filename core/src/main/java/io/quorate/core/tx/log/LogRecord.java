@@ -2,6 +2,7 @@ package io.quorate.core.tx.log;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.tx.TxId;
 import java.time.Instant;
 import java.util.Arrays;
@@ -69,17 +70,12 @@ public record LogRecord(
     requireNonNull(kind, "kind");
     requireNonNull(force, "force");
     requireNonNull(body, "body");
-    if (seq < 0) {
-      throw new IllegalArgumentException("seq: " + seq + " (expected: >= 0)");
-    }
+    Require.atLeast("seq", seq, 0);
     if ((seq == 0) != (kind == Kind.BEGIN)) {
       throw new IllegalArgumentException(
           "seq: " + seq + " with kind " + kind + " (expected: BEGIN at 0, and only there)");
     }
-    if (body.length > BODY_BYTES_MAX) {
-      throw new IllegalArgumentException(
-          "body: %d bytes (expected: <= %d)".formatted(body.length, BODY_BYTES_MAX));
-    }
+    Require.atMost("body", body.length, BODY_BYTES_MAX, "bytes");
     locks = Set.copyOf(locks);
     for (String lock : locks) {
       if (lock.isEmpty() || lock.length() > LOCK_LENGTH_MAX) {

@@ -2,6 +2,7 @@ package io.quorate.core.tx.machine;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.tx.BranchRef;
 import java.time.Duration;
 
@@ -14,8 +15,6 @@ import java.time.Duration;
 public record Call(BranchRef ref, Duration timeout) {
   public Call {
     requireNonNull(ref, "ref");
-    if (timeout.isNegative() || timeout.isZero()) {
-      throw new IllegalArgumentException("timeout: " + timeout + " (expected: > 0)");
-    }
+    Require.positive("timeout", timeout);
   }
 }

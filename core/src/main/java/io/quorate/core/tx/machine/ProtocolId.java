@@ -2,6 +2,7 @@ package io.quorate.core.tx.machine;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.tx.log.LogRecord;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -24,9 +25,7 @@ public record ProtocolId(String family, String name, int version) {
   public ProtocolId {
     requireName("family", family);
     requireName("name", name);
-    if (version < 1) {
-      throw new IllegalArgumentException("version: " + version + " (expected: >= 1)");
-    }
+    Require.atLeast("version", version, 1);
   }
 
   private static void requireName(String field, String value) {

@@ -2,6 +2,7 @@ package io.quorate.core.tx.remote;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.internal.tx.call.Causes;
 import io.quorate.core.internal.tx.call.VerdictException;
@@ -55,9 +56,7 @@ public final class BranchReply {
   private final @Nullable Receipt receipt;
 
   private BranchReply(String key, int attempt, Verdict verdict, @Nullable Receipt receipt) {
-    if (attempt < 1) {
-      throw new IllegalArgumentException("attempt: " + attempt + " (expected: >= 1)");
-    }
+    Require.atLeast("attempt", attempt, 1);
     this.key = key;
     this.attempt = attempt;
     this.verdict = verdict;

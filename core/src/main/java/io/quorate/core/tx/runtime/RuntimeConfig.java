@@ -2,6 +2,7 @@ package io.quorate.core.tx.runtime;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.machine.TxObserver;
 import java.time.Duration;
@@ -75,30 +76,16 @@ public record RuntimeConfig(
 
   public RuntimeConfig {
     new Epoch(owner, 0);
-    within("lease", lease, Duration.ofSeconds(1), DURATION_MAX);
-    within("acquireWait", acquireWait, Duration.ZERO, DURATION_MAX);
-    within("pollInterval", pollInterval, Duration.ofMillis(1), Duration.ofMinutes(1));
-    within("recoveriesMax", recoveriesMax, RECOVERIES_MAX);
-    within("liveMax", liveMax, Integer.MAX_VALUE);
-    within("evictAfter", putAsideAfter, Duration.ZERO, DURATION_MAX);
-    within("callGrace", callGrace, Duration.ZERO, DURATION_MAX);
-    within("closeWait", closeWait, Duration.ZERO, DURATION_MAX);
+    Require.within("lease", lease, Duration.ofSeconds(1), DURATION_MAX);
+    Require.within("acquireWait", acquireWait, Duration.ZERO, DURATION_MAX);
+    Require.within("pollInterval", pollInterval, Duration.ofMillis(1), Duration.ofMinutes(1));
+    Require.within("recoveriesMax", recoveriesMax, 1, RECOVERIES_MAX);
+    Require.within("liveMax", liveMax, 1, Integer.MAX_VALUE);
+    Require.within("evictAfter", putAsideAfter, Duration.ZERO, DURATION_MAX);
+    Require.within("callGrace", callGrace, Duration.ZERO, DURATION_MAX);
+    Require.within("closeWait", closeWait, Duration.ZERO, DURATION_MAX);
     observers = List.copyOf(observers);
     listeners = List.copyOf(listeners);
-  }
-
-  private static void within(String field, Duration value, Duration least, Duration most) {
-    requireNonNull(value, field);
-    if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
-      throw new IllegalArgumentException(
-          "%s: %s (expected: %s..%s)".formatted(field, value, least, most));
-    }
-  }
-
-  private static void within(String field, int value, int most) {
-    if (value < 1 || value > most) {
-      throw new IllegalArgumentException("%s: %d (expected: 1..%d)".formatted(field, value, most));
-    }
   }
 
   /** Returns the default configuration. */

@@ -2,6 +2,7 @@ package io.quorate.core.tx.search;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.internal.tx.LogSearch;
 import io.quorate.core.internal.tx.SharedLog;
 import io.quorate.core.internal.tx.log.VersionTotals;
@@ -49,9 +50,7 @@ public final class TransactionSearch {
    */
   public List<TxSummary> find(TxQuery query, int limit) {
     requireNonNull(query, "query");
-    if (limit < 1 || limit > LIMIT_MAX) {
-      throw new IllegalArgumentException("limit: " + limit + " (expected: 1.." + LIMIT_MAX + ")");
-    }
+    Require.within("limit", limit, 1, LIMIT_MAX);
     return search.find(query.criteria(), limit);
   }
 

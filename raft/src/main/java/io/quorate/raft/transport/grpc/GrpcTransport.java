@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.grpc.ProxyDetector;
 import io.grpc.Server;
 import io.quorate.core.internal.Minimum;
+import io.quorate.core.internal.Require;
 import io.quorate.raft.core.Message;
 import io.quorate.raft.core.StartMessage;
 import io.quorate.raft.internal.IdentityStamp;
@@ -282,7 +283,7 @@ public final class GrpcTransport implements Transport {
   @Override
   public void send(int group, long to, Message message, long stamp) {
     requireNonNull(message, "message");
-    requireGroup(group);
+    Require.within("group", group, 0, GROUP_MAX);
     Receiver current = requireStarted();
     Peer peer = peers.get(to);
     if (peer != null) {
@@ -301,7 +302,7 @@ public final class GrpcTransport implements Transport {
 
   @Override
   public boolean sendStart(int group, long to, StartMessage message, long stamp) {
-    requireGroup(group);
+    Require.within("group", group, 0, GROUP_MAX);
     requireStarted();
     Peer peer = peers.get(to);
     if (peer != null) {
@@ -318,12 +319,6 @@ public final class GrpcTransport implements Transport {
     return current;
   }
 
-  private static void requireGroup(int group) {
-    if (group < 0 || group > GROUP_MAX) {
-      throw new IllegalArgumentException("group: %d (expected: 0..65535)".formatted(group));
-    }
-  }
-
   /**
    * {@inheritDoc} A second transfer for the same group and node fails immediately.
    *
@@ -333,7 +328,7 @@ public final class GrpcTransport implements Transport {
   public CompletableFuture<Boolean> sendSnapshot(
       int group, long to, Message.InstallSnapshot install, SnapshotBytes snapshot) {
     requireNonNull(install, "install");
-    requireGroup(group);
+    Require.within("group", group, 0, GROUP_MAX);
     requireStarted();
     Peer peer = closed ? null : peers.get(to);
     if (peer != null) {
@@ -357,7 +352,7 @@ public final class GrpcTransport implements Transport {
   @Override
   public CompletableFuture<ByteBuffer> call(int group, long to, ByteBuffer question, long stamp) {
     requireNonNull(question, "question");
-    requireGroup(group);
+    Require.within("group", group, 0, GROUP_MAX);
     requireStarted();
     Peer peer = closed ? null : peers.get(to);
     return peer != null

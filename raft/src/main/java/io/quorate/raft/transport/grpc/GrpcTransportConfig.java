@@ -2,6 +2,7 @@ package io.quorate.raft.transport.grpc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.time.Ticker;
 import io.quorate.raft.quorum.NodeIds;
@@ -97,16 +98,16 @@ public record GrpcTransportConfig(
     }
     NodeIds.requireNode(node);
     peers = checked(node, peers);
-    requireWithin("frameBytes", frameBytes, 1 << 10, 4 << 20);
-    requireWithin("messageBytesMax", messageBytesMax, 1 << 10, 1 << 30);
-    requireWithin("queueBytesMax", queueBytesMax, messageBytesMax, Integer.MAX_VALUE);
-    requirePositive("connectTimeout", connectTimeout);
-    requirePositive("callTimeout", callTimeout);
-    requirePositive("keepAlive", keepAlive);
-    requirePositive("snapshotStallMax", snapshotStallMax);
-    requireWithin("snapshotChunkBytes", snapshotChunkBytes, 1, messageBytesMax - OVERHEAD_BYTES);
-    requireWithin("snapshotBytesPerSecond", snapshotBytesPerSecond, 1, Long.MAX_VALUE);
-    requireWithin("ioThreads", ioThreads, 1, 64);
+    Require.within("frameBytes", frameBytes, 1 << 10, 4 << 20);
+    Require.within("messageBytesMax", messageBytesMax, 1 << 10, 1 << 30);
+    Require.within("queueBytesMax", queueBytesMax, messageBytesMax, Integer.MAX_VALUE);
+    Require.positive("connectTimeout", connectTimeout);
+    Require.positive("callTimeout", callTimeout);
+    Require.positive("keepAlive", keepAlive);
+    Require.positive("snapshotStallMax", snapshotStallMax);
+    Require.within("snapshotChunkBytes", snapshotChunkBytes, 1, messageBytesMax - OVERHEAD_BYTES);
+    Require.within("snapshotBytesPerSecond", snapshotBytesPerSecond, 1, Long.MAX_VALUE);
+    Require.within("ioThreads", ioThreads, 1, 64);
   }
 
   /**
@@ -187,19 +188,6 @@ public record GrpcTransportConfig(
           }
         });
     return Map.copyOf(others);
-  }
-
-  private static void requireWithin(String field, long value, long min, long max) {
-    if (value < min || value > max) {
-      throw new IllegalArgumentException(
-          "%s: %d (expected: %d..%d)".formatted(field, value, min, max));
-    }
-  }
-
-  private static void requirePositive(String field, Duration value) {
-    if (value.isNegative() || value.isZero()) {
-      throw new IllegalArgumentException(field + ": " + value + " (expected: > 0)");
-    }
   }
 
   /**

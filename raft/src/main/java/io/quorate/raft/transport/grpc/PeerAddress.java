@@ -2,6 +2,7 @@ package io.quorate.raft.transport.grpc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -22,9 +23,7 @@ public record PeerAddress(String host, int port) {
     if (host.isBlank()) {
       throw new IllegalArgumentException("host: '" + host + "' (expected: a name or an address)");
     }
-    if (port < 0 || port > PORT_MAX) {
-      throw new IllegalArgumentException("port: " + port + " (expected: 0.." + PORT_MAX + ")");
-    }
+    Require.within("port", port, 0, PORT_MAX);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.quorate.raft.transport.local;
 
+import io.quorate.core.internal.Require;
 import io.quorate.raft.quorum.NodeIds;
 import io.quorate.raft.transport.TransportException;
 import java.nio.ByteBuffer;
@@ -37,9 +38,7 @@ public final class LocalNetwork {
    *     1. Heartbeats, votes and reads have a separate queue of the same size
    */
   public LocalNetwork(int queueBytesMax) {
-    if (queueBytesMax < 1) {
-      throw new IllegalArgumentException("queueBytesMax: " + queueBytesMax + " (expected: >= 1)");
-    }
+    Require.atLeast("queueBytesMax", queueBytesMax, 1);
     this.queueBytesMax = queueBytesMax;
   }
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.opentelemetry.context.Context;
+import io.quorate.core.internal.Require;
 import io.quorate.raft.core.Message;
 import io.quorate.raft.core.StartMessage;
 import io.quorate.raft.internal.IdentityStamp;
@@ -102,7 +103,7 @@ public final class LocalTransport implements Transport {
 
   @Override
   public boolean sendStart(int group, long to, StartMessage message, long stamp) {
-    requireGroup(group);
+    Require.within("group", group, 0, GROUP_MAX);
     requireStarted();
     LocalTransport target = closed || to == node ? null : network.reach(node, to);
     if (target != null) {
@@ -176,7 +177,7 @@ public final class LocalTransport implements Transport {
   @Override
   public void send(int group, long to, Message message, long stamp) {
     requireNonNull(message, "message");
-    requireGroup(group);
+    Require.within("group", group, 0, GROUP_MAX);
     requireStarted();
     LocalTransport target = closed ? null : network.reach(node, to);
     Inbox.Outcome outcome =
@@ -187,12 +188,6 @@ public final class LocalTransport implements Transport {
       case FIRST -> lost.removeIf(each -> each.node == to);
       case WAITS -> {}
       case NO_ROOM -> reportLoss(group, to);
-    }
-  }
-
-  private static void requireGroup(int group) {
-    if (group < 0 || group > GROUP_MAX) {
-      throw new IllegalArgumentException("group: %d (expected: 0..65535)".formatted(group));
     }
   }
 
@@ -209,7 +204,7 @@ public final class LocalTransport implements Transport {
   @Override
   public CompletableFuture<ByteBuffer> call(int group, long to, ByteBuffer question, long stamp) {
     requireNonNull(question, "question");
-    requireGroup(group);
+    Require.within("group", group, 0, GROUP_MAX);
     requireStarted();
     CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
     LocalTransport target = closed || to == node ? null : network.reach(node, to);
@@ -263,7 +258,7 @@ public final class LocalTransport implements Transport {
   public CompletableFuture<Boolean> sendSnapshot(
       int group, long to, Message.InstallSnapshot install, SnapshotBytes snapshot) {
     requireNonNull(install, "install");
-    requireGroup(group);
+    Require.within("group", group, 0, GROUP_MAX);
     requireStarted();
     CompletableFuture<Boolean> outcome = new CompletableFuture<>();
     Destination destination = new Destination(group, to);

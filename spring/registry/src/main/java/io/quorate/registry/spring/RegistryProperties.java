@@ -1,6 +1,7 @@
 package io.quorate.registry.spring;
 
 import io.quorate.core.internal.Passwords;
+import io.quorate.core.internal.Require;
 import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.Instance;
 import io.quorate.registry.RegistryConfig;
@@ -58,9 +59,7 @@ record RegistryProperties(
           "%s: none (expected: user and password, or neither)"
               .formatted(user == null ? "user" : "password"));
     }
-    if (drain.isNegative()) {
-      throw new IllegalArgumentException("drain: %s (expected: >= 0)".formatted(drain));
-    }
+    Require.notNegative("drain", drain);
     if (!etcd.isEmpty()) {
       EtcdAddress.of(etcd.toArray(String[]::new));
     }

@@ -1,5 +1,6 @@
 package io.quorate.raftsim.soak;
 
+import io.quorate.core.internal.Require;
 import java.time.Duration;
 import java.util.List;
 
@@ -88,9 +89,7 @@ public record Fault(List<Kind> kinds, Duration lasts) {
           "kinds: %s (expected: at most one corrupt log, so that a majority is intact)"
               .formatted(kinds));
     }
-    if (lasts.isNegative()) {
-      throw new IllegalArgumentException("lasts: " + lasts + " (expected: >= 0)");
-    }
+    Require.notNegative("lasts", lasts);
   }
 
   /** Creates a fault of a single kind. */

@@ -2,6 +2,7 @@ package io.quorate.raftsim.soak;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -42,19 +43,12 @@ public record SoakConfig(
     if (nodes != 3 && nodes != 5) {
       throw new IllegalArgumentException("nodes: " + nodes + " (expected: 3 or 5)");
     }
-    requireWithin("clients", clients, 1, 256);
-    requireWithin("keys", keys, 1, 1_000);
-    requireWithin("seconds", lasts.toSeconds(), 1, Duration.ofDays(1).toSeconds());
-    requireWithin("clientTimeout millis", clientTimeout.toMillis(), 100, Integer.MAX_VALUE);
+    Require.within("clients", clients, 1, 256);
+    Require.within("keys", keys, 1, 1_000);
+    Require.within("seconds", lasts.toSeconds(), 1, Duration.ofDays(1).toSeconds());
+    Require.within("clientTimeout millis", clientTimeout.toMillis(), 100, Integer.MAX_VALUE);
     requireNonNull(network, "network");
     requireNonNull(directory, "directory");
-  }
-
-  private static void requireWithin(String field, long value, long least, long most) {
-    if (value < least || value > most) {
-      throw new IllegalArgumentException(
-          "%s: %d (expected: %d..%d)".formatted(field, value, least, most));
-    }
   }
 
   /**

@@ -2,6 +2,7 @@ package io.quorate.testkit.crash;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.machine.TransactionProtocol;
 import io.quorate.testkit.log.LogHome;
@@ -158,9 +159,7 @@ public final class CrashPoints {
   }
 
   private static int requireCount(String field, int count) {
-    if (count < 0) {
-      throw new IllegalArgumentException(field + ": " + count + " (expected: >= 0)");
-    }
+    Require.atLeast(field, count, 0);
     return count;
   }
 
@@ -181,9 +180,7 @@ public final class CrashPoints {
    * #RUNS_MAX}; the value must be at least 1.
    */
   public CrashPoints runsMax(int runsMax) {
-    if (runsMax < 1) {
-      throw new IllegalArgumentException("runsMax: " + runsMax + " (expected: >= 1)");
-    }
+    Require.atLeast("runsMax", runsMax, 1);
     return with(settings.runsMax(runsMax));
   }
 
@@ -290,9 +287,7 @@ public final class CrashPoints {
    *     possible
    */
   public CrashReport sample(int seeds) {
-    if (seeds < 1) {
-      throw new IllegalArgumentException("seeds: " + seeds + " (expected: >= 1)");
-    }
+    Require.atLeast("seeds", seeds, 1);
     return explorer(protocol, settings).sample(seeds, Ticker.system());
   }
 

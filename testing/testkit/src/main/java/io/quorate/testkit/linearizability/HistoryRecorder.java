@@ -2,6 +2,7 @@ package io.quorate.testkit.linearizability;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.time.Ticker;
 import io.quorate.testkit.linearizability.Operation.Outcome;
 import java.util.ArrayList;
@@ -39,9 +40,7 @@ public final class HistoryRecorder {
    * @param ticker the clock shared by all clients
    */
   public HistoryRecorder(int operationsMax, Ticker ticker) {
-    if (operationsMax < 1) {
-      throw new IllegalArgumentException("operationsMax: " + operationsMax + " (expected: >= 1)");
-    }
+    Require.atLeast("operationsMax", operationsMax, 1);
     this.operationsMax = operationsMax;
     this.ticker = requireNonNull(ticker, "ticker");
   }

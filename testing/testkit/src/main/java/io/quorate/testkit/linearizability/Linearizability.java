@@ -2,6 +2,7 @@ package io.quorate.testkit.linearizability;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.testkit.linearizability.Verdict.Limit;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -61,10 +62,7 @@ public final class Linearizability<S> {
    * the partition is done.
    */
   public Linearizability<S> configurationsMax(int configurationsMax) {
-    if (configurationsMax < 1) {
-      throw new IllegalArgumentException(
-          "configurationsMax: " + configurationsMax + " (expected: >= 1)");
-    }
+    Require.atLeast("configurationsMax", configurationsMax, 1);
     return new Linearizability<>(model, configurationsMax, stepsMax);
   }
 
@@ -74,9 +72,7 @@ public final class Linearizability<S> {
    * takes from seconds to a minute; the value must be at least 1.
    */
   public Linearizability<S> stepsMax(long stepsMax) {
-    if (stepsMax < 1) {
-      throw new IllegalArgumentException("stepsMax: " + stepsMax + " (expected: >= 1)");
-    }
+    Require.atLeast("stepsMax", stepsMax, 1);
     return new Linearizability<>(model, configurationsMax, stepsMax);
   }
 

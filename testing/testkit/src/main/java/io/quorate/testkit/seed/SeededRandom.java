@@ -1,5 +1,6 @@
 package io.quorate.testkit.seed;
 
+import io.quorate.core.internal.Require;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -38,9 +39,7 @@ public final class SeededRandom {
    * @param bound the exclusive upper bound, at least 1
    */
   public int below(int bound) {
-    if (bound < 1) {
-      throw new IllegalArgumentException("bound: " + bound + " (expected: >= 1)");
-    }
+    Require.atLeast("bound", bound, 1);
     // Rejection sampling: values beyond the largest multiple of bound would cause modulo bias.
     int fair = Integer.MAX_VALUE - Integer.MAX_VALUE % bound;
     int drawn;

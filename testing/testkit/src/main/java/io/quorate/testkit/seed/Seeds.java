@@ -1,5 +1,6 @@
 package io.quorate.testkit.seed;
 
+import io.quorate.core.internal.Require;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -92,9 +93,7 @@ public final class Seeds {
   }
 
   private static long[] seeds(int asked) {
-    if (asked < 1) {
-      throw new IllegalArgumentException("seeds: " + asked + " (expected: >= 1)");
-    }
+    Require.atLeast("seeds", asked, 1);
     Long only = Long.getLong(SEED_PROPERTY);
     if (only != null) {
       return new long[] {only};

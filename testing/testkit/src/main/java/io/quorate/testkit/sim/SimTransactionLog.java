@@ -2,6 +2,7 @@ package io.quorate.testkit.sim;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.EpochHeldException;
@@ -137,9 +138,7 @@ public final class SimTransactionLog implements TransactionLog {
 
   @Override
   public Epoch acquire(String owner, Duration lease) throws EpochHeldException {
-    if (lease.isNegative() || lease.isZero()) {
-      throw new IllegalArgumentException("lease: " + lease + " (expected: > 0)");
-    }
+    Require.positive("lease", lease);
     disk.guard.lock();
     try {
       requireOpen();
@@ -262,7 +261,7 @@ public final class SimTransactionLog implements TransactionLog {
 
   @Override
   public List<TxHead> due(Epoch epoch, int limit) throws FencedException {
-    requireLimit(limit);
+    Require.atLeast("limit", limit, 1);
     disk.guard.lock();
     try {
       requireOpen();
@@ -294,7 +293,7 @@ public final class SimTransactionLog implements TransactionLog {
 
   @Override
   public List<TxHead> list(Set<TxHead.Status> statuses, @Nullable TxId after, int limit) {
-    requireLimit(limit);
+    Require.atLeast("limit", limit, 1);
     return flushAndRead(
         () ->
             disk.heads(false).stream()
@@ -303,12 +302,6 @@ public final class SimTransactionLog implements TransactionLog {
                 .sorted(Comparator.comparing(TxHead::tx))
                 .limit(limit)
                 .toList());
-  }
-
-  private static void requireLimit(int limit) {
-    if (limit < 1) {
-      throw new IllegalArgumentException("limit: " + limit + " (expected: >= 1)");
-    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.quorate.testkit.sim;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.time.Timers;
 import io.quorate.testkit.seed.SeededRandom;
@@ -140,9 +141,7 @@ public final class SimWorld {
 
   /** Advances time by a non-negative duration, running all events that become due. */
   public void advance(Duration by) {
-    if (by.isNegative()) {
-      throw new IllegalArgumentException("by: " + by + " (expected: >= 0)");
-    }
+    Require.notNegative("by", by);
     long until = saturatedSum(nowNanos, by);
     for (Instant next = nextAt();
         next != null && !next.isAfter(ORIGIN.plusNanos(until));

@@ -1,5 +1,6 @@
 package io.quorate.core.internal.jdbc.ownership;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.internal.jdbc.connection.Database;
 import io.quorate.core.internal.jdbc.connection.LogClock;
 import io.quorate.core.internal.jdbc.dialect.DueSelection;
@@ -66,9 +67,7 @@ public final class ExclusiveEpochs {
 
   Epoch acquire(String owner, Duration lease) throws EpochHeldException {
     Epoch requested = new Epoch(owner, 0); // Validates the owner name.
-    if (lease.isNegative() || lease.isZero()) {
-      throw new IllegalArgumentException("lease: " + lease + " (expected: > 0)");
-    }
+    Require.positive("lease", lease);
     Duration length = lease.compareTo(LEASE_MAX) < 0 ? lease : LEASE_MAX;
     timeouts.follow(length);
     guard.check("acquire");

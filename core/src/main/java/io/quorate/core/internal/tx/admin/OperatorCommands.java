@@ -2,6 +2,7 @@ package io.quorate.core.internal.tx.admin;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.internal.tx.call.Causes;
 import io.quorate.core.internal.tx.call.DescribedChecks;
@@ -66,7 +67,7 @@ public final class OperatorCommands {
 
   /** Implements {@code Operator.list}. */
   public List<TxHead> list(Set<TxHead.Status> statuses, @Nullable TxId after, int limit) {
-    requireLimit(limit);
+    Require.within("limit", limit, 1, LIMIT_MAX);
     return log().list(requireNonNull(statuses, "statuses"), after, limit);
   }
 
@@ -77,14 +78,8 @@ public final class OperatorCommands {
 
   /** Implements {@code Operator.setAside}. */
   public List<SetAsideTransaction> setAside(@Nullable TxId after, int limit) {
-    requireLimit(limit);
+    Require.within("limit", limit, 1, LIMIT_MAX);
     return engine.get().quarantine().list(after, limit);
-  }
-
-  private static void requireLimit(int limit) {
-    if (limit < 1 || limit > LIMIT_MAX) {
-      throw new IllegalArgumentException("limit: " + limit + " (expected: 1.." + LIMIT_MAX + ")");
-    }
   }
 
   /** Implements {@code Operator.show}. */

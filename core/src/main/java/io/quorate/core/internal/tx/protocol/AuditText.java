@@ -2,6 +2,8 @@ package io.quorate.core.internal.tx.protocol;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
+
 /** Validates the name and the reason that are recorded with an operator's action. */
 public final class AuditText {
   private AuditText() {}
@@ -21,9 +23,6 @@ public final class AuditText {
     if (requireNonNull(value, field).isBlank()) {
       throw new IllegalArgumentException(field + ": blank (expected: a name or reason, for audit)");
     }
-    if (value.length() > lengthMax) {
-      throw new IllegalArgumentException(
-          "%s: %d characters (expected: <= %d)".formatted(field, value.length(), lengthMax));
-    }
+    Require.atMost(field, value.length(), lengthMax, "characters");
   }
 }

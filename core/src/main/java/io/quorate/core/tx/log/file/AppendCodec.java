@@ -2,6 +2,7 @@ package io.quorate.core.tx.log.file;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.LogRecord.Force;
@@ -53,10 +54,7 @@ final class AppendCodec {
    */
   static byte[] encode(long epoch, List<LogRecord> records) {
     long bytes = bytes(records);
-    if (bytes > Integer.MAX_VALUE) {
-      throw new IllegalArgumentException(
-          "records: %d bytes (expected: <= %d)".formatted(bytes, Integer.MAX_VALUE));
-    }
+    Require.atMost("records", bytes, Integer.MAX_VALUE, "bytes");
     LogRecord first = records.getFirst();
     byte[] id = first.tx().value().getBytes(US_ASCII);
     ByteBuffer out = ByteBuffer.allocate((int) bytes);

@@ -2,6 +2,7 @@ package io.quorate.core.tx.log.file;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.wal.WalConfig;
 import java.time.Duration;
 
@@ -53,23 +54,15 @@ public record FileLogConfig(
       throw new IllegalArgumentException(
           "wal.onRot: " + wal.onRot() + " (expected: REFUSE, this log is the only copy)");
     }
-    if (liveBytesMax < LIVE_BYTES_LEAST) {
-      throw new IllegalArgumentException(
-          "liveBytesMax: %d (expected: >= %d)".formatted(liveBytesMax, LIVE_BYTES_LEAST));
-    }
+    Require.atLeast("liveBytesMax", liveBytesMax, LIVE_BYTES_LEAST);
     long twoSegments = 2L * wal.segmentBytes();
     if (checkpointBytes < twoSegments) {
       throw new IllegalArgumentException(
           "checkpointBytes: %d (expected: >= %d, two segments)"
               .formatted(checkpointBytes, twoSegments));
     }
-    if (retention.isNegative()) {
-      throw new IllegalArgumentException("retention: " + retention + " (expected: >= 0)");
-    }
-    if (retainedBytesMax < 0) {
-      throw new IllegalArgumentException(
-          "retainedBytesMax: " + retainedBytesMax + " (expected: >= 0)");
-    }
+    Require.notNegative("retention", retention);
+    Require.atLeast("retainedBytesMax", retainedBytesMax, 0);
   }
 
   /** Returns the default configuration. */

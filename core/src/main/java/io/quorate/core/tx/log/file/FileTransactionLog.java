@@ -2,6 +2,7 @@ package io.quorate.core.tx.log.file;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.internal.tx.log.IdentityFile;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.Epoch;
@@ -185,7 +186,7 @@ public final class FileTransactionLog implements TransactionLog {
 
   @Override
   public Epoch acquire(String owner, Duration lease) {
-    requirePositive(lease);
+    Require.positive("lease", lease);
     requireOpen();
     long[] position = new long[1];
     Instant[] time = new Instant[1];
@@ -211,12 +212,6 @@ public final class FileTransactionLog implements TransactionLog {
       return disk == null ? "" : IdentityFile.readOrCreate(disk);
     } finally {
       closing.unlock();
-    }
-  }
-
-  private static void requirePositive(Duration lease) {
-    if (lease.isNegative() || lease.isZero()) {
-      throw new IllegalArgumentException("lease: " + lease + " (expected: > 0)");
     }
   }
 
@@ -387,7 +382,7 @@ public final class FileTransactionLog implements TransactionLog {
 
   @Override
   public List<TxHead> due(Epoch epoch, int limit) throws FencedException {
-    requireLimit(limit);
+    Require.atLeast("limit", limit, 1);
     requireOpen();
     epochs.require(epoch);
     table.forgetEnded();
@@ -417,7 +412,7 @@ public final class FileTransactionLog implements TransactionLog {
 
   @Override
   public List<TxHead> list(Set<TxHead.Status> statuses, @Nullable TxId after, int limit) {
-    requireLimit(limit);
+    Require.atLeast("limit", limit, 1);
     requireOpen();
     Set<TxHead.Status> wanted = Set.copyOf(statuses);
     PriorityQueue<Snapshot> first = new PriorityQueue<>(byId().reversed());
@@ -440,12 +435,6 @@ public final class FileTransactionLog implements TransactionLog {
 
   private static Comparator<Snapshot> byId() {
     return Comparator.comparing(seen -> seen.head().tx());
-  }
-
-  private static void requireLimit(int limit) {
-    if (limit < 1) {
-      throw new IllegalArgumentException("limit: " + limit + " (expected: >= 1)");
-    }
   }
 
   @Override

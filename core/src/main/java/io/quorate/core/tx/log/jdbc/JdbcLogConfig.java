@@ -2,6 +2,7 @@ package io.quorate.core.tx.log.jdbc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.internal.SqlScript;
 import java.time.Duration;
@@ -71,34 +72,20 @@ public record JdbcLogConfig(
           "shard: \"" + shard + "\" (expected: 1..64 printable ASCII characters without space)");
     }
     SqlScript.requireIdentifier("tablePrefix", tablePrefix);
-    requireWithin("retention", retention, Duration.ofNanos(1), Duration.ofDays(36_500));
-    requireWithin("purgeEvery", purgeEvery, Duration.ZERO, Duration.ofDays(1));
-    requireWithin("batchRecordsMax", batchRecordsMax, 1, 100_000);
-    requireWithin("batchBytesMax", batchBytesMax, 64 << 10, Integer.MAX_VALUE);
-    requireWithin("queueBytesMax", queueBytesMax, batchBytesMax, Long.MAX_VALUE);
-    requireWithin("lazyFlushAfter", lazyFlushAfter, Duration.ZERO, MINUTE);
-    requireWithin("idleConnectionAfter", idleConnectionAfter, Duration.ZERO, MINUTE);
-    requireWithin("unavailableAfter", unavailableAfter, Duration.ZERO, TEN_MINUTES);
-    requireWithin("ioTimeout", ioTimeout, Duration.ofMillis(100), TEN_MINUTES);
+    Require.within("retention", retention, Duration.ofNanos(1), Duration.ofDays(36_500));
+    Require.within("purgeEvery", purgeEvery, Duration.ZERO, Duration.ofDays(1));
+    Require.within("batchRecordsMax", batchRecordsMax, 1, 100_000);
+    Require.within("batchBytesMax", batchBytesMax, 64 << 10, Integer.MAX_VALUE);
+    Require.within("queueBytesMax", queueBytesMax, batchBytesMax, Long.MAX_VALUE);
+    Require.within("lazyFlushAfter", lazyFlushAfter, Duration.ZERO, MINUTE);
+    Require.within("idleConnectionAfter", idleConnectionAfter, Duration.ZERO, MINUTE);
+    Require.within("unavailableAfter", unavailableAfter, Duration.ZERO, TEN_MINUTES);
+    Require.within("ioTimeout", ioTimeout, Duration.ofMillis(100), TEN_MINUTES);
   }
 
   /** Returns a builder that is initialized with the defaults. */
   public static Builder builder(DataSource dataSource) {
     return new Builder(dataSource);
-  }
-
-  private static void requireWithin(String field, long value, long min, long max) {
-    if (value < min || value > max) {
-      throw new IllegalArgumentException(
-          field + ": " + value + " (expected: " + min + ".." + max + ")");
-    }
-  }
-
-  private static void requireWithin(String field, Duration value, Duration min, Duration max) {
-    if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
-      throw new IllegalArgumentException(
-          field + ": " + value + " (expected: " + min + ".." + max + ")");
-    }
   }
 
   /**

@@ -3,6 +3,7 @@ package io.quorate.core.tx.log.jdbc;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.DataSources;
+import io.quorate.core.internal.Require;
 import io.quorate.core.internal.jdbc.batch.PendingAppend;
 import io.quorate.core.internal.jdbc.connection.Database;
 import io.quorate.core.internal.jdbc.connection.LogClock;
@@ -447,13 +448,13 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   @Override
   public List<TxHead> due(Epoch epoch, int limit) throws FencedException {
     requireNonNull(epoch, "epoch");
-    requireLimit(limit);
+    Require.atLeast("limit", limit, 1);
     return exclusive.due(epoch, now(), limit).orElseThrow(() -> holders.fenced(epoch));
   }
 
   @Override
   public List<TxHead> list(Set<TxHead.Status> statuses, @Nullable TxId after, int limit) {
-    requireLimit(limit);
+    Require.atLeast("limit", limit, 1);
     if (statuses.isEmpty()) {
       ensureOpen();
       return List.of();
@@ -478,7 +479,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
    * @throws LogUnavailableException if the database is unavailable
    */
   public int purge(int limit) {
-    requireLimit(limit);
+    Require.atLeast("limit", limit, 1);
     Instant before = now().minus(config.retention());
     return database.transact("purge", connection -> queries.purge(connection, before, limit));
   }
@@ -535,12 +536,6 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   private void ensureOpen() {
     if (closed.get()) {
       throw new IllegalStateException("the log is closed");
-    }
-  }
-
-  private static void requireLimit(int limit) {
-    if (limit < 1) {
-      throw new IllegalArgumentException("limit: " + limit + " (expected: >= 1)");
     }
   }
 }

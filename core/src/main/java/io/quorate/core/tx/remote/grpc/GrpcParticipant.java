@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.grpc.stub.AbstractStub;
 import io.quorate.core.internal.Minimum;
+import io.quorate.core.internal.Require;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.remote.TraceHeaders;
@@ -60,9 +61,7 @@ public final class GrpcParticipant<S extends AbstractStub<S>> {
   public Verdict call(BranchRef ref, Duration timeout, Function<S, byte[]> call) {
     requireNonNull(ref, "ref");
     requireNonNull(call, "call");
-    if (timeout.isNegative() || timeout.isZero()) {
-      throw new IllegalArgumentException("timeout: " + timeout + " (expected: > 0)");
-    }
+    Require.positive("timeout", timeout);
     long nanos =
         timeout.compareTo(Duration.ofNanos(Long.MAX_VALUE)) >= 0
             ? Long.MAX_VALUE

@@ -10,6 +10,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.core.internal.Minimum;
+import io.quorate.core.internal.Require;
 import io.quorate.core.internal.tx.call.Causes;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Verdict;
@@ -97,9 +98,7 @@ public final class TxGrpc {
    * @param pollAfter the delay before the next call, rounded up to milliseconds; not negative
    */
   public static StatusRuntimeException ongoing(Duration pollAfter) {
-    if (pollAfter.isNegative()) {
-      throw new IllegalArgumentException("pollAfter: " + pollAfter + " (expected: >= 0)");
-    }
+    Require.notNegative("pollAfter", pollAfter);
     Duration bounded = pollAfter.compareTo(PollAfter.MAX) > 0 ? PollAfter.MAX : pollAfter;
     long millis = bounded.plusNanos(999_999).toMillis();
     return verdictException(Status.ABORTED, "ongoing", TxMetadata.ONGOING, Long.toString(millis));

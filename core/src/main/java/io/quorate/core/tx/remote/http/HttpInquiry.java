@@ -3,6 +3,7 @@ package io.quorate.core.tx.remote.http;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.Passwords;
+import io.quorate.core.internal.Require;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.remote.Inquiry;
 import io.quorate.core.tx.remote.TxHeaders;
@@ -48,9 +49,7 @@ public final class HttpInquiry implements Inquiry, AutoCloseable {
    */
   public static HttpInquiry at(URI base, Duration timeout) {
     requireNonNull(base, "base");
-    if (timeout.isNegative() || timeout.isZero()) {
-      throw new IllegalArgumentException("timeout: " + timeout + " (expected: > 0)");
-    }
+    Require.positive("timeout", timeout);
     if (base.getHost() == null || base.getRawQuery() != null || base.getRawFragment() != null) {
       throw new IllegalArgumentException(
           "base: " + Passwords.maskUrl(base) + " (expected: a host, and no query or fragment)");

@@ -2,6 +2,7 @@ package io.quorate.core.tx.remote.http;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.Require;
 import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.internal.tx.call.Exchange;
 import io.quorate.core.internal.tx.call.ExchangeLog;
@@ -92,9 +93,7 @@ public final class HttpParticipant implements AutoCloseable {
   public Verdict call(BranchRef ref, byte[] body, Duration timeout) {
     requireNonNull(ref, "ref");
     requireNonNull(body, "body");
-    if (timeout.isNegative() || timeout.isZero()) {
-      throw new IllegalArgumentException("timeout: " + timeout + " (expected: > 0)");
-    }
+    Require.positive("timeout", timeout);
     URI url = config.target(ref.phase());
     ExchangeLog.Entry entry;
     try {

@@ -3,6 +3,7 @@ package io.quorate.core.tx.remote.http;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.Passwords;
+import io.quorate.core.internal.Require;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.remote.TraceHeaders;
@@ -73,13 +74,13 @@ public final class HttpParticipantBuilder {
    * also applies.
    */
   public HttpParticipantBuilder connectTimeout(Duration connectTimeout) {
-    this.connectTimeout = positive("connectTimeout", connectTimeout);
+    this.connectTimeout = Require.positive("connectTimeout", connectTimeout);
     return this;
   }
 
   /** Sets the timeout for calls that do not specify one. It must be positive. Default: 10 s. */
   public HttpParticipantBuilder timeout(Duration timeout) {
-    this.timeout = positive("timeout", timeout);
+    this.timeout = Require.positive("timeout", timeout);
     return this;
   }
 
@@ -88,10 +89,7 @@ public final class HttpParticipantBuilder {
    * Responses are buffered in memory, and a larger one yields an unknown verdict.
    */
   public HttpParticipantBuilder responseBytesMax(int responseBytesMax) {
-    if (responseBytesMax < 1 || responseBytesMax > Codec.BYTES_MAX) {
-      throw new IllegalArgumentException(
-          "responseBytesMax: %d (expected: 1..%d)".formatted(responseBytesMax, Codec.BYTES_MAX));
-    }
+    Require.within("responseBytesMax", responseBytesMax, 1, Codec.BYTES_MAX);
     this.responseBytesMax = responseBytesMax;
     return this;
   }
@@ -188,12 +186,5 @@ public final class HttpParticipantBuilder {
         // Without TLS, HTTP/2 needs an upgrade request, whose body some servers drop.
         .version(secure ? HttpClient.Version.HTTP_2 : HttpClient.Version.HTTP_1_1)
         .build();
-  }
-
-  private static Duration positive(String field, Duration value) {
-    if (value.isNegative() || value.isZero()) {
-      throw new IllegalArgumentException(field + ": " + value + " (expected: > 0)");
-    }
-    return value;
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.core.tx.remote.http;
 import static java.util.Objects.requireNonNull;
 
 import com.sun.net.httpserver.HttpHandler;
+import io.quorate.core.internal.Require;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
@@ -52,10 +53,7 @@ public final class TxHttp {
    */
   public static HttpHandler participant(BranchHandler handler, int bodyBytesMax) {
     requireNonNull(handler, "handler");
-    if (bodyBytesMax < 0 || bodyBytesMax > Codec.BYTES_MAX) {
-      throw new IllegalArgumentException(
-          "bodyBytesMax: %d (expected: 0..%d)".formatted(bodyBytesMax, Codec.BYTES_MAX));
-    }
+    Require.within("bodyBytesMax", bodyBytesMax, 0, Codec.BYTES_MAX);
     return new ParticipantHandler(handler, bodyBytesMax);
   }
 

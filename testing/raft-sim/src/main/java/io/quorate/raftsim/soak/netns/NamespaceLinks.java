@@ -1,6 +1,7 @@
 package io.quorate.raftsim.soak.netns;
 
 import io.quorate.core.internal.Internal;
+import io.quorate.core.internal.Require;
 import io.quorate.raft.transport.grpc.PeerAddress;
 import io.quorate.raftsim.soak.link.Link;
 import io.quorate.raftsim.soak.link.LinkState;
@@ -120,9 +121,7 @@ public final class NamespaceLinks implements Links {
 
   @Override
   public void add(long node) throws IOException {
-    if (node < 1 || node > NODES_MAX) {
-      throw new IllegalArgumentException("node: %d (expected: 1..%d)".formatted(node, NODES_MAX));
-    }
+    Require.within("node", node, 1, NODES_MAX);
     String netns = namespace(node);
     String veth = "node" + node;
     lock.lock();
