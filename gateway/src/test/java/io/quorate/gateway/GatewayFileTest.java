@@ -229,6 +229,7 @@ class GatewayFileTest {
 
   @Test
   @Tag("repeat")
+  @Tag("integration")
   void no_call_fails_during_reloads() throws Exception {
     writeDescriptors("shop.pb");
     AtomicInteger calls = new AtomicInteger();

@@ -202,6 +202,7 @@ class RouteTest {
 
   @Test
   @Tag("repeat")
+  @Tag("integration")
   void stalled_request_body_gets_408() throws Exception {
     serve("limits: {idle: 1s}", "");
     String request = "POST /v1/items HTTP/1.1\r\nhost: a\r\ncontent-length: 9\r\n\r\n{";
@@ -377,6 +378,7 @@ class RouteTest {
   }
 
   @Test
+  @Tag("integration")
   void terminated_process_completes_and_logs_its_last_call() throws Exception {
     Path log = files.resolve("log");
     int status = Shop.late().port();

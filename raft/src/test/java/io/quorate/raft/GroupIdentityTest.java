@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("repeat")
 @Timeout(300)
+@Tag("integration")
 class GroupIdentityTest {
   @TempDir static Path templates;
 

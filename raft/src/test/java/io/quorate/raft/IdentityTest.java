@@ -81,6 +81,7 @@ final class IdentityTest {
 
   @Tag("repeat")
   @Test
+  @Tag("integration")
   void a_voter_with_a_wiped_directory_is_readmitted_and_votes() throws Exception {
     try (Group group = Group.of(root, 1, 2, 3)) {
       group.put("a");
@@ -105,6 +106,7 @@ final class IdentityTest {
   }
 
   @Test
+  @Tag("integration")
   void empty_nodes_become_voters_after_a_forced_recovery() throws Exception {
     try (Group group = Group.of(root, 1, 2, 3)) {
       group.put("a");
@@ -134,6 +136,7 @@ final class IdentityTest {
   }
 
   @Test
+  @Tag("integration")
   void all_voters_may_start_from_copies_of_one_snapshot() throws Exception {
     try (Group group = Group.of(root, 1, 2, 3)) {
       group.put("a");
@@ -221,6 +224,7 @@ final class IdentityTest {
 
   @Tag("repeat")
   @Test
+  @Tag("integration")
   void a_new_voter_that_never_starts_does_not_stop_the_group() throws Exception {
     try (Group group = Group.of(root, 1)) {
       group.put("a");

@@ -123,6 +123,7 @@ class BalancingTest {
   }
 
   @Test
+  @Tag("integration")
   void subsetting_limits_the_connections_per_client_and_per_server() {
     List<Registration> servers = new ArrayList<>();
     for (int port = 1; port <= 1_000; port++) {

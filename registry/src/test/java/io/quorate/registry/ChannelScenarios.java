@@ -244,6 +244,7 @@ abstract class ChannelScenarios {
   }
 
   @Test
+  @Tag("integration")
   void no_call_fails_when_etcd_is_killed() throws Exception {
     serve(1, "1");
     serve(2, "1");
@@ -300,6 +301,7 @@ abstract class ChannelScenarios {
   }
 
   @Test
+  @Tag("integration")
   void a_server_that_fails_fast_gets_few_calls() throws Exception {
     AtomicInteger calls = new AtomicInteger();
     for (int number = 1; number <= 4; number++) {
@@ -330,6 +332,7 @@ abstract class ChannelScenarios {
   }
 
   @Test
+  @Tag("integration")
   void at_least_half_of_the_servers_get_calls_when_all_fail() throws Exception {
     Set<Integer> called = ConcurrentHashMap.newKeySet();
     for (int number = 1; number <= 5; number++) {
@@ -427,6 +430,7 @@ abstract class ChannelScenarios {
   }
 
   @Test
+  @Tag("integration")
   void a_client_connects_to_fifty_servers_and_keeps_them_when_metadata_changes() throws Exception {
     List<Registration> registrations = new ArrayList<>();
     for (int number = 1; number <= 60; number++) {

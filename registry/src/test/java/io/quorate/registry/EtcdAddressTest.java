@@ -73,6 +73,7 @@ class EtcdAddressTest {
 
   @Tag("repeat")
   @Test
+  @Tag("integration")
   void a_host_with_an_underscore_is_resolved(@TempDir Path directory) throws Exception {
     Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 etcd_1\n");
     try (EtcdNode etcd = EtcdNode.temporary()) {

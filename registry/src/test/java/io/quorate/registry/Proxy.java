@@ -7,7 +7,6 @@ import io.grpc.ClientInterceptors;
 import io.grpc.Grpc;
 import io.grpc.HandlerRegistry;
 import io.grpc.InsecureChannelCredentials;
-import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -15,9 +14,11 @@ import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
+import io.grpc.netty.NettyServerBuilder;
 import io.quorate.testsupport.ByteService;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /** A gRPC proxy that forwards all calls to an etcd member and injects {@link Faults}. */
@@ -30,7 +31,7 @@ final class Proxy implements AutoCloseable {
     member = ClientInterceptors.intercept(etcd, faults);
     try {
       server =
-          Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
+          NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
               .fallbackHandlerRegistry(new AllMethods())
               .build()
               .start();

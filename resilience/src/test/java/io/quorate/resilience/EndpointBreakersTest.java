@@ -198,6 +198,7 @@ class EndpointBreakersTest {
   }
 
   @Test
+  @Tag("integration")
   void a_recovered_server_is_readmitted() throws IOException {
     start(2, "window=10, windowMin=10, openFirst=1ms, openMax=1ms");
     failing = 1;

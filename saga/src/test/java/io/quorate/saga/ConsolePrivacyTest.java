@@ -16,9 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Plants a secret in every kind of error text, and searches the console's responses for it. */
+@Tag("integration")
 final class ConsolePrivacyTest extends Running {
   private static final String SECRET = "ann@example.org";
   private static final Map<String, String> OPERATOR = Map.of("User", "on-call");

@@ -27,9 +27,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the documented procedure for erasing a saga's data, on PostgreSQL. */
+@Tag("integration")
 final class ErasureTest extends Running {
   private static final TxId ERASED = new TxId("order/7");
   private static final TxId KEPT = new TxId("order/8");

@@ -86,6 +86,7 @@ class HttpServiceTest extends Running {
   }
 
   @Test
+  @Tag("integration")
   void a_persistent_409_rolls_back_a_compensatable_step() throws Exception {
     var pay = pay(service(504), StepKind.COMPENSATABLE).retry(THRICE).retryWindow(Duration.ZERO);
 
@@ -94,6 +95,7 @@ class HttpServiceTest extends Running {
   }
 
   @Test
+  @Tag("integration")
   void a_persistent_409_parks_a_pivot_even_after_an_operator_retry() throws Exception {
     var saga = saga(1, pay(service(504), StepKind.PIVOT).retry(THRICE).retryWindow(Duration.ZERO));
     SagaCoordinator sagas = open(saga);

@@ -41,6 +41,7 @@ class LongRunningCrashTest extends LongRunning {
   }
 
   @Test
+  @Tag("integration")
   void a_wait_beside_a_call_with_a_deadline() throws Exception {
     assertEnds(
         points(
@@ -72,6 +73,7 @@ class LongRunningCrashTest extends LongRunning {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("integration")
   void items_conditions_and_the_final_action(Durability durability) {
     var saga =
         SagaDefinition.named("order", 1, String.class)
@@ -118,6 +120,7 @@ class LongRunningCrashTest extends LongRunning {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("integration")
   void parallel_items_of_a_computed_list(Durability durability) {
     assertEnds(
         points(

@@ -27,6 +27,7 @@ class SagaCrashTest {
   private final Step<Shop.Order, Void> pay = shop.steps.pivot("pay", (c, o) -> {});
 
   @Test
+  @Tag("integration")
   void three_sequential_steps_survive_every_pair_of_faults() {
     report(of(shop.named("line").then(shop.hold).then(pay).then(ship()).build()).exhaust());
   }
@@ -80,6 +81,7 @@ class SagaCrashTest {
   }
 
   @Test
+  @Tag("integration")
   void two_sagas_that_want_one_lock_survive_every_crash() {
     SagaDefinition<Shop.Order> locked =
         shop.named("locked").then(shop.hold.lock(o -> "sku:" + o.sku())).then(pay).build();

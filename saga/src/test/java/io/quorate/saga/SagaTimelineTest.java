@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -141,6 +142,7 @@ final class SagaTimelineTest {
   }
 
   @Test
+  @Tag("integration")
   void ten_thousand_different_errors_are_paged_and_a_large_payload_is_truncated() throws Exception {
     Retry retry = Retry.exponential(Duration.ofMillis(1), Duration.ofMillis(1)).attempts(10_000);
     var saga = saga().then(STEPS.retriable("ship", FAIL).retry(retry)).build();

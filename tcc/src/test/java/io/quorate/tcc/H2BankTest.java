@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the participant scenarios on H2, with the isolation level set in the JDBC URL. */
 @Tag("repeat")
+@Tag("integration")
 final class H2BankTest extends BankScenarios {
   @Override
   Bank open(String name, String isolation) throws SQLException {

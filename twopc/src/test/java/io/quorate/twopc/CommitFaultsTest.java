@@ -33,6 +33,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /** Tests commits under ambiguous errors, hangs and failovers, and the order of branch commits. */
 @Timeout(300)
+@Tag("integration")
 class CommitFaultsTest {
   @RegisterExtension final AutoCloser opened = new AutoCloser();
   @TempDir Path directory;
@@ -87,7 +88,6 @@ class CommitFaultsTest {
     assertThat(banks.cents(banks.a)).isEqualTo(90);
   }
 
-  @Tag("integration")
   @Test
   void coordinator_and_log_close_while_the_database_hangs() throws Exception {
     var log =
@@ -101,7 +101,6 @@ class CommitFaultsTest {
     assertThat(resume.complete(true)).as("closed while the database was still hanging").isTrue();
   }
 
-  @Tag("integration")
   @Test
   void transaction_ids_are_not_trusted_after_failover_to_a_copy() throws Exception {
     Path data = directory.resolve("first");

@@ -10,6 +10,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /** Tests the command line tool for in-doubt transactions. */
 @Timeout(300)
+@Tag("integration")
 class InDoubtToolTest {
   private final ByteArrayOutputStream output = new ByteArrayOutputStream();
 

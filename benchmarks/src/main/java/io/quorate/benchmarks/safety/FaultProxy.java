@@ -81,8 +81,7 @@ final class FaultProxy implements AutoCloseable {
    * reaches the server.
    */
   static void respondWithError(Link link) throws IOException {
-    byte[] fields =
-        "SERROR\0CXX000\0Munable to read data from the server\0\0".getBytes(ISO_8859_1);
+    byte[] fields = "SERROR\0CXX000\0Munable to read data from the server\0\0".getBytes(ISO_8859_1);
     ByteBuffer error = ByteBuffer.allocate(fields.length + 5);
     error.put((byte) 'E').putInt(fields.length + 4).put(fields);
     link.client.getOutputStream().write(error.array());

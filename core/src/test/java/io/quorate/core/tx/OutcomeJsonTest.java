@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,7 @@ class OutcomeJsonTest {
 
   @ParameterizedTest
   @CsvSource({"JacksonCodecs, tools.jackson, 2", "Jackson2Codecs, com.fasterxml.jackson, 3"})
+  @Tag("integration")
   void an_application_needs_only_its_own_jackson(String codecs, String jackson, int absent)
       throws Exception {
     String json =
@@ -64,6 +66,7 @@ class OutcomeJsonTest {
   }
 
   @Test
+  @Tag("integration")
   void an_application_needs_no_jackson() throws Exception {
     assertThat(compileAndRun("outcome.toMap() + Codec.string().name()", "jackson-.*"))
         .startsWith("{kind=undone");

@@ -82,6 +82,7 @@ class LabsTest {
   /** The first line of each patch is the diagnosis that it must get. */
   @ParameterizedTest
   @MethodSource("labs")
+  @Tag("integration")
   void wrong_repairs_fail(Lab<?> lab) throws Exception {
     List<Path> patches;
     try (Stream<Path> files = Files.list(MODULE.resolve("src/test/resources/repairs"))) {
@@ -100,6 +101,7 @@ class LabsTest {
 
   @ParameterizedTest
   @MethodSource("labs")
+  @Tag("integration")
   void a_program_that_does_nothing_fails(Lab<?> lab) {
     StateMachine.View empty = out -> {};
     Map<Class<?>, Object> results =
@@ -133,6 +135,7 @@ class LabsTest {
     "new HashSet<>(), null, at Payments.java:",
     "labs.programs;, mine;, expected a public class"
   })
+  @Tag("integration")
   void slips_are_explained(String before, String after, String explanation) throws Exception {
     Lab<?> lab = Lab.ALL.getFirst();
     Files.writeString(
@@ -149,12 +152,14 @@ class LabsTest {
             + " already been undone",
         "resilience | BACKOFF_MILLIS = 100 | BACKOFF_MILLIS = 30_000 | at most 4000"
       })
+  @Tag("integration")
   void a_spoiled_solution_fails(String name, String before, String after, String explanation)
       throws Exception {
     assertThat(run(editedSolution(name, before, after), 1)).contains(explanation);
   }
 
   @Test
+  @Tag("integration")
   void a_try_after_its_confirm_may_be_refused() throws Exception {
     Lab<?> lab =
         editedSolution(
@@ -165,6 +170,7 @@ class LabsTest {
   }
 
   @Test
+  @Tag("integration")
   void a_forgotten_refusal_is_shown_by_its_shortest_history() throws Exception {
     assertThat(run(editedSolution("tcc", "refused.add(order);", ""), 1).lines())
         .filteredOn(line -> line.contains(" -> "))

@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * The participants that the book prints get late and repeated calls, with no barrier but their own.
  */
+@Tag("integration")
 class PrintedParticipantsTest {
   private static final Path EXAMPLES = Path.of(System.getProperty("quorate.root"), "examples");
 

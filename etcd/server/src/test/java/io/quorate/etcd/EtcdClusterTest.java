@@ -48,6 +48,7 @@ class EtcdClusterTest {
   }
 
   @Test
+  @Tag("integration")
   void a_cluster_restarts_with_the_data_in_its_directory(@TempDir Path directory) throws Exception {
     for (int start = 0; start < 2; start++) {
       try (EtcdCluster cluster = EtcdCluster.start(3, directory);
@@ -59,6 +60,7 @@ class EtcdClusterTest {
   }
 
   @Test
+  @Tag("integration")
   void a_paused_node_does_not_respond_until_it_is_resumed() throws Exception {
     try (EtcdCluster cluster = EtcdCluster.start(3)) {
       int paused = cluster.leader();
@@ -138,6 +140,7 @@ class EtcdClusterTest {
 
   @Tag("repeat")
   @Test
+  @Tag("integration")
   void leadership_can_be_moved_by_the_leader_only(@TempDir Path directory) throws Exception {
     try (SteadyCluster cluster = new SteadyCluster(directory)) {
       int next = 2;
@@ -158,6 +161,7 @@ class EtcdClusterTest {
   }
 
   @Test
+  @Tag("integration")
   void nodes_have_the_same_hash_at_a_revision() throws Exception {
     try (EtcdCluster cluster = EtcdCluster.start(3);
         Client client = new Client(cluster.port(1))) {
@@ -203,6 +207,7 @@ class EtcdClusterTest {
   }
 
   @Test
+  @Tag("integration")
   void a_restarted_node_serves_nothing_before_it_has_recovered() throws Exception {
     try (EtcdCluster cluster = EtcdCluster.start(3)) {
       try (Client client = new Client(cluster.port(1))) {

@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the operator tool against nodes on the loopback interface, mainly its safety checks. */
 @Timeout(300)
+@Tag("integration")
 final class OperatorToolTest {
   private record Node(
       RaftServer server, OperatorService service, GrpcTransport transport, PeerAddress address) {}
@@ -218,14 +219,12 @@ final class OperatorToolTest {
     assertThat(run("add @1 --node 2 --at @2 --learner")).isEqualTo("0 node 2 is a learner");
   }
 
-  @Tag("integration")
   @Test
   void a_slow_learner_is_retried_before_a_promotion_is_rejected() {
     startWithLearner();
     assertThat(runWhileUnresponsive(2, 1, "promote @1 --node 2")).isEqualTo("0 node 2 is a voter");
   }
 
-  @Tag("integration")
   @ParameterizedTest
   @CsvSource({"remove @1 --node 2, 0 node 2 is removed", "transfer @1 --node 3, 0 node 3 leads"})
   void a_slow_voter_is_retried_before_a_command_is_rejected(String command, String printed) {
@@ -233,7 +232,6 @@ final class OperatorToolTest {
     assertThat(runWhileUnresponsive(3, 1, command)).startsWith(printed);
   }
 
-  @Tag("integration")
   @Test
   void a_slow_leader_is_retried_before_a_drop_is_rejected() {
     startWithLearner();
@@ -277,7 +275,6 @@ final class OperatorToolTest {
     assertThat(run("status @3 --wait")).startsWith("0 ").contains(node(4).address.toString());
   }
 
-  @Tag("integration")
   @Test
   void a_snapshot_is_refused_on_a_removed_node_and_warns_without_a_leader() {
     startWithLearner();
@@ -294,7 +291,6 @@ final class OperatorToolTest {
     assertThat(run("snapshot @2")).startsWith("0 warning: no leader").endsWith(".snapshot");
   }
 
-  @Tag("integration")
   @Test
   void status_names_a_waiting_empty_node_and_a_refused_non_member() {
     start(1, Membership.of(1));

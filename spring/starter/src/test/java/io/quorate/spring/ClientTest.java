@@ -35,6 +35,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -207,6 +208,7 @@ class ClientTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("integration")
   void a_saga_rides_out_a_restart_of_thirty_seconds(boolean isBehindProxy) throws Exception {
     int port = Ports.reserve();
     TestSagas sagas = start(List.of(port));

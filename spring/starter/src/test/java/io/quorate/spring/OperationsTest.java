@@ -156,6 +156,7 @@ class OperationsTest {
   }
 
   @Test
+  @Tag("integration")
   void the_console_is_behind_the_applications_login() throws Exception {
     var context =
         startWithParkedSaga("quorate.console.enabled=true", "server.servlet.context-path=/shop");
@@ -252,6 +253,7 @@ class OperationsTest {
   }
 
   @Test
+  @Tag("integration")
   void a_dropped_version_is_reported_until_its_saga_is_abandoned() {
     startWithParkedSaga().close();
     var context =

@@ -52,7 +52,8 @@ final class ShortenedKeyStore implements Store {
     URI base = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     try (var provider = HttpParticipant.builder(base).timeout(Fixture.LONG).build()) {
       compensateSagas(directory.resolve("saga"), provider);
-      var card = Participant.named("pay", Codec.string(), Codec.bytes()).http(provider).external(API);
+      var card =
+          Participant.named("pay", Codec.string(), Codec.bytes()).http(provider).external(API);
       try (var log = FileTransactionLog.open(directory.resolve("tcc"));
           var tcc = TccCoordinator.open(log, card)) {
         tcc.run(IDS.getLast(), Fixture.LONG, card.with("lamp"));

@@ -63,7 +63,8 @@ public final class Containers {
       throw new IllegalStateException(
           """
           Docker has no image %s. Run .ci/containers, or build it with: \
-          ./mvnw -q -Pdist package -DskipTests && docker build --tag %s tools/cli"""
+          ./mvnw -q -Pdist package -DskipTests && docker build --tag %s tools/cli\
+          """
               .formatted(image, image),
           e);
     }

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(240)
+@Tag("integration")
 final class PostgresTest {
   private static final String USER = System.getProperty("user.name");
 
@@ -58,7 +59,6 @@ final class PostgresTest {
         .isEqualTo("rwx------");
   }
 
-  @Tag("integration")
   @Test
   void it_starts_without_user_namespaces_from_binaries_in_a_private_folder() throws IOException {
     serverWithFailing("unshare")

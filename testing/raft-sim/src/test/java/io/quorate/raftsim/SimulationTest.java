@@ -133,6 +133,7 @@ final class SimulationTest {
   }
 
   @Test
+  @Tag("integration")
   void forks_keep_their_data_and_stay_apart_from_other_groups() {
     for (long seed = 1; seed <= 30; seed++) {
       World world = new World(seed, null);
@@ -147,6 +148,7 @@ final class SimulationTest {
 
   @Tag("scaled")
   @Test
+  @Tag("integration")
   void an_operators_slips_mix_no_histories_and_are_reported() {
     for (long seed = 1; seed <= Scaled.count(60, 2_000); seed++) {
       World world = new World(seed, null);

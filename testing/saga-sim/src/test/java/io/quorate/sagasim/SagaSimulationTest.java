@@ -46,6 +46,7 @@ final class SagaSimulationTest {
   }
 
   @Test
+  @Tag("integration")
   void a_violation_is_printed_with_the_faults_and_the_events_of_its_saga() {
     SimTrace trace = Simulation.run(Kind.SAGA, 7, SimTrace.kept()).trace();
     var violation =
@@ -70,12 +71,14 @@ final class SagaSimulationTest {
   }
 
   @Test
+  @Tag("integration")
   void a_saga_may_be_purged_before_the_response_to_a_request_is_read() {
     assertThat(Simulation.run(Kind.SAGA, 26296997, SimTrace.hashed()).violation()).isNull();
   }
 
   @ParameterizedTest
   @CsvSource({"TCC, 920003527", "SAGA, 920001781", "SAGA, 920000028"})
+  @Tag("integration")
   void queued_records_a_lost_claim_or_a_takeover_cause_no_quarantine(Kind kind, long seed) {
     assertThat(Simulation.run(kind, seed, SimTrace.hashed()).violation()).isNull();
   }

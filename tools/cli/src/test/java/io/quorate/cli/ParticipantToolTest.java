@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code quorate participant check} on the real barrier, and on participants that misuse it. */
 @Timeout(120)
+@Tag("integration")
 final class ParticipantToolTest {
   private final Barrier barrier = Barrier.h2();
   private final HikariDataSource database = new HikariDataSource();

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
+@Tag("integration")
 class EtcdProcessTest {
   private static final int NODES = 3;
   @TempDir private Path directory;
@@ -166,7 +167,6 @@ class EtcdProcessTest {
     }
   }
 
-  @Tag("integration")
   @Test
   void clients_and_members_can_use_tls() throws Exception {
     members.scheme = "https";
@@ -230,7 +230,6 @@ class EtcdProcessTest {
     };
   }
 
-  @Tag("integration")
   @Test
   void a_certificate_for_another_member_is_refused() throws Exception {
     members.scheme = "https";
@@ -283,7 +282,6 @@ class EtcdProcessTest {
         List.of(words.split(" ", -1)));
   }
 
-  @Tag("integration")
   @Test
   @Timeout(300)
   void members_are_added_promoted_replaced_and_removed_by_etcdctl() throws Exception {
@@ -328,7 +326,6 @@ class EtcdProcessTest {
         .doesNotContain("n0");
   }
 
-  @Tag("integration")
   @Test
   @Timeout(300)
   void prometheus_has_data_for_the_dashboard_and_notices_failures() throws Exception {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ class FullBudgetTest {
   @TempDir Path files;
 
   @Test
+  @Tag("integration")
   void streams_wait_until_idle_ones_release_their_windows_and_all_survive_a_broadcast()
       throws Exception {
     try (Subscriptions service = new Subscriptions(1_000);
@@ -58,6 +60,7 @@ class FullBudgetTest {
   }
 
   @Test
+  @Tag("integration")
   void a_post_with_a_large_response_waits_for_room() throws Exception {
     try (Subscriptions service = new Subscriptions(1_000);
         Site site = new Site(files)) {

@@ -6,7 +6,9 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.quorate.raft.transport.Transport;
 import io.quorate.raft.transport.TransportContract;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 
+@Tag("integration")
 class NativeSocketsTest extends TransportContract {
   private final GrpcNodes nodes = new GrpcNodes();
 

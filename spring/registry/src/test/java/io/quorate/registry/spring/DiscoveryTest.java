@@ -69,6 +69,7 @@ class DiscoveryTest {
   }
 
   @Test
+  @Tag("integration")
   void services_are_listed_without_waiting_for_etcd() {
     register(Instance.of("orders", "10.0.0.1"));
     DiscoveryClient client = applications.client().getBean(DiscoveryClient.class);
@@ -94,6 +95,7 @@ class DiscoveryTest {
   }
 
   @Test
+  @Tag("integration")
   void calls_stay_in_the_zone_if_zone_preference_is_configured() {
     ConfigurableApplicationContext near =
         applications.server("quorate.registry.drain=0s", "quorate.registry.zone=eu-1a");

@@ -172,6 +172,7 @@ final class RaftLogFailoverTest {
 
   @Tag("repeat")
   @Test
+  @Tag("integration")
   void an_append_retried_after_a_lost_response_does_not_conflict_with_itself() throws Exception {
     long leader = cluster.leader();
     long follower = cluster.other(leader);
@@ -204,6 +205,7 @@ final class RaftLogFailoverTest {
 
   @Tag("repeat")
   @Test
+  @Tag("integration")
   void a_coordinator_that_was_cut_off_is_fenced_when_it_comes_back() throws Exception {
     long leader = cluster.leader();
     long other = cluster.other(leader);
@@ -237,6 +239,7 @@ final class RaftLogFailoverTest {
   }
 
   @Test
+  @Tag("integration")
   void without_a_quorum_no_append_is_acknowledged_and_a_later_read_is_final() throws Exception {
     long survivor = cluster.leader();
     RaftTransactionLog before = open(survivor);
@@ -275,6 +278,7 @@ final class RaftLogFailoverTest {
 
   @Tag("repeat")
   @Test
+  @Tag("integration")
   void a_lagging_node_catches_up_from_a_snapshot_and_serves_reads() throws Exception {
     long leader = cluster.leader();
     long lagging = cluster.other(leader);
@@ -298,6 +302,7 @@ final class RaftLogFailoverTest {
   }
 
   @Test
+  @Tag("integration")
   void an_expired_session_is_replaced_transparently() throws Exception {
     long node = cluster.leader();
     RaftTransactionLog first = open(node);
@@ -328,6 +333,7 @@ final class RaftLogFailoverTest {
 
   @Test
   @SuppressWarnings("deprecation") // Also tests the former option names.
+  @Tag("integration")
   void an_oversized_append_is_rejected_and_a_large_valid_one_is_replicated() throws Exception {
     RaftLogConfig defaults = RaftLogConfig.defaults();
     RaftLogConfig slow =
@@ -347,6 +353,7 @@ final class RaftLogFailoverTest {
   }
 
   @Test
+  @Tag("integration")
   void a_damaged_backup_is_refused_and_an_intact_one_has_the_transactions() throws Exception {
     RaftTransactionLog log = open(1);
     log.append(log.acquire("ann", LEASE), List.of(begin(tx("saved"))));

@@ -8,8 +8,10 @@ import java.util.Arrays;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 
 /** The barrier on H2 in its default mode. */
+@Tag("integration")
 final class H2BarrierTest extends BarrierRaces {
   private static final String URL = "jdbc:h2:mem:barrier;DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=60000";
 

@@ -33,6 +33,7 @@ final class CorrectProtocolTest {
   }
 
   @Test
+  @Tag("integration")
   void three_branches_in_a_row_survive_every_pair_of_faults() {
     CrashReport report = of(Relay.chain("a", "b", "c")).exhaust();
     assertThat(report.runs()).isGreaterThan(3_000);
@@ -74,6 +75,7 @@ final class CorrectProtocolTest {
   }
 
   @Test
+  @Tag("integration")
   void a_deadline_races_with_responses_and_outages() {
     CrashReport report = of(Relay.chain("a", "b").deadline(Duration.ofMillis(70))).exhaust();
     assertThat(report.ends()).containsOnlyKeys("done", "undone", "never begun");

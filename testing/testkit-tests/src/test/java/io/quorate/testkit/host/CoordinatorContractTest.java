@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The state, listeners, {@code Pending} and operator of every coordinator, in each of its modes.
  */
 @Tag("repeat")
+@Tag("integration")
 class CoordinatorContractTest {
   private static final String ON_A_DATABASE = ".*_(OPEN|JOIN|SHARE)";
   private static final String REACQUIRING = ".*_(JOIN|SHARE)";

@@ -36,6 +36,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 @Timeout(120)
 @ParameterizedClass
 @ValueSource(booleans = {false, true})
+@Tag("integration")
 final class JdbcLogLateRequestTest {
   private static final Duration LEASE = Duration.ofMinutes(10);
   private static final TxId ID = tx("order");
@@ -171,7 +172,6 @@ final class JdbcLogLateRequestTest {
   }
 
   /** The request stops before its COMMIT, or in the middle of its statement. */
-  @Tag("integration")
   @ParameterizedTest
   @ValueSource(ints = {20, 200})
   void a_session_that_received_half_a_request_is_terminated(int bytesWithheld) throws Exception {

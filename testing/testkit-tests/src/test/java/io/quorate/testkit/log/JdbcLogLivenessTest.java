@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** An instance that goes silent in the middle of a transaction blocks no other for long. */
 @Timeout(300)
 @Tag("repeat")
+@Tag("integration")
 final class JdbcLogLivenessTest {
   private static final Duration LEASE = Duration.ofSeconds(1);
 

@@ -94,6 +94,7 @@ class LogCostTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("integration")
   void a_poll_reads_neither_running_transactions_nor_those_that_a_snapshot_retains(
       boolean isReplica) throws Exception {
     Membership member = isReplica ? join() : null;
@@ -129,6 +130,7 @@ class LogCostTest {
   }
 
   @Test
+  @Tag("integration")
   void running_replicas_adopt_an_index_that_is_built_later() throws Exception {
     database.dropPollingIndex();
     Membership member = join();
@@ -143,6 +145,7 @@ class LogCostTest {
   /** Members come, close and die at random, with and without timers, while one of them polls. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
+  @Tag("integration")
   void every_poll_finds_exactly_the_due_transactions_without_a_living_owner(long seed)
       throws Exception {
     System.out.println("seed " + seed);
@@ -248,6 +251,7 @@ class LogCostTest {
   }
 
   @Test
+  @Tag("integration")
   void operations_do_not_read_the_finished_transactions() throws Exception {
     checkOperations(2_000, 4_000);
   }

@@ -11,10 +11,12 @@ import io.quorate.harness.Postgres;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** The contract of a log that several replicas share, on PostgreSQL. */
+@Tag("integration")
 final class MembershipTest extends SharedLogContract<JdbcTransactionLog> {
   private final String shard = PostgresServer.uniqueName("group_");
   private final DataSource source = PostgresServer.dataSource("members");
