@@ -13,6 +13,7 @@ import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.telemetry.TxTelemetry;
 import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.IndeterminateException;
 import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
@@ -26,7 +27,9 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Tag;
@@ -59,6 +62,37 @@ class ReplicasTest extends ReplicaScenarios {
 
       assertThat(List.copyOf(sent)).allMatch(DatabaseLink::isPoll);
     }
+  }
+
+  @Test
+  void a_backlog_of_releases_is_sent_in_batches_before_the_next_poll() throws Exception {
+    var waits = Running.saga(1, Step.on(String.class).sleep("wait", Duration.ofDays(1)));
+    Replicas.Instance replica = replicas.start(waits);
+    var isPolling = new CompletableFuture<Boolean>();
+    var resume = new CompletableFuture<Boolean>();
+    List<String> sent = new CopyOnWriteArrayList<>();
+    replica.link().hook =
+        (sql, isResponse) -> {
+          if (isResponse && DatabaseLink.isPoll(sql)) {
+            sent.add("poll");
+            isPolling.complete(true);
+            resume.join();
+          } else if (isResponse && sql.contains("set held = given.held")) {
+            sent.add("release");
+          }
+        };
+    isPolling.join();
+
+    try (var callers = Executors.newFixedThreadPool(8)) {
+      for (int i = 0; i < 700; i++) {
+        TxId next = replicas.id("waits-" + i);
+        var unused = callers.submit(() -> replica.sagas().run(waits, next, "lamp", Duration.ZERO));
+      }
+    }
+    resume.complete(true);
+
+    await().until(() -> sent.contains("release") && sent.getLast().equals("poll"));
+    assertThat(List.copyOf(sent)).containsSequence("poll", "release", "release", "release", "poll");
   }
 
   @Test

@@ -44,8 +44,8 @@ import org.slf4j.Logger;
 final class Claims {
 
   /**
-   * The maximum number of transactions in a batch of claims. It keeps the result small enough for
-   * the database to send without waiting for the client to read.
+   * The maximum number of transactions in a batch of claims or releases. It keeps the result small
+   * enough for the database to send without waiting for the client to read.
    */
   static final int BATCH_MAX = 256;
 
@@ -187,8 +187,12 @@ final class Claims {
     receiver.write();
     if (!evicted.isEmpty()) {
       membership.flush();
-      membership.release(evicted);
-      evicted.forEach(held -> releases.remove(held.tx(), held));
+    }
+    // One statement for a whole backlog could time out, and would be larger each time.
+    for (int from = 0; from < evicted.size(); from += BATCH_MAX) {
+      List<Held> batch = evicted.subList(from, Math.min(evicted.size(), from + BATCH_MAX));
+      membership.release(batch);
+      batch.forEach(held -> releases.remove(held.tx(), held));
     }
   }
 
