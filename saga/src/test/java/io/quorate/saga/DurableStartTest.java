@@ -3,6 +3,7 @@ package io.quorate.saga;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.IndeterminateException;
@@ -19,6 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,6 +76,49 @@ final class DurableStartTest {
           .isInstanceOf(IndeterminateException.class);
       release.countDown();
       assertThat(sagas.run(saga, ID, "lamp")).isInstanceOf(Outcome.Done.class);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_finished_or_parked_saga_is_never_pending_again(boolean parks) throws Exception {
+    Step.Work<String> work = (context, order) -> assertThat(parks).isFalse();
+    var once = Running.saga(1, Step.on(String.class).pivot("charge", work).retry(Retry.never()));
+    try (var sagas = SagaCoordinator.open(log, once)) {
+      sagas.run(once, ID, "lamp");
+
+      for (int i = 0; i < 1_000; i++) {
+        assertThat(sagas.run(once, ID, "lamp", Duration.ZERO))
+            .isInstanceOf(parks ? Outcome.Parked.class : Outcome.Done.class);
+      }
+    }
+  }
+
+  @Test
+  void queued_duplicates_of_a_finished_saga_share_one_read() throws Exception {
+    release.countDown();
+    try (var sagas = SagaCoordinator.open(log, saga)) {
+      sagas.run(saga, ID, "lamp");
+    }
+    CountDownLatch queued = new CountDownLatch(1);
+    List<String> calls = new CopyOnWriteArrayList<>();
+    TransactionLog slow =
+        observed(
+            log,
+            (method, arguments) -> {
+              if (method.equals("append") || method.equals("read")) {
+                calls.add(method);
+                queued.await();
+              }
+            });
+    try (var sagas = SagaCoordinator.open(slow, saga)) {
+      var duplicates = Stream.generate(() -> sagas.runAsync(saga, ID, "lamp")).limit(200).toList();
+      var other = sagas.runAsync(saga, ID, "sofa");
+      queued.countDown();
+
+      assertThat(duplicates).allMatch(outcome -> outcome.join() instanceof Outcome.Done);
+      assertThatThrownBy(other::join).hasCauseInstanceOf(ReusedIdException.class);
+      assertThat(calls).containsExactly("append", "read");
     }
   }
 
@@ -161,7 +206,7 @@ final class DurableStartTest {
   }
 
   /** Returns a log that calls {@code before} with the name and arguments of each method. */
-  private static TransactionLog observed(TransactionLog log, Observer before) {
+  static TransactionLog observed(TransactionLog log, Observer before) {
     return (TransactionLog)
         Proxy.newProxyInstance(
             TransactionLog.class.getClassLoader(),
@@ -176,7 +221,7 @@ final class DurableStartTest {
             });
   }
 
-  private interface Observer {
+  interface Observer {
     void accept(String method, Object[] arguments) throws Exception;
   }
 }

@@ -138,6 +138,14 @@ final class RepeatedRequestsTest {
     for (CompletableFuture<?> start : order.starts) {
       assertThat(start).as(id.value()).succeedsWithin(2, TimeUnit.MINUTES);
     }
+    // Another instance can read the end before its writer has received the commit's response.
+    String input = order.inputs.iterator().next();
+    for (SagaCoordinator sagas : instances) {
+      Outcome<?> end = sagas.run(saga, id, input);
+      assertThat(sagas.run(saga, id, input, Duration.ZERO))
+          .as("a repeated start of %s, whose end is in the log", id)
+          .hasSameClassAs(end);
+    }
     return order;
   }
 

@@ -126,6 +126,7 @@ public final class EntryTable {
   private @Nullable TransactionEntry release(TransactionEntry entry) {
     entry.jobs--;
     if (entry.jobs == 0 && entry.running == null) {
+      entry.ended = null;
       entry.isActive = false;
       active.decrementAndGet();
     }

@@ -168,6 +168,7 @@ public final class LiveTransaction<S> {
       markDurable();
     }
     publish(first);
+    entry.ended = null;
     entry.running = this;
     with.quarantine().lift(entry);
   }

@@ -1,5 +1,7 @@
 package io.quorate.core.internal.tx.engine;
 
+import static java.util.Objects.requireNonNullElseGet;
+
 import io.quorate.core.internal.tx.LazyStart;
 import io.quorate.core.internal.tx.PooledCalls;
 import io.quorate.core.internal.tx.engine.TransactionEntry.Job;
@@ -66,7 +68,7 @@ final class StartHandler {
 
   void run(Start start) {
     LiveTransaction<?> live = table.running(start.tx());
-    if (live == null || !matchesFirstRecord(start, live)) {
+    if (live == null || !live.isPending() || !matchesFirstRecord(start, live)) {
       submit(start);
       return;
     }
@@ -114,7 +116,7 @@ final class StartHandler {
       CoordinatorStoppedException stopped = with.lifecycle().stopCause();
       if (stopped != null) {
         fail(entry, start, stopped);
-      } else if (entry.running == null) {
+      } else if (entry.running == null && (entry.ended == null || start.writtenAt() != null)) {
         begin(entry, start, start.protocol());
       } else {
         repeat(entry, start);
@@ -186,7 +188,7 @@ final class StartHandler {
       throws TransactionLogException, UnreadableHistoryException {
     Job next;
     try {
-      next = compare(start, entry.running);
+      next = compare(start, entry.running, entry.ended);
     } catch (LogUnavailableException unavailable) {
       leaveUnconfirmed(entry, start);
       return;
@@ -202,11 +204,14 @@ final class StartHandler {
   }
 
   /** Makes all reads for a repeated start, changes nothing, and returns the rest of its job. */
-  private Job compare(Start start, @Nullable LiveTransaction<?> live) {
+  private Job compare(
+      Start start, @Nullable LiveTransaction<?> live, @Nullable List<LogRecord> ended) {
     LogRecord first = live == null ? null : live.firstRecord();
     // The later records are needed if a migration has converted the input.
     List<LogRecord> stored =
-        live != null && matchesFirstRecord(start, live) ? List.of() : log.read(start.tx());
+        live != null && matchesFirstRecord(start, live)
+            ? List.of()
+            : requireNonNullElseGet(ended, () -> log.read(start.tx()));
     List<LogRecord> history = stored.isEmpty() && first != null ? List.of(first) : stored;
     if (history.isEmpty()) {
       // The log has just purged the transaction, which frees its ID.
@@ -221,35 +226,60 @@ final class StartHandler {
     }
     if (live != null) {
       return entry -> {
-        confirm(start, live);
-        events.addCaller(entry.tx, start.caller());
-        live.reportOutcomeIfKnown();
+        if (live.isPending()) {
+          confirm(start, live);
+          events.addCaller(entry.tx, start.caller());
+        } else {
+          report(start, live.standing().outcome());
+        }
       };
     }
-    ResumePoint point =
-        history.getLast().kind() == LogRecord.Kind.END
-            ? null
-            : ownership.resumePoint(history, null);
+    LogRecord.Kind last = history.getLast().kind();
+    boolean hasEnded = last == LogRecord.Kind.END;
+    ResumePoint point = hasEnded ? null : ownership.resumePoint(history, null);
     if (point == null) {
       Outcome<byte[]> outcome = views.standing(start.tx(), history).outcome();
-      return entry -> reportStored(start, outcome, history.getLast().kind() == LogRecord.Kind.END);
+      return entry -> {
+        entry.ended = hasEnded ? history : null;
+        reportStored(start, outcome, hasEnded);
+      };
     }
     return entry -> {
-      start.caller().onStarted();
+      if (last != LogRecord.Kind.PARK) {
+        start.caller().onStarted();
+      }
       events.addCaller(entry.tx, start.caller());
-      with.loader().get().loadNow(entry, point);
+      try {
+        with.loader().get().loadNow(entry, point);
+      } finally {
+        // A migration or a deadline can continue a parked transaction.
+        if (waiters.hasCallers(entry.tx)) {
+          start.caller().onStarted();
+        }
+      }
     };
   }
 
   /** Answers from the log, or leaves the caller waiting for a transaction that needs a claim. */
   private void reportStored(Start start, Outcome<byte[]> outcome, boolean hasEnded) {
-    start.caller().onStarted();
-    events.addCaller(start.tx(), start.caller());
-    if (outcome instanceof Outcome.Pending<byte[]> pending && !hasEnded) {
-      waiters.remember(pending);
-    } else {
-      waiters.complete(start.tx(), outcome, null);
+    if (outcome instanceof Outcome.Pending<byte[]> pending) {
+      start.caller().onStarted();
+      if (!hasEnded) {
+        events.addCaller(start.tx(), start.caller());
+        waiters.remember(pending);
+        return;
+      }
     }
+    report(start, outcome);
+  }
+
+  /**
+   * Delivers a known outcome without confirming the start first. A confirmation would wake a caller
+   * whose wait has expired, and it would report {@code Pending}.
+   */
+  private void report(Start start, Outcome<byte[]> outcome) {
+    waiters.completeEach(outcome, List.of(start.caller()));
+    waiters.complete(start.tx(), outcome, null);
   }
 
   private static boolean matchesFirstRecord(Start start, LiveTransaction<?> live) {

@@ -1,9 +1,11 @@
 package io.quorate.core.internal.tx.engine;
 
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.TransactionLogException;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
 import io.quorate.core.tx.runtime.RuntimePort;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +48,12 @@ public final class TransactionEntry {
 
   /** The caller whose start the present job is writing or comparing. */
   volatile @Nullable OutcomeFuture starter;
+
+  /**
+   * The history of an ended transaction, which spares queued duplicate starts their own append and
+   * read. It is dropped with the last job, because the log may purge the ID.
+   */
+  @Nullable List<LogRecord> ended;
 
   private @Nullable Runnable afterJob;
 
