@@ -2,6 +2,7 @@ package io.quorate.saga;
 
 import io.quorate.core.internal.tx.call.Check;
 import io.quorate.core.internal.tx.protocol.Deferral;
+import io.quorate.core.tx.ExternalApi;
 import io.quorate.core.tx.Phase;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,19 @@ record ExternalCalls<I>(
       builder.note(new SagaFact.KeyUsed(name, Phase.TRY, state.ledger().began().startedAt()));
     }
     return known.wasCalled();
+  }
+
+  /**
+   * Returns when the key of a step's present call expires. Returns {@code null} if the step is not
+   * external, or if its keys are too short-lived for any repeat.
+   */
+  static <I> @Nullable Instant keyExpiry(SagaState<I> state, Step<I, ?> step) {
+    Instant since = state.ledger().flow(step.name()).evidence().keyUsedSince();
+    return since != null
+            && state.check(step) instanceof Check.External(ExternalApi api)
+            && api.keyLifetime().compareTo(step.timeout()) > 0
+        ? since.plus(api.keyLifetime())
+        : null;
   }
 
   void call(Phase phase) {
@@ -66,6 +80,10 @@ record ExternalCalls<I>(
     if (since == null) {
       builder.note(new SagaFact.KeyUsed(step.name(), phase, builder.now()));
       return null;
+    }
+    if (known().deferral().equals(Deferral.NONE)) {
+      // An operator's retry has reset the step, but this call still repeats a request.
+      builder.update(step.name(), known().with(Deferral.SENT, known().detail()));
     }
     return known().deferral().isUnsent() ? null : expiry(since);
   }

@@ -73,7 +73,10 @@ record ForEach<I, E>(
    * a crash compensates those.
    */
   Step<I, ?> step(int index, byte[] item) {
-    Step<I, ?> step = template.bound(itemName(name, index), codec.decode(item));
+    Step<I, ?> step =
+        template
+            .<I>bound(itemName(name, index), codec.decode(item))
+            .with(copy -> copy.isItem = true);
     return isParallel() ? step.when((context, input) -> true) : step;
   }
 

@@ -350,7 +350,7 @@ final class SagaPlan<I> {
     return !builder.state().ledger().forward(step) && !isNextToUndo(builder.state(), step);
   }
 
-  private static Instant earlier(@Nullable Instant a, Instant b) {
+  static Instant earlier(@Nullable Instant a, Instant b) {
     return a == null || b.isBefore(a) ? b : a;
   }
 

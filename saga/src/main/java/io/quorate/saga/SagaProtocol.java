@@ -8,7 +8,9 @@ import io.quorate.core.internal.tx.call.CallRules;
 import io.quorate.core.internal.tx.call.Check;
 import io.quorate.core.internal.tx.call.DescribedChecks;
 import io.quorate.core.internal.tx.call.DueTimes;
+import io.quorate.core.internal.tx.call.ExpiringCalls;
 import io.quorate.core.internal.tx.call.OwnKeys;
+import io.quorate.core.internal.tx.call.QueuedCalls;
 import io.quorate.core.internal.tx.call.UnstorableResultException;
 import io.quorate.core.internal.tx.protocol.MessageModel;
 import io.quorate.core.internal.tx.protocol.MigratingProtocol;
@@ -60,6 +62,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SagaProtocol<I>
     implements TransactionProtocol<SagaState<I>>,
+        QueuedCalls<SagaState<I>>,
+        ExpiringCalls<SagaState<I>>,
         SignalTarget<SagaState<I>>,
         MigratingProtocol,
         DescribedChecks {
@@ -458,6 +462,29 @@ final class SagaProtocol<I>
   @Override
   public Optional<CallLimit> slots(SagaState<I> state, Call call) {
     return state.definitionOf(call.ref().branch()).slots();
+  }
+
+  @Override
+  public @Nullable String queue(SagaState<I> state, Call call) {
+    Step<I, ?> step = state.definitionOf(call.ref().branch());
+    return step.role().hasEffect() && state.ledger().forward(step.name()) ? step.queue() : null;
+  }
+
+  @Override
+  public @Nullable Instant deadline(SagaState<I> state, Call call) {
+    Step<I, ?> step = state.definitionOf(call.ref().branch());
+    Instant saga = step.kind() == StepKind.RETRIABLE ? null : state.ledger().began().deadline();
+    Instant key = ExternalCalls.keyExpiry(state, step);
+    return key == null ? saga : SagaPlan.earlier(saga, key);
+  }
+
+  @Override
+  public boolean hasExpiredKey(SagaState<I> state, Call call, Instant now) {
+    Step<I, ?> step = state.definitionOf(call.ref().branch());
+    Instant expiry = ExternalCalls.keyExpiry(state, step);
+    return expiry != null
+        && state.step(step.name()).deferral().wasSent()
+        && !now.plus(call.timeout()).isBefore(expiry);
   }
 
   @Override

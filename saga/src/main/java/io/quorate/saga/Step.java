@@ -305,7 +305,9 @@ public final class Step<I, R> {
   /**
    * Limits the concurrent calls of this step in this process, counting actions and compensations
    * across all sagas that use it. Further calls wait in order of arrival, and their {@link
-   * #timeout(Duration)} starts after the wait. By default there is no limit.
+   * #timeout(Duration)} starts after the wait. By default there is no limit until the step has
+   * overloaded its participant, so that most calls time out. It then falls back to 8 calls, and
+   * raises that number as responses return quickly. Setting this option turns that slow start off.
    *
    * @param calls the maximum number of concurrent calls, at least 1
    */
@@ -434,6 +436,11 @@ public final class Step<I, R> {
     return workRole().hasEffect() || position == kind
         ? this
         : new Step<>(name, position, codec, action, compensation, policy);
+  }
+
+  /** Returns the name under which calls queue after an overload. The items of a list share it. */
+  String queue() {
+    return policy.isItem ? ForEach.listOf(this) : name;
   }
 
   Optional<CallLimit> slots() {

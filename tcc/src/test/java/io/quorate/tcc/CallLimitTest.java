@@ -4,7 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.core.internal.tx.call.WaitObserver;
 import io.quorate.core.retry.Retry;
+import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.ExternalApi;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
@@ -12,9 +15,15 @@ import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.commitment.Terms;
 import io.quorate.core.tx.log.file.FileTransactionLog;
+import io.quorate.core.tx.machine.ProtocolId;
+import io.quorate.core.tx.machine.TxEvent;
+import io.quorate.core.tx.machine.TxObserver;
 import io.quorate.core.tx.runtime.ReusedIdException;
+import io.quorate.core.tx.runtime.RuntimeConfig;
+import io.quorate.testkit.sim.SimTransactionLog;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -30,6 +39,41 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("repeat")
 class CallLimitTest {
   private static final Duration LONG = Duration.ofHours(1);
+
+  @Test
+  void a_repeated_confirm_whose_key_expires_during_the_wait_is_not_sent() throws Exception {
+    AtomicInteger hours = new AtomicInteger();
+    AtomicInteger confirms = new AtomicInteger();
+    var seats =
+        Participant.named("seats", Codec.bytes(), Codec.bytes())
+            .calls(
+                (ref, seat) ->
+                    ref.phase() == Phase.CONFIRM && confirms.incrementAndGet() == 1
+                        ? new Verdict.Unknown("response lost")
+                        : new Verdict.Ok(seat))
+            .external(
+                ExternalApi.defaults().withOwnClient(true).withKeyLifetime(Duration.ofDays(1)))
+            .atMost(1);
+    class LongWait implements TxObserver, WaitObserver {
+      @Override
+      public void on(TxEvent event) {}
+
+      @Override
+      public void onWaitingCalls(ProtocolId protocol, BranchRef ref, int change) {
+        hours.set(ref.attempt() == 1 ? 0 : 24);
+      }
+    }
+    var log = SimTransactionLog.on(() -> Instant.now().plus(Duration.ofHours(hours.get())));
+    var config =
+        TccConfig.defaults().withRuntime(RuntimeConfig.defaults().withObserver(new LongWait()));
+    try (var tcc = TccCoordinator.open(log, config, seats)) {
+      assertThat(tcc.runAsync(new TxId("a"), LONG, seats.with(new byte[1])).get())
+          .isInstanceOf(Outcome.Parked.class)
+          .asString()
+          .contains("no valid idempotency key");
+      assertThat(confirms).hasValue(1);
+    }
+  }
 
   @Test
   void a_second_try_waits_until_a_cancel_has_interrupted_the_first(@TempDir Path directory)

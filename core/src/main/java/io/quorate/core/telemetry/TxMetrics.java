@@ -4,6 +4,7 @@ import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.common.AttributesBuilder;
 import io.opentelemetry.api.metrics.DoubleHistogram;
 import io.opentelemetry.api.metrics.LongCounter;
+import io.opentelemetry.api.metrics.LongUpDownCounter;
 import io.opentelemetry.api.metrics.Meter;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
@@ -40,6 +41,7 @@ final class TxMetrics {
   private final LongCounter ended;
   private final DoubleHistogram duration;
   private final DoubleHistogram callDuration;
+  private final LongUpDownCounter waitingCalls;
   private final LongCounter retries;
   private final LongCounter stuckRetries;
   private final LongCounter lockWaits;
@@ -67,6 +69,12 @@ final class TxMetrics {
     duration =
         histogram(meter, "duration", TRANSACTION_SECONDS, "From begin to end within one process");
     callDuration = histogram(meter, "call.duration", CALL_SECONDS, "Calls to participants");
+    waitingCalls =
+        meter
+            .upDownCounterBuilder("quorate.tx.calls.waiting")
+            .setUnit("{call}")
+            .setDescription("Calls that wait for a concurrency limit")
+            .build();
     appendDuration =
         histogram(meter, "log.append.duration", APPEND_SECONDS, "Appends to the transaction log");
   }
@@ -121,6 +129,10 @@ final class TxMetrics {
       attributes.put(TxAttributes.ERROR_TYPE, errorType);
     }
     callDuration.record(seconds(nanos), attributes.build());
+  }
+
+  void waitingCallsChanged(ProtocolId protocol, BranchRef ref, int change) {
+    waitingCalls.add(change, of(protocol, ref).build());
   }
 
   void retried(@Nullable ProtocolId protocol, BranchRef ref) {

@@ -18,6 +18,7 @@ import io.quorate.core.internal.Minimum;
 import io.quorate.core.internal.tx.HandoverObserver;
 import io.quorate.core.internal.tx.call.Causes;
 import io.quorate.core.internal.tx.call.ReceiptMismatch;
+import io.quorate.core.internal.tx.call.WaitObserver;
 import io.quorate.core.internal.tx.stored.StoredTrace;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.BranchRef;
@@ -53,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * durations and protocol names, but are still counted.
  */
 public final class TxTelemetry
-    implements CallScope, HandoverObserver, ReceiptMismatch.Observer, AutoCloseable {
+    implements CallScope, HandoverObserver, ReceiptMismatch.Observer, WaitObserver, AutoCloseable {
 
   /** The maximum number of transactions that are tracked at a time. */
   public static final int FOLLOWED_MAX = 10_000;
@@ -257,6 +258,14 @@ public final class TxTelemetry
   @Override
   public void onReceiptMismatch(ProtocolId protocol, BranchRef ref) {
     metrics.receiptMismatched(protocol, ref);
+  }
+
+  /**
+   * @hidden
+   */
+  @Override
+  public void onWaitingCalls(ProtocolId protocol, BranchRef ref, int change) {
+    metrics.waitingCallsChanged(protocol, ref, change);
   }
 
   private static String failed(Span span, String verdict, String why) {

@@ -50,6 +50,7 @@
  *     <td>outcome</td></tr>
  * <tr><td>{@code quorate.tx.call.duration}</td><td>histogram</td><td>s</td><td>branch, phase,
  *     verdict</td></tr>
+ * <tr><td>{@code quorate.tx.calls.waiting}</td><td>up-down counter</td><td>{call}</td><td>branch, phase</td></tr>
  * <tr><td>{@code quorate.tx.retries}</td><td>counter</td><td>{retry}</td><td>branch,
  *     phase</td></tr>
  * <tr><td>{@code quorate.tx.stuck.retries}</td><td>counter</td><td>{retry}</td><td>branch, phase</td></tr>

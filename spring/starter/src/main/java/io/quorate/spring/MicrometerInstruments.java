@@ -11,15 +11,19 @@ import io.opentelemetry.api.metrics.DoubleCounterBuilder;
 import io.opentelemetry.api.metrics.DoubleGaugeBuilder;
 import io.opentelemetry.api.metrics.DoubleHistogram;
 import io.opentelemetry.api.metrics.DoubleHistogramBuilder;
+import io.opentelemetry.api.metrics.DoubleUpDownCounterBuilder;
 import io.opentelemetry.api.metrics.LongCounter;
 import io.opentelemetry.api.metrics.LongCounterBuilder;
 import io.opentelemetry.api.metrics.LongGaugeBuilder;
 import io.opentelemetry.api.metrics.LongHistogramBuilder;
+import io.opentelemetry.api.metrics.LongUpDownCounter;
+import io.opentelemetry.api.metrics.LongUpDownCounterBuilder;
 import io.opentelemetry.api.metrics.ObservableDoubleGauge;
 import io.opentelemetry.api.metrics.ObservableDoubleMeasurement;
 import io.opentelemetry.api.metrics.ObservableLongCounter;
 import io.opentelemetry.api.metrics.ObservableLongGauge;
 import io.opentelemetry.api.metrics.ObservableLongMeasurement;
+import io.opentelemetry.api.metrics.ObservableLongUpDownCounter;
 import io.opentelemetry.context.Context;
 import io.quorate.core.telemetry.TxAttributes;
 import java.time.Duration;
@@ -179,6 +183,60 @@ final class MicrometerInstruments {
     }
   }
 
+  /** Publishes each sum as a gauge. */
+  static final class UpDownCounters implements LongUpDownCounterBuilder, LongUpDownCounter {
+    private final Gauges gauges;
+
+    UpDownCounters(MeterRegistry registry, String name) {
+      gauges = new Gauges(registry, name);
+    }
+
+    @Override
+    public UpDownCounters setDescription(String value) {
+      gauges.setDescription(value);
+      return this;
+    }
+
+    @Override
+    public UpDownCounters setUnit(String unit) {
+      return this;
+    }
+
+    @Override
+    public DoubleUpDownCounterBuilder ofDoubles() {
+      throw unsupported(gauges.name);
+    }
+
+    @Override
+    public ObservableLongUpDownCounter buildWithCallback(
+        Consumer<ObservableLongMeasurement> callback) {
+      throw unsupported(gauges.name);
+    }
+
+    @Override
+    public LongUpDownCounter build() {
+      return this;
+    }
+
+    @Override
+    public void add(long value) {
+      add(value, Attributes.empty());
+    }
+
+    @Override
+    public void add(long value, Attributes attributes) {
+      if (gauges.values.putIfAbsent(attributes, 0.0) == null) {
+        gauges.register(attributes);
+      }
+      gauges.values.merge(attributes, (double) value, Double::sum);
+    }
+
+    @Override
+    public void add(long value, Attributes attributes, Context context) {
+      add(value, attributes);
+    }
+  }
+
   static final class Gauges implements DoubleGaugeBuilder, ObservableDoubleMeasurement {
     private final Map<Attributes, Double> values = new ConcurrentHashMap<>();
     private final MeterRegistry registry;
@@ -226,12 +284,16 @@ final class MicrometerInstruments {
     @Override
     public void record(double value, Attributes attributes) {
       if (values.put(attributes, value) == null) {
-        Gauge.builder(name, () -> values.get(attributes))
-            .description(description)
-            .baseUnit(unit)
-            .tags(tags(attributes))
-            .register(registry);
+        register(attributes);
       }
+    }
+
+    private void register(Attributes attributes) {
+      Gauge.builder(name, () -> values.get(attributes))
+          .description(description)
+          .baseUnit(unit)
+          .tags(tags(attributes))
+          .register(registry);
     }
   }
 

@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Publishes the libraries' OpenTelemetry metrics to Micrometer, under the same names. It supports
- * the instruments that they use: counters, histograms of seconds, and gauges in batch callbacks.
+ * the instruments that they use: counters, up-down counters, histograms of seconds, and gauges in
+ * batch callbacks.
  */
 final class MicrometerTelemetry
     implements OpenTelemetry, MeterProvider, MeterBuilder, Meter, AutoCloseable {
@@ -89,7 +90,7 @@ final class MicrometerTelemetry
 
   @Override
   public LongUpDownCounterBuilder upDownCounterBuilder(String name) {
-    throw MicrometerInstruments.unsupported(name);
+    return new MicrometerInstruments.UpDownCounters(registry, name);
   }
 
   /** Runs in the background, so that a scrape never waits for a database. */

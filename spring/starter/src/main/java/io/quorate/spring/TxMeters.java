@@ -2,6 +2,7 @@ package io.quorate.spring;
 
 import io.opentelemetry.api.OpenTelemetry;
 import io.quorate.core.internal.tx.call.ReceiptMismatch;
+import io.quorate.core.internal.tx.call.WaitObserver;
 import io.quorate.core.telemetry.TxTelemetry;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.log.JoinableLog;
@@ -17,7 +18,7 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 
 /** Reports only the metrics of {@link TxTelemetry}. Tracing is left to {@link TxObservations}. */
-final class TxMeters implements TxObserver, ReceiptMismatch.Observer {
+final class TxMeters implements TxObserver, ReceiptMismatch.Observer, WaitObserver {
   private final TxTelemetry telemetry;
   private volatile TxTelemetry.Watch gauges = () -> {};
 
@@ -33,6 +34,11 @@ final class TxMeters implements TxObserver, ReceiptMismatch.Observer {
   @Override
   public void onReceiptMismatch(ProtocolId protocol, BranchRef ref) {
     telemetry.onReceiptMismatch(protocol, ref);
+  }
+
+  @Override
+  public void onWaitingCalls(ProtocolId protocol, BranchRef ref, int change) {
+    telemetry.onWaitingCalls(protocol, ref, change);
   }
 
   /** Reports the gauges of a log, and returns the log with its appends measured. */

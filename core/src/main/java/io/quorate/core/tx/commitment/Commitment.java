@@ -6,6 +6,7 @@ import io.quorate.core.internal.tx.call.CallRules;
 import io.quorate.core.internal.tx.call.Check;
 import io.quorate.core.internal.tx.call.CheckedCalls;
 import io.quorate.core.internal.tx.call.DescribedChecks;
+import io.quorate.core.internal.tx.call.ExpiringCalls;
 import io.quorate.core.internal.tx.call.Situation;
 import io.quorate.core.internal.tx.protocol.CommitRules;
 import io.quorate.core.tx.BranchRef;
@@ -55,7 +56,11 @@ import java.util.function.Consumer;
  * @hidden
  */
 public final class Commitment
-    implements TransactionProtocol<CommitmentState>, PooledCalls, DescribedChecks, LazyStart {
+    implements TransactionProtocol<CommitmentState>,
+        ExpiringCalls<CommitmentState>,
+        PooledCalls,
+        DescribedChecks,
+        LazyStart {
   private final ProtocolId id;
   private final Registration registration;
   private final Participants participants;
@@ -413,6 +418,21 @@ public final class Commitment
   public Optional<CallLimit> slots(CommitmentState state, Call call) {
     BranchState branch = state.branch(call.ref().branch());
     return branch == null ? Optional.empty() : participants.slots(branch.plan().participant());
+  }
+
+  /**
+   * A try needs no check, because it is repeated only if its key outlasts the deadline.
+   *
+   * @hidden
+   */
+  @Override
+  public boolean hasExpiredKey(CommitmentState state, Call call, Instant now) {
+    BranchState branch = state.branch(call.ref().branch());
+    if (branch == null || call.ref().phase() == Phase.TRY || !branch.deferral().wasSent()) {
+      return false;
+    }
+    Check check = CheckedCalls.of(participants, branch.plan().participant());
+    return check.expiry(state.startedAt(), now.plus(call.timeout())) != null;
   }
 
   @Override

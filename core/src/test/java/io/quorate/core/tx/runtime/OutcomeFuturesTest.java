@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 class OutcomeFuturesTest {
   private static final Outcome<byte[]> OUTCOME = new Outcome.Undone<>(tx("a"), "refused");
 
-  private final RuntimePort port = new ThreadedPort(new ManualTimers(), Rig.QUICK);
+  private final RuntimePort port = new ThreadedPort(new ManualTimers(), () -> 0, Rig.QUICK);
   private final OutcomeFuture future = new OutcomeFuture();
 
   @Test

@@ -75,7 +75,7 @@ public final class Rig implements AutoCloseable {
         new Platform() {
           @Override
           public RuntimePort newPort(Epoch epoch, RuntimeConfig with) {
-            return new ThreadedPort(mine, with);
+            return new ThreadedPort(mine, nanos::get, with);
           }
         };
     return TransactionRuntime.open(log, List.of(relays), platform.configure(config));

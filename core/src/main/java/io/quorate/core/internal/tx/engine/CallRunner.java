@@ -4,23 +4,26 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.concurrent.InFlightCounter;
 import io.quorate.core.internal.tx.PooledCalls;
+import io.quorate.core.internal.tx.call.ExpiringCalls;
 import io.quorate.core.internal.tx.call.Failure;
+import io.quorate.core.internal.tx.call.QueuedCalls;
 import io.quorate.core.internal.tx.call.ReceiptMismatch;
+import io.quorate.core.time.Ticker;
 import io.quorate.core.time.Timers;
 import io.quorate.core.tx.CallLimit;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.machine.Call;
+import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.core.tx.machine.TransactionProtocol;
 import io.quorate.core.tx.runtime.CallScope;
 import io.quorate.core.tx.runtime.RuntimePort;
 import java.time.Duration;
-import java.util.Optional;
+import java.time.Instant;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,20 +32,35 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A call that times out is interrupted and then given a grace period to return. A call that
  * responds to the interrupt therefore does not overlap with the next attempt.
+ *
+ * <p>Before its timeout begins, a call may wait for a concurrency limit: its own {@code atMost}, or
+ * else that of a {@link SlowStart}.
  */
 final class CallRunner {
+  /** A handler that also shows what has happened to its transaction while the call waited. */
+  interface Requester extends RuntimePort.ReplyHandler {
+    /** Returns whether the transaction has left memory, so that it needs no verdict. */
+    boolean isEvicted();
+
+    /** Returns the time on the log's clock. */
+    Instant now();
+  }
+
   private static final Timers.Timer NONE = () -> {};
 
   private final Timers timers;
+  private final Ticker ticker;
   private final Duration grace;
   private final Observers observers;
   private final Set<RunningCall<?>> running = ConcurrentHashMap.newKeySet();
   private final InFlightCounter inFlight = new InFlightCounter();
   private final FailureLog failures = new FailureLog(Loggers.runtime());
+  private final Map<ProtocolId, StepQueues> queues = new ConcurrentHashMap<>();
   private volatile boolean stopped;
   private volatile boolean isDraining;
 
-  CallRunner(Timers timers, Duration grace, Observers observers) {
+  CallRunner(Timers timers, Ticker ticker, Duration grace, Observers observers) {
+    this.ticker = ticker;
     this.timers = timers;
     this.grace = grace;
     this.observers = observers;
@@ -82,50 +100,14 @@ final class CallRunner {
   <S> @Nullable Verdict performInline(TransactionProtocol<S> protocol, S state, Call call) {
     inFlight.begin();
     try {
-      AtomicReference<@Nullable Throwable> thrown = new AtomicReference<>();
-      Verdict verdict = verdictOf(protocol, state, call, () -> {}, thrown::set);
+      RunningCall<S> run = new RunningCall<>(protocol, state, call, (verdict, hasReturned) -> {});
+      Verdict verdict = run.perform(() -> {});
       if (verdict != null) {
-        report(protocol, call, verdict, thrown.get());
+        report(protocol, call, verdict, run.thrown);
       }
       return verdict;
     } finally {
       inFlight.end();
-    }
-  }
-
-  /**
-   * Waits for a slot of the concurrency limit, runs {@code onStart}, and holds the slot until the
-   * participant's code returns. Returns {@code null} without calling if the runner is draining.
-   */
-  private <S> @Nullable Verdict verdictOf(
-      TransactionProtocol<S> protocol,
-      S state,
-      Call call,
-      Runnable onStart,
-      Consumer<Throwable> failed) {
-    CallScope.Scope scope = observers.around(call.ref());
-    try {
-      Optional<CallLimit> slots = protocol.slots(state, call);
-      if (slots.isPresent()) {
-        slots.get().acquire();
-      }
-      try {
-        if (isDraining) {
-          return null;
-        }
-        onStart.run();
-        return requireNonNull(protocol.perform(state, call, failed), "no verdict");
-      } finally {
-        slots.ifPresent(CallLimit::release);
-      }
-    } catch (InterruptedException waiting) {
-      Thread.currentThread().interrupt();
-      return new Verdict.Unknown("interrupted while waiting for a slot");
-    } catch (Throwable thrown) {
-      failed.accept(thrown);
-      return Verdict.Unknown.of(thrown);
-    } finally {
-      scope.close();
     }
   }
 
@@ -170,6 +152,10 @@ final class CallRunner {
     running.forEach(RunningCall::interrupt);
   }
 
+  private interface Wait {
+    void run() throws InterruptedException;
+  }
+
   private final class RunningCall<S> implements Runnable {
     private final S state;
     private final TransactionProtocol<S> protocol;
@@ -190,6 +176,11 @@ final class CallRunner {
     private volatile boolean cancelled;
     private volatile @Nullable Throwable thrown;
 
+    /** Held until the verdict, so an abandoned call frees it, unlike a slot of {@code atMost}. */
+    private volatile StepQueues.@Nullable Place place;
+
+    private volatile boolean wasSent;
+
     RunningCall(
         TransactionProtocol<S> protocol, S state, Call call, RuntimePort.ReplyHandler handler) {
       this.protocol = protocol;
@@ -209,7 +200,99 @@ final class CallRunner {
       } finally {
         completionLock.unlock();
       }
-      finish(verdictOf(protocol, state, call, this::startTimeout, failure -> thrown = failure));
+      finish(perform(this::startTimeout));
+    }
+
+    /**
+     * Waits for the call's limit, runs {@code onStart} and calls the participant. Returns {@code
+     * null} without calling if no verdict is needed any more.
+     */
+    @Nullable Verdict perform(Runnable onStart) {
+      CallScope.Scope scope = observers.around(call.ref());
+      try {
+        CallLimit slots = protocol.slots(state, call).orElse(null);
+        if (slots == null) {
+          return awaitTurn() ? sendAfterWait(onStart) : send(onStart);
+        }
+        countWhile(slots::acquire);
+        try {
+          return sendAfterWait(onStart);
+        } finally {
+          slots.release();
+        }
+      } catch (InterruptedException waiting) {
+        Thread.currentThread().interrupt();
+        return new Verdict.Unknown("interrupted while waiting for a slot");
+      } catch (Throwable failure) {
+        thrown = failure;
+        return Verdict.Unknown.of(failure);
+      } finally {
+        scope.close();
+      }
+    }
+
+    /** Takes a place in the step's queue, if it has one, and returns whether the call waited. */
+    private boolean awaitTurn() throws InterruptedException {
+      if (!(protocol instanceof QueuedCalls<S> calls && handler instanceof Requester requester)) {
+        return false;
+      }
+      String step = calls.queue(state, call);
+      if (step == null) {
+        return false;
+      }
+      StepQueues.Place entered =
+          queues
+              .computeIfAbsent(protocol.id(), id -> new StepQueues(id, ticker))
+              .enter(step, call.timeout());
+      place = entered;
+      if (!entered.mustWait()) {
+        return false;
+      }
+      Instant deadline = calls.deadline(state, call);
+      Timers.Timer waitMax = NONE;
+      if (deadline != null) {
+        // The other half is left for retries and later steps.
+        Duration spare = Duration.between(requester.now(), deadline).minus(call.timeout());
+        waitMax = after(spare.dividedBy(2), entered::stopWaiting);
+      }
+      try {
+        countWhile(entered::await);
+      } finally {
+        waitMax.cancel();
+      }
+      return true;
+    }
+
+    private void countWhile(Wait wait) throws InterruptedException {
+      observers.onWaitingCalls(protocol.id(), call.ref(), 1);
+      try {
+        wait.run();
+      } finally {
+        observers.onWaitingCalls(protocol.id(), call.ref(), -1);
+      }
+    }
+
+    private @Nullable Verdict sendAfterWait(Runnable onStart) {
+      if (handler instanceof Requester requester) {
+        if (requester.isEvicted()) {
+          return null; // Once reloaded, the transaction may already have compensated this call.
+        }
+        if (protocol instanceof ExpiringCalls<S> calls
+            && calls.hasExpiredKey(state, call, requester.now())) {
+          return new Verdict.Ongoing(Duration.ZERO);
+        }
+      }
+      return send(onStart);
+    }
+
+    private @Nullable Verdict send(Runnable onStart) {
+      if (isDraining) {
+        return null;
+      }
+      wasSent = true;
+      onStart.run();
+      return requireNonNull(
+          protocol.perform(state, call, failure -> thrown = failure), "no verdict");
     }
 
     private void interruptThread() {
@@ -279,6 +362,10 @@ final class CallRunner {
         completionLock.unlock();
       }
       try {
+        StepQueues.Place held = place;
+        if (held != null) {
+          held.leave(wasSent && !cancelled && !stopped ? verdict : null);
+        }
         if (verdict == null) {
           return;
         }

@@ -10,6 +10,7 @@ import io.quorate.core.tx.machine.Transition;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
 import io.quorate.core.tx.runtime.RuntimePort;
 import io.quorate.core.tx.runtime.RuntimePort.Context;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,23 @@ final class LiveCalls<S> {
 
   /** The caller on whose thread the calls run, and the calls that it has yet to make. */
   private record Inline(OutcomeFuture caller, ArrayDeque<Call> queued) {}
+
+  private record Reply(LiveTransaction<?> live, Call call) implements CallRunner.Requester {
+    @Override
+    public void accept(Verdict verdict, boolean hasReturned) {
+      live.onReply(call, verdict, hasReturned);
+    }
+
+    @Override
+    public boolean isEvicted() {
+      return live.isEvicted();
+    }
+
+    @Override
+    public Instant now() {
+      return live.now();
+    }
+  }
 
   private final RuntimePort port;
   private final TransactionEvents events;
@@ -100,10 +118,8 @@ final class LiveCalls<S> {
       inline.queued().add(call);
       return;
     }
-    RuntimePort.ReplyHandler handler =
-        (verdict, hasReturned) -> live.onReply(call, verdict, hasReturned);
     Context chosen = call.ref().attempt() == 1 && live.isPoolable() ? Context.POOLED : context;
-    Runnable cancel = port.call(live.protocol(), live.state(), call, chosen, handler);
+    Runnable cancel = port.call(live.protocol(), live.state(), call, chosen, new Reply(live, call));
     inFlight.add(new InFlight(call, cancel));
   }
 

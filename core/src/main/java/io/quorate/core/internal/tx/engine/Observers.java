@@ -3,6 +3,7 @@ package io.quorate.core.internal.tx.engine;
 import io.quorate.core.internal.tx.HandoverObserver;
 import io.quorate.core.internal.tx.call.CallbackFailures;
 import io.quorate.core.internal.tx.call.ReceiptMismatch;
+import io.quorate.core.internal.tx.call.WaitObserver;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.machine.ProtocolId;
@@ -58,6 +59,10 @@ final class Observers {
         ReceiptMismatch.Observer.class,
         ref.tx(),
         observer -> observer.onReceiptMismatch(protocol, ref));
+  }
+
+  void onWaitingCalls(ProtocolId protocol, BranchRef ref, int change) {
+    tell(WaitObserver.class, ref.tx(), observer -> observer.onWaitingCalls(protocol, ref, change));
   }
 
   private <T> void tell(Class<T> type, TxId tx, Consumer<T> notification) {

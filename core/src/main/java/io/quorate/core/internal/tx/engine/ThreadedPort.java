@@ -54,10 +54,11 @@ public final class ThreadedPort implements RuntimePort {
   private final CallRunner calls;
   private volatile boolean closed;
 
-  public ThreadedPort(Timers timers, RuntimeConfig config) {
+  public ThreadedPort(Timers timers, Ticker ticker, RuntimeConfig config) {
     this.timers = timers;
     this.config = config;
-    this.calls = new CallRunner(timers, config.callGrace(), new Observers(config.observers()));
+    this.calls =
+        new CallRunner(timers, ticker, config.callGrace(), new Observers(config.observers()));
   }
 
   /**

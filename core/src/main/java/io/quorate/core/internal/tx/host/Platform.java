@@ -3,6 +3,7 @@ package io.quorate.core.internal.tx.host;
 import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.internal.tx.call.DueTimes;
 import io.quorate.core.internal.tx.engine.ThreadedPort;
+import io.quorate.core.time.Ticker;
 import io.quorate.core.time.Timers;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.runtime.CoordinatorListener;
@@ -20,7 +21,9 @@ public interface Platform {
 
   /** Creates the port of an engine, or that of the host for {@link Epoch#NONE}. */
   default RuntimePort newPort(Epoch epoch, RuntimeConfig config) {
-    ThreadedPort port = new ThreadedPort(Timers.system("quorate-timers-" + epoch.number()), config);
+    ThreadedPort port =
+        new ThreadedPort(
+            Timers.system("quorate-timers-" + epoch.number()), Ticker.system(), config);
     if (!epoch.equals(Epoch.NONE)) {
       port.keepShortTimer();
     }

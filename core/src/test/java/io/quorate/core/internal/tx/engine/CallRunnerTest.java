@@ -33,7 +33,8 @@ class CallRunnerTest {
   private static final Duration GRACE = Duration.ofSeconds(1);
 
   private final ManualTimers timers = new ManualTimers();
-  private final CallRunner runner = new CallRunner(timers, GRACE, new Observers(List.of()));
+  private final CallRunner runner =
+      new CallRunner(timers, () -> 0, GRACE, new Observers(List.of()));
   private final AtomicInteger verdictCount = new AtomicInteger();
   private final AtomicBoolean interruptedInHandler = new AtomicBoolean();
 

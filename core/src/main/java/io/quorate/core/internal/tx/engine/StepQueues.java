@@ -1,0 +1,132 @@
+package io.quorate.core.internal.tx.engine;
+
+import io.quorate.core.time.Ticker;
+import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.machine.ProtocolId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/** Applies {@link SlowStart} to the threads that call the steps of one definition. Thread-safe. */
+final class StepQueues {
+  private final ProtocolId definition;
+  private final Ticker ticker;
+  private final long originNanos;
+
+  /** Guards the fields below. One lock serves all steps, because they share the slowest answer. */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  private final SlowStart.SlowestAnswer slowest = new SlowStart.SlowestAnswer();
+  private final Map<String, SlowStart<Place>> steps = new HashMap<>();
+
+  StepQueues(ProtocolId definition, Ticker ticker) {
+    this.definition = definition;
+    this.ticker = ticker;
+    originNanos = ticker.nanos();
+  }
+
+  /** Returns the place of a new call, which must {@linkplain Place#leave leave} it exactly once. */
+  Place enter(String step, Duration timeout) {
+    lock.lock();
+    try {
+      SlowStart<Place> rule =
+          steps.computeIfAbsent(step, name -> new SlowStart<>(slowest, timeout.toNanos()));
+      Place place = new Place(step, rule);
+      if (!rule.admit(place)) {
+        place.turn = new CountDownLatch(1);
+      }
+      return place;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** The place of one call: first in the queue, if the step is limited, and then in flight. */
+  final class Place {
+    private final String step;
+    private final SlowStart<Place> rule;
+
+    /** Null if the call was admitted immediately. */
+    private @Nullable CountDownLatch turn;
+
+    private volatile long sentNanos = ticker.nanos();
+
+    private Place(String step, SlowStart<Place> rule) {
+      this.step = step;
+      this.rule = rule;
+    }
+
+    boolean mustWait() {
+      return turn != null;
+    }
+
+    /** Blocks until it is this call's turn, or until {@link #stopWaiting}. */
+    void await() throws InterruptedException {
+      if (turn != null) {
+        turn.await();
+        sentNanos = ticker.nanos();
+      }
+    }
+
+    /** Lets the call proceed, even above the limit. */
+    void stopWaiting() {
+      lock.lock();
+      try {
+        rule.stopWaiting(this);
+        if (turn != null) {
+          turn.countDown();
+        }
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    /**
+     * Frees the place for the next calls.
+     *
+     * @param verdict {@code null} if the call was cancelled or not sent
+     */
+    void leave(@Nullable Verdict verdict) {
+      boolean wasLimited;
+      boolean isLimited;
+      lock.lock();
+      try {
+        if (turn != null) {
+          rule.stopWaiting(this);
+        }
+        wasLimited = rule.isLimited();
+        count(verdict, ticker.nanos());
+        isLimited = rule.isLimited();
+        for (Place next = rule.admitNext(); next != null; next = rule.admitNext()) {
+          next.stopWaiting();
+        }
+      } finally {
+        lock.unlock();
+      }
+      if (isLimited && !wasLimited) {
+        Loggers.runtime()
+            .warn(
+                "participant overloaded definition={} branch={}; the step falls back to {}"
+                    + " concurrent calls, and the others wait. Set atMost on it to prevent this",
+                definition,
+                step,
+                SlowStart.FIRST_LIMIT);
+      } else if (wasLimited && !isLimited) {
+        Loggers.runtime().info("call limit ended definition={} branch={}", definition, step);
+      }
+    }
+
+    private void count(@Nullable Verdict verdict, long nanos) {
+      if (verdict == null) {
+        rule.onDropped();
+      } else if (verdict instanceof Verdict.Unknown) {
+        rule.onUnknown(nanos - sentNanos, nanos - originNanos);
+      } else {
+        rule.onKnown(nanos - sentNanos, nanos - originNanos);
+      }
+    }
+  }
+}
