@@ -30,6 +30,7 @@ navigation:
       - { page: docs/spring/repair.md, title: { en: Repair, zh: 修复 } }
       - { page: docs/spring/charging-a-card.md, title: { en: Charging a card, zh: 银行卡扣款 } }
       - { page: docs/spring/going-live.md, title: { en: Going live, zh: 上线 } }
+      - { page: docs/spring/batches.md, title: { en: Batches, zh: 批量任务 } }
   - title: { en: Concepts, zh: 概念 }
     kind: chapter
     pages:
@@ -219,6 +220,7 @@ bundles:
     - docs/spring/repair.md
     - docs/spring/charging-a-card.md
     - docs/spring/going-live.md
+    - docs/spring/batches.md
     - docs/reference/spring.md
     - examples/spring-shop/README.md
   resilience: [resilience/README.md, docs/reference/resilience.md]
@@ -938,6 +940,7 @@ tasks:
   docs/spring/changing-a-definition.md#check-whether-an-old-version-can-be-removed: [delete old saga class, retire unused definition, 下线旧版本流程, 旧定义能否删除]
   docs/spring/changing-a-definition.md#add-a-step-and-migrate-running-sagas: [insert extra step, upgrade in-flight sagas, 新增一个步骤, 在途流程迁到新版]
   docs/spring/replicas.md: [run multiple application instances, make coordinator highly available, 多实例部署, 避免协调者单点]
+  docs/spring/batches.md: [start thousands of sagas, monthly billing run, 批量启动 saga, 月度批量出账]
   docs/spring/retention.md: [purge finished sagas, delete old transactions, 清理历史数据, 数据保留多久]
   docs/spring/retention.md#choose-the-retention-periods: [keep saga history longer, set cleanup age, 延长保存时间, 设置保留天数]
   docs/spring/retention.md#prevent-an-old-id-from-running-twice: [order resubmitted after cleanup, block reused order number, 清理后重复执行, 旧订单号再次提交]
