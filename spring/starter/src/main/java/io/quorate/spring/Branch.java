@@ -33,6 +33,10 @@ import org.springframework.aot.hint.annotation.Reflective;
  * If an exception handler or a synchronous filter responds with 2xx to a call that the barrier has
  * neither committed nor replayed, the response becomes 500.
  *
+ * <p>If a guarded step calls the method directly, an optimistic locking failure, a deadlock or a
+ * serialization failure uses no attempt during the step's retry window, unless the step refuses or
+ * allows only one attempt. A lock timeout is an ordinary failure.
+ *
  * <p>{@link RefuseOn} names other exceptions that count as refusals. A {@code Transactional} can
  * name another transaction manager than the primary one, whose database then holds the barrier.
  *

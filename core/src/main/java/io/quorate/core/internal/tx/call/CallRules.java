@@ -82,7 +82,8 @@ public final class CallRules {
             status,
             receipt,
             verdict,
-            thrown -> false);
+            thrown -> false,
+            /* isLostRace= */ false);
     boolean isBelieved =
         situation.check().isUnchecked()
             || (receipt == null && situation.check().equals(new Check.Guarded(true)));

@@ -16,13 +16,15 @@ import org.jspecify.annotations.Nullable;
  * @param receipt the receipt, if there was one with the attempt's key
  * @param verdict the meaning of the response in the participant protocol, whatever its receipt
  * @param isReportedBy recognizes the exception with which the client reports this response
+ * @param isLostRace whether a local transaction failed only because it conflicted with another
  */
 public record Exchange(
     Request request,
     int status,
     @Nullable Receipt receipt,
     Verdict verdict,
-    Predicate<Throwable> isReportedBy) {
+    Predicate<Throwable> isReportedBy,
+    boolean isLostRace) {
   /** The request may have arrived, but no response did. */
   public static final int NO_RESPONSE = 0;
 
@@ -110,7 +112,7 @@ public record Exchange(
   }
 
   Exchange with(@Nullable Receipt other) {
-    return new Exchange(request, status, other, verdict, isReportedBy);
+    return new Exchange(request, status, other, verdict, isReportedBy, isLostRace);
   }
 
   /**

@@ -42,11 +42,13 @@ public final class ExchangeLog {
     private final boolean hasAttemptsKey;
     private volatile Exchange exchange;
     private volatile boolean wasResent;
+    private volatile boolean isLostRace;
 
     private Entry(@Nullable ExchangeLog log, Exchange.Request request, boolean hasAttemptsKey) {
       this.log = log;
       this.hasAttemptsKey = hasAttemptsKey;
-      this.exchange = new Exchange(request, Exchange.NO_RESPONSE, null, RUNNING, thrown -> false);
+      this.exchange =
+          new Exchange(request, Exchange.NO_RESPONSE, null, RUNNING, thrown -> false, false);
     }
 
     static Entry unrecorded(Exchange.Request request) {
@@ -60,6 +62,13 @@ public final class ExchangeLog {
     /** Notes that an unrecorded copy of this request may have arrived. */
     public void markResent() {
       wasResent = true;
+    }
+
+    /**
+     * Notes, before a local call ends, that it has {@linkplain Exchange#isLostRace lost a race}.
+     */
+    public void markLostRace() {
+      isLostRace = true;
     }
 
     /**
@@ -105,7 +114,12 @@ public final class ExchangeLog {
         int status, @Nullable Receipt receipt, Verdict verdict, Predicate<Throwable> isReportedBy) {
       exchange =
           new Exchange(
-              exchange.request(), status, hasAttemptsKey ? receipt : null, verdict, isReportedBy);
+              exchange.request(),
+              status,
+              hasAttemptsKey ? receipt : null,
+              verdict,
+              isReportedBy,
+              isLostRace);
       if (log != null) {
         log.onEnd.run();
       }

@@ -34,7 +34,10 @@ public sealed interface Failure {
   /** The call may have taken effect. It uses up an attempt. */
   record Ordinary(String detail) implements Failure {}
 
-  /** An earlier call may still be running. It uses no attempt during the retry window. */
+  /**
+   * An earlier call may still be running, or this one lost a race. It uses no attempt during the
+   * retry window.
+   */
   record InProgress(String detail) implements Failure {}
 
   /** The call had no effect. It uses no attempt during the retry window. */

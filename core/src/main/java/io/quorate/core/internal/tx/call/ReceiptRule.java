@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   a change looks accepted, but has no receipt    unconfirmed: a retry could apply it again
  *   a change is refused                            refused, or partly refused beside other changes
- *   a change is rolled back or has no clear answer unknown
+ *   a change is rolled back or has no clear answer unknown; in progress if it only lost a race
  *   the code reports success                       done if all changes have the right receipt
  *   the code refuses                               refused only if no change can have applied
  * </pre>
@@ -123,6 +123,9 @@ final class ReceiptRule {
     return switch (change.verdict()) {
       case Verdict.Unknown unknown when api != null && !change.mayHaveArrived() ->
           Verdict.Unknown.notSent(Failure.of(unknown).detail());
+      // Never "not sent": the step's code has run, and a failed commit proves no rollback.
+      case Verdict.Unknown unknown when change.isLostRace() && defersLostRace() ->
+          Verdict.Unknown.inProgress(unknown.cause());
       case Verdict.Unknown unknown -> unknown;
       case Verdict.Ongoing ongoing -> ongoing;
       case Verdict.No no -> Verdict.Unknown.inProgress(describe(change) + ": " + no.reason());
@@ -130,6 +133,23 @@ final class ReceiptRule {
       case Verdict.Ok ok ->
           claim instanceof Verdict.Unknown ? claim : new Verdict.Unknown(describe(change));
     };
+  }
+
+  /**
+   * Returns whether a lost race uses the retry window instead of an attempt. That repeats the whole
+   * step many times, so its code must not have refused, and no other change may have failed.
+   */
+  private boolean defersLostRace() {
+    return api == null
+        && !situation.isOnlyAttempt()
+        && !(claim instanceof Verdict.No || claim instanceof Verdict.Conflict)
+        && changes.stream().allMatch(ReceiptRule::usesNoAttempt);
+  }
+
+  private static boolean usesNoAttempt(Exchange change) {
+    return change.isLostRace()
+        || (change.receipt() != null && !change.isUndecided())
+        || (change.verdict() instanceof Verdict.Unknown unknown && unknown.isInProgress());
   }
 
   /** Checks how the code ended, when no change is refused or can still get another result. */

@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * The rules of {@code docs/reference/receipts.md}, one row each.
  *
  * <p>An exchange is {@code HOST:STATUS[:RECEIPT]}. The host {@code read} gets a GET, {@code key}
- * and {@code nokey} get changes from a general-purpose client, and {@code local} is a barrier.
+ * and {@code nokey} get changes from a general-purpose client, and {@code local} is a barrier. So
+ * is {@code race}, whose transaction loses a race unless it is applied.
  */
 final class CallRulesTest {
   private static final ExternalApi PROVIDER =
@@ -155,6 +156,23 @@ final class CallRulesTest {
       unchecked | once           | read:0                          | throws   | InProgress
       unchecked |                | read:200                        | notSent  | NotSent
       unchecked |                | a:200                           | notSent  | InProgress
+      guarded   |                | race:200:rolled-back            | throws   | InProgress
+      guarded   |                | race:200:rolled-back            | returns  | InProgress
+      guarded   |                | race:0                          | notSent  | InProgress
+      guarded   | cancel         | race:200:rolled-back            | throws   | InProgress
+      guarded   |                | race:200:rolled-back            | refuses  | Ordinary
+      guarded   |                | race:200:rolled-back            | failsOn  | Ordinary
+      guarded   | once           | race:200:rolled-back            | throws   | Ordinary
+      external  |                | race:200:rolled-back            | throws   | Ordinary
+      unchecked |                | race:200:rolled-back            | throws   | Ordinary
+      guarded   |                | race:0 race:200:applied         | returns  | Ok
+      guarded   |                | local:200:applied race:0        | throws   | InProgress
+      guarded   |                | race:0 a:0                      | throws   | InProgress
+      guarded   |                | race:0 a:500                    | throws   | Ordinary
+      guarded   |                | a:500 race:0                    | throws   | Ordinary
+      guarded   |                | a:404 race:0                    | throws   | Ordinary
+      guarded   |                | race:0 a:200                    | throws   | Unconfirmed
+      guarded   |                | race:0 a:409:refused            | throws   | PartlyRefused
       """;
 
   private static final class OpenBreaker extends RuntimeException implements NotSent {
@@ -220,7 +238,7 @@ final class CallRulesTest {
     Exchange.Kind kind =
         switch (parts[0]) {
           case "read" -> Exchange.Kind.READ;
-          case "local" -> Exchange.Kind.LOCAL;
+          case "local", "race" -> Exchange.Kind.LOCAL;
           case "key" -> Exchange.Kind.IDEMPOTENT;
           case "nokey" -> Exchange.Kind.NOT_IDEMPOTENT;
           default -> Exchange.Kind.REMOTE;
@@ -234,11 +252,13 @@ final class CallRulesTest {
                 header -> Optional.empty(),
                 new byte[0],
                 status == 409 && !situation.isRepeat());
+    boolean isLostRace = parts[0].equals("race") && !List.of(parts).contains("applied");
     return new Exchange(
         new Exchange.Request(kind, parts[0], "POST /", "", false),
         status,
         Causes.receipt(parts.length > 2 ? parts[2] : ""),
-        verdict,
-        ClientError.class::isInstance);
+        isLostRace ? new Verdict.Unknown("stale") : verdict,
+        ClientError.class::isInstance,
+        isLostRace);
   }
 }

@@ -74,6 +74,9 @@ record BranchRunner(
     try {
       decision = transact(call, status -> proceed(call, invocation, status));
     } catch (Rollback rollback) {
+      if (rollback.outcome instanceof Throwable failure && LostRaces.isLostRace(failure)) {
+        entry.markLostRace();
+      }
       entry.end(
           Receipt.ROLLED_BACK,
           new Verdict.Unknown(method.name() + ": rolled back with " + rollback.describe()));
@@ -90,6 +93,9 @@ record BranchRunner(
       }
       decision = refuse(call, refusal);
     } catch (RuntimeException inDoubt) {
+      if (LostRaces.isLostRace(method.translate(inDoubt))) {
+        entry.markLostRace();
+      }
       entry.end(null, new Verdict.Unknown(ForeignText.reason(inDoubt)));
       throw inDoubt;
     }
