@@ -133,7 +133,8 @@ record SagaState<I>(
         known.attempts() > 0 || (isUndo ? known.deferral().wasSent() : known.wasCalled()),
         step.kind() == StepKind.COMPENSATABLE,
         !(isUndo ? step.undoRetry() : step.retry()).allowsAfter(1),
-        undoesSuccess);
+        undoesSuccess,
+        /* isDelivery= */ false);
   }
 
   /** Returns the reference for the next call of a step. */

@@ -142,6 +142,7 @@ final class ReceiptRule {
   private boolean defersLostRace() {
     return api == null
         && !situation.isOnlyAttempt()
+        && !situation.isDelivery()
         && !(claim instanceof Verdict.No || claim instanceof Verdict.Conflict)
         && changes.stream().allMatch(ReceiptRule::usesNoAttempt);
   }

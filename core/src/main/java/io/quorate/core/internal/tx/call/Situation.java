@@ -9,6 +9,8 @@ import io.quorate.core.tx.Phase;
  * @param isCompensatable whether the action can be undone
  * @param isOnlyAttempt whether the retry policy allows a single attempt
  * @param undoesSuccess whether this is the cancel of an action that reported success
+ * @param isDelivery whether this is a confirm or cancel of TCC, which by default is retried without
+ *     limit after an ordinary failure, but parked if it stays in progress
  */
 public record Situation(
     Check check,
@@ -16,4 +18,5 @@ public record Situation(
     boolean isRepeat,
     boolean isCompensatable,
     boolean isOnlyAttempt,
-    boolean undoesSuccess) {}
+    boolean undoesSuccess,
+    boolean isDelivery) {}

@@ -162,6 +162,7 @@ final class CallRulesTest {
       guarded   | cancel         | race:200:rolled-back            | throws   | InProgress
       guarded   |                | race:200:rolled-back            | refuses  | Ordinary
       guarded   |                | race:200:rolled-back            | failsOn  | Ordinary
+      guarded   | cancel tcc     | race:200:rolled-back            | throws   | Ordinary
       guarded   | once           | race:200:rolled-back            | throws   | Ordinary
       external  |                | race:200:rolled-back            | throws   | Ordinary
       unchecked |                | race:200:rolled-back            | throws   | Ordinary
@@ -195,7 +196,7 @@ final class CallRulesTest {
             known.contains("repeat"),
             !known.contains("pivot"),
             known.contains("once"),
-            known.contains("success"));
+            known.contains("success"), known.contains("tcc"));
     List<Exchange> exchanges =
         record == null
             ? List.of()
