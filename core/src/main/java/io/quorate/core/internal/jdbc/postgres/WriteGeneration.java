@@ -19,6 +19,10 @@ import java.util.concurrent.ThreadLocalRandom;
  * revoking takes that lock exclusively. The batch has therefore either finished before the
  * revocation, or sees the raised counter. No other instance waits for that lock.
  *
+ * <p>A revocation always writes, because only a writing commit waits for the synchronous standby,
+ * and so proves that a batch which is then read back is durable. If the writer has been replaced
+ * and has no counter left, it locks the shard's epoch row instead, which is a write too.
+ *
  * <p>Used by one writer at a time; a revocation may run on any thread.
  */
 final class WriteGeneration {
@@ -71,10 +75,14 @@ final class WriteGeneration {
     PipelinedTransaction revoke =
         new PipelinedTransaction(
             PostgresTables.durableSettings(timeouts) + " || " + AWAIT_BATCHES,
-            "update "
-                + table
-                + " set renewals = ? where shard = ? and number = ? and renewals < ?");
-    List<?> parameters = List.of(lockKey(), renewalsLimit(), shard, row, renewalsLimit());
+            """
+            with raised as (
+              update %s set renewals = greatest(renewals, ?)
+              where shard = ? and number = ? returning 1)
+            select 1 from %s where shard = ? and not exists (select from raised) for key share
+            """
+                .formatted(table, names.epoch()));
+    List<?> parameters = List.of(lockKey(), renewalsLimit(), shard, row, shard);
     number++;
     return connection -> {
       boolean autoCommit = connection.getAutoCommit();
