@@ -1,5 +1,6 @@
 package io.quorate.twopc;
 
+import io.quorate.core.internal.jdbc.postgres.StandbyWait;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.sql.SqlFailures;
 import java.sql.Connection;
@@ -252,7 +253,10 @@ final class PostgresBranch implements Branch {
     if (hasXid()) {
       // SET CONSTRAINTS is a cheap check for an aborted transaction: it needs no plan, and PREPARE
       // would check the deferred constraints anyway.
-      Statements.execute(rawConnection(), "set constraints all immediate; " + prepare);
+      try (Statement statement = rawConnection().createStatement()) {
+        statement.execute("set constraints all immediate; " + prepare);
+        StandbyWait.requireCompleted(statement);
+      }
       rawConnection().setAutoCommit(true);
       xact = xact.onDisk();
       return new Verdict.Ok(evidence());
@@ -264,6 +268,7 @@ final class PostgresBranch implements Branch {
               + (serverIdentity == null ? ", pg_backend_pid(), " + ServerIdentity.START : "")
               + "; "
               + prepare);
+      StandbyWait.requireCompleted(statement);
       rawConnection().setAutoCommit(true);
       try (ResultSet row = statement.getResultSet()) {
         row.next();

@@ -48,7 +48,8 @@ final class PipelinedTransaction {
   }
 
   /**
-   * Runs the transaction on a connection in autocommit mode.
+   * Runs the transaction on a connection in autocommit mode. A cancelled {@link StandbyWait} fails
+   * it like a lost response.
    *
    * @return whether the statement returned a row
    */
@@ -57,6 +58,7 @@ final class PipelinedTransaction {
     try (PreparedStatement statement = prepare(connection)) {
       bind(connection, statement, parameters);
       statement.execute();
+      StandbyWait.requireCompleted(statement);
       // Advance to the result of the settings query, which is ignored.
       statement.getMoreResults();
       boolean hasRows = false;
