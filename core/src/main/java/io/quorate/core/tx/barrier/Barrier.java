@@ -3,6 +3,7 @@ package io.quorate.core.tx.barrier;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.DataSources;
+import io.quorate.core.internal.jdbc.postgres.ServerSession;
 import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.internal.tx.call.CallbackFailures;
 import io.quorate.core.internal.tx.call.Exchange;
@@ -49,6 +50,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Fencing.</b> The row stores the newest epoch that has called for the branch, and calls from
  * older epochs are rejected.
+ *
+ * <p><b>Interrupts.</b> If an interrupt closes a PostgreSQL connection during a call, the barrier
+ * cancels the session's statement in the background. The thread stays interrupted.
  *
  * <p>Immutable and thread-safe.
  */
@@ -196,6 +200,7 @@ public final class Barrier {
       throw new IllegalArgumentException(
           "connection: autocommit is on (expected: off, work and barrier commit together)");
     }
+    ServerSession session = dialect.session(connection);
     Savepoint before = connection.setSavepoint();
     try {
       BarrierDecision<T> decision =
@@ -215,6 +220,8 @@ public final class Barrier {
         e.addSuppressed(lost);
       }
       throw e;
+    } finally {
+      session.cancelIfAbandoned();
     }
   }
 
@@ -288,6 +295,7 @@ public final class Barrier {
   private Ended executeOnce(DataSource dataSource, BranchRef ref, SqlWork<byte[]> work)
       throws SQLException {
     try (Connection connection = DataSources.connect(dataSource)) {
+      ServerSession session = dialect.session(connection);
       boolean autoCommit = connection.getAutoCommit();
       try {
         if (work instanceof SqlChanges changes && rows.supportsSingleRoundTrip(ref)) {
@@ -306,6 +314,7 @@ public final class Barrier {
         }
         throw e;
       } finally {
+        session.cancelIfAbandoned();
         restore(connection, autoCommit);
       }
     }
@@ -351,7 +360,7 @@ public final class Barrier {
       if (isOneMessage && result instanceof BarrierResult.Ran<byte[]>(byte[] answer)) {
         rows.commitResult(connection, ref, answer);
       } else {
-        connection.commit();
+        dialect.commit(connection);
       }
     } catch (SQLException failure) {
       if (SqlFailures.commitWasRefused(failure)) {

@@ -1,5 +1,7 @@
 package io.quorate.core.tx.barrier;
 
+import io.quorate.core.internal.jdbc.postgres.ServerSession;
+import io.quorate.core.internal.jdbc.postgres.StandbyWait;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +67,23 @@ enum BarrierDialect {
   /** Returns whether an update of a missing row or a range blocks inserts of neighbouring keys. */
   boolean locksGaps() {
     return this == INNODB;
+  }
+
+  /**
+   * Commits. On PostgreSQL, even a duplicate call waits for the standby, because its row lock is a
+   * write. Its success therefore proves that the standby has the earlier call too.
+   */
+  void commit(Connection connection) throws SQLException {
+    if (this == POSTGRESQL) {
+      StandbyWait.commit(connection);
+    } else {
+      connection.commit();
+    }
+  }
+
+  /** Returns the session to cancel if an interrupt closes the connection. */
+  ServerSession session(Connection connection) throws SQLException {
+    return this == POSTGRESQL ? ServerSession.of(connection) : ServerSession.NONE;
   }
 
   /** Returns the name of the resource that contains the schema script. */

@@ -1,5 +1,6 @@
 package io.quorate.core.tx.barrier;
 
+import io.quorate.core.internal.jdbc.postgres.StandbyWait;
 import io.quorate.core.internal.tx.call.DueTimes;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
@@ -237,6 +238,7 @@ final class BranchRows {
         connection.prepareStatement(resultUpdate(ref).thenCommit())) {
       bind(statement, ref, result);
       statement.execute();
+      StandbyWait.requireCompleted(statement);
     } catch (SQLException failure) {
       throw BarrierDialect.NO_ROW_UPDATED.equals(failure.getSQLState())
           ? rolledBackDuringWork(ref)

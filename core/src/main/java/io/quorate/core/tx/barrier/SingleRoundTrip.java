@@ -1,5 +1,6 @@
 package io.quorate.core.tx.barrier;
 
+import io.quorate.core.internal.jdbc.postgres.StandbyWait;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
 import java.sql.Connection;
@@ -55,7 +56,7 @@ final class SingleRoundTrip {
    *
    * @param connection a connection with autocommit on
    * @throws SQLException if a statement fails; nothing was committed, except that the outcome is
-   *     unknown if the connection was lost
+   *     unknown if the connection was lost or the {@link StandbyWait} was cancelled
    */
   void commit(Connection connection, BranchRef ref, SqlChanges work) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql(ref.phase(), work.all()))) {
@@ -73,6 +74,7 @@ final class SingleRoundTrip {
         bind(statement, END_VALUES + 1, work.all());
       }
       statement.execute();
+      StandbyWait.requireCompleted(statement);
     }
   }
 
