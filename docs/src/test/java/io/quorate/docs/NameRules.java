@@ -23,7 +23,7 @@ final class NameRules {
   /** Names that look like Quorate's but belong to other projects. */
   private static final Map<String, String> THIRD_PARTY_NAMES =
       Map.of(
-          "synchronous_standby_names", "a setting of PostgreSQL",
+          "client_min_messages", "a setting of PostgreSQL",
           "transaction_timeout", "a setting of PostgreSQL",
           "idle_transaction_timeout", "a setting of MariaDB",
           "wait_timeout", "a setting of MariaDB",
