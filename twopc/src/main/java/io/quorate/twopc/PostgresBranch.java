@@ -1,6 +1,6 @@
 package io.quorate.twopc;
 
-import io.quorate.core.internal.jdbc.postgres.StandbyWait;
+import io.quorate.core.internal.tx.database.StandbyWait;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.sql.SqlFailures;
 import java.sql.Connection;

@@ -3,7 +3,7 @@ package io.quorate.core.tx.barrier;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.DataSources;
-import io.quorate.core.internal.jdbc.postgres.ServerSession;
+import io.quorate.core.internal.tx.database.ServerSession;
 import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.internal.tx.call.CallbackFailures;
 import io.quorate.core.internal.tx.call.Exchange;

@@ -1,7 +1,7 @@
 package io.quorate.core.tx.barrier;
 
-import io.quorate.core.internal.jdbc.postgres.ServerSession;
-import io.quorate.core.internal.jdbc.postgres.StandbyWait;
+import io.quorate.core.internal.tx.database.ServerSession;
+import io.quorate.core.internal.tx.database.StandbyWait;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.quorate.core.tx.barrier;
 
-import io.quorate.core.internal.jdbc.postgres.StandbyWait;
+import io.quorate.core.internal.tx.database.StandbyWait;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
 import java.sql.Connection;

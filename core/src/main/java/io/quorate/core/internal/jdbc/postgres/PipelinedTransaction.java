@@ -1,6 +1,7 @@
 package io.quorate.core.internal.jdbc.postgres;
 
 import io.quorate.core.internal.jdbc.sql.Statements;
+import io.quorate.core.internal.tx.database.StandbyWait;
 import io.quorate.core.tx.sql.SqlFailures;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -1,7 +1,5 @@
 /**
- * The log's SQL for PostgreSQL, which commits a batch or a claim in one round trip. The barrier
- * and two-phase commit share {@code StandbyWait}, which detects a commit that the standby may lack.
- * {@code ServerSession} cancels the statement of an interrupted barrier call.
+ * The log's SQL for PostgreSQL, which commits a batch or a claim in one round trip.
  *
  * <p>For terminology, see {@link io.quorate.core.tx.log.jdbc}.
  */

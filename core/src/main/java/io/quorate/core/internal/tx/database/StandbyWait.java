@@ -1,4 +1,4 @@
-package io.quorate.core.internal.jdbc.postgres;
+package io.quorate.core.internal.tx.database;
 
 import java.sql.Connection;
 import java.sql.SQLException;

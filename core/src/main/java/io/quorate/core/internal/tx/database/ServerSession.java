@@ -1,4 +1,4 @@
-package io.quorate.core.internal.jdbc.postgres;
+package io.quorate.core.internal.tx.database;
 
 import io.quorate.core.internal.DetachedThreads;
 import io.quorate.core.tx.sql.SqlFailures;
