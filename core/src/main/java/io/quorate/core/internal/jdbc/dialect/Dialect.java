@@ -125,6 +125,11 @@ public interface Dialect {
   /** Returns the query for a connection's server and database; see {@code JoinGuard}. */
   String location();
 
+  /** Returns the identity of a connection's cluster, if every node of it accepts writes. */
+  default Optional<String> cluster(Connection connection) throws SQLException {
+    return Optional.empty();
+  }
+
   /**
    * Returns an expression on the epoch table that starts with the server of {@link #location}, and
    * changes with a failover.

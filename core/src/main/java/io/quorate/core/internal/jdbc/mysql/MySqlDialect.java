@@ -25,8 +25,9 @@ import java.util.stream.Collectors;
  * @param packetBytes the server's {@code max_allowed_packet}
  * @param checksSnapshots whether the server can roll back a transaction for locking a row that is
  *     newer than its snapshot
+ * @param isGalera whether the server is a node of a Galera cluster
  */
-public record MySqlDialect(boolean isMariaDb, long packetBytes, boolean checksSnapshots)
+public record MySqlDialect(boolean isMariaDb, long packetBytes, boolean checksSnapshots, boolean isGalera)
     implements Dialect {
   static final String NOW = "timestampdiff(microsecond, '1970-01-01', utc_timestamp(6)) * 0.000001";
 
@@ -40,7 +41,17 @@ public record MySqlDialect(boolean isMariaDb, long packetBytes, boolean checksSn
     return new MySqlDialect(
         MySqlServer.isMariaDb(connection),
         Long.parseLong(setting(connection, "max_allowed_packet")),
-        Statements.exists(connection, "show variables like 'innodb_snapshot_isolation'"));
+        Statements.exists(connection, "show variables like 'innodb_snapshot_isolation'"),
+        replicatesByGalera(connection));
+  }
+
+  private static boolean replicatesByGalera(Connection connection) throws SQLException {
+    return show(connection, "variables like 'wsrep_on'").equals("ON");
+  }
+
+  /** Returns a variable or status, or an empty string if the server has none of that name. */
+  private static String show(Connection connection, String what) throws SQLException {
+    return String.join("", Statements.query(connection, "show " + what, row -> row.getString(2)));
   }
 
   private static String setting(Connection connection, String name) throws SQLException {
@@ -167,6 +178,18 @@ public record MySqlDialect(boolean isMariaDb, long packetBytes, boolean checksSn
   @Override
   public String location() {
     return "select " + server() + ", coalesce(database(), '')";
+  }
+
+  /** Includes the name, because a cluster that is bootstrapped from a copy keeps the UUID. */
+  @Override
+  public Optional<String> cluster(Connection connection) throws SQLException {
+    if (!isGalera || !replicatesByGalera(connection)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        show(connection, "status like 'wsrep_cluster_state_uuid'")
+            + "/"
+            + show(connection, "variables like 'wsrep_cluster_name'"));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.quorate.core.internal.jdbc.mysql;
 import io.quorate.core.internal.jdbc.dialect.ReplicaTables;
 import io.quorate.core.internal.jdbc.dialect.TableNames;
 import io.quorate.core.internal.jdbc.sql.Statements;
+import io.quorate.core.internal.tx.database.MySqlServer;
 import io.quorate.core.internal.tx.stored.CurrentVersion;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -26,7 +27,7 @@ record MySqlPoll(String shard, TableNames names) {
         select 'group' as kind, owner as name, number, renewals as counter, %7$s as seconds,
             null as protocol, 0 as ended, 0 as sender, cast(clock * 1000 as signed) as id,
             cast(%8$s as binary) as body
-          from %1$s where shard = ? and concat(@@read_only) in ('0', 'OFF')
+          from %1$s where shard = ? and %13$s
         union all select 'member', owner, number, renewals, lease, null, 0, 0, 0, null from members
         union all (
           select 'due', tx, held, epoch, null, %5$s, 0, 0, 0, null from %3$s h force index (%10$s)
@@ -53,7 +54,8 @@ record MySqlPoll(String shard, TableNames names) {
                 isUnknown,
                 wanted.unowned().index(),
                 wanted.unowned().due(),
-                wanted.unowned().condition());
+                wanted.unowned().condition(),
+                MySqlServer.IS_WRITABLE);
     long self = wanted.member().number();
     List<Object> parameters = new ArrayList<>(List.of(shard, shard, shard, wanted.now()));
     parameters.addAll(wanted.unowned().values());

@@ -38,6 +38,10 @@ final class MySqlSession {
       // Stop MariaDB from converting a long IN list to a join, which may scan and lock other rows.
       settings.put("in_predicate_conversion_threshold", "0");
     }
+    if (dialect.isGalera()) {
+      // A writable node can lag. With this bit, a read waits for the other nodes' earlier commits.
+      settings.put("wsrep_sync_wait", "@@session.wsrep_sync_wait | 1");
+    }
     StringJoiner saving = new StringJoiner(", ", "set ", "");
     StringJoiner restoring = new StringJoiner(", ", "set ", "");
     settings.forEach(

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Checks that an application's connection leads to the database that this log polls. Thread-safe.
  *
  * <p>Nothing in the tables can show that, because a restored dump or a cloned server has the same
- * contents. The server is recognized by properties of its own instead.
+ * contents. The server is recognized by properties of its own instead, and another node of a
+ * Galera cluster by those of the cluster.
  */
 public final class JoinGuard {
   private record Location(String server, String database) {
@@ -24,12 +25,17 @@ public final class JoinGuard {
     }
   }
 
+  private final Dialect dialect;
   private final Database database;
   private final RewindDetector detector;
   private final String select;
   private volatile @Nullable Location known;
 
+  /** The cluster, in place of a server, that the log was opened on; null for a single writer. */
+  private volatile @Nullable Location cluster;
+
   public JoinGuard(Dialect dialect, Database database, RewindDetector detector) {
+    this.dialect = dialect;
     this.database = database;
     this.detector = detector;
     select = dialect.location();
@@ -40,7 +46,9 @@ public final class JoinGuard {
    * no second connection.
    */
   public void open(Connection own) throws SQLException {
-    known = read(own);
+    Location location = read(own);
+    known = location;
+    cluster = clusterOf(own, location);
   }
 
   /**
@@ -52,12 +60,19 @@ public final class JoinGuard {
     if (actual.equals(known) && (polled.isEmpty() || polled.startsWith(actual.server()))) {
       return;
     }
+    if (cluster != null && cluster.equals(clusterOf(callers, actual))) {
+      return;
+    }
     // The server may have restarted or failed over.
     Location current = database.query("location", this::read);
     known = current;
     if (!actual.equals(current)) {
       throw new ForeignConnectionException(actual.toString(), current.toString());
     }
+  }
+
+  private @Nullable Location clusterOf(Connection connection, Location node) throws SQLException {
+    return dialect.cluster(connection).map(id -> new Location(id, node.database())).orElse(null);
   }
 
   private Location read(Connection connection) throws SQLException {

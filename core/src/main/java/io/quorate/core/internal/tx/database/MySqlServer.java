@@ -6,13 +6,19 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Arrays;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Checks on a MySQL or MariaDB server. */
 public final class MySqlServer {
+  /**
+   * The SQL condition for a primary. Aurora's readers set only {@code innodb_read_only}, and newer
+   * MariaDB versions report {@code read_only} as a word.
+   */
+  public static final String IS_WRITABLE =
+      "concat(@@read_only) in ('0', 'OFF') and concat(@@innodb_read_only) in ('0', 'OFF')";
+
   private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+)");
 
   private MySqlServer() {}
@@ -43,7 +49,7 @@ public final class MySqlServer {
 
   /** Fails on a replica or a demoted primary, whose data may be stale. */
   public static void requireWritable(Connection connection) throws SQLException {
-    if (!Set.of("0", "OFF").contains(value(connection, "select @@read_only"))) {
+    if (!value(connection, "select " + IS_WRITABLE).equals("1")) {
       throw new SQLException(
           "the server is read-only (expected: the primary)", SqlFailures.READ_ONLY);
     }
