@@ -70,6 +70,7 @@ class LabsTest {
 
   @ParameterizedTest
   @MethodSource("labs")
+  @Tag("integration")
   void the_program_fails_with_a_short_trace_until_its_copy_is_repaired(Lab<?> lab)
       throws Exception {
     String first = run(lab, 1);
@@ -135,7 +136,6 @@ class LabsTest {
     "new HashSet<>(), null, at Payments.java:",
     "labs.programs;, mine;, expected a public class"
   })
-  @Tag("integration")
   void slips_are_explained(String before, String after, String explanation) throws Exception {
     Lab<?> lab = Lab.ALL.getFirst();
     Files.writeString(

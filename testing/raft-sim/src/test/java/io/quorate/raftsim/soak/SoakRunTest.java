@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs short soak tests with real processes on this machine. */
-@Tag("integration")
 final class SoakRunTest {
   private static final Duration SHORT = Duration.ofMillis(700);
 

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Large histories are decided within few steps; the steps are counted, not the time. */
@@ -20,6 +21,7 @@ final class LargeHistoriesTest {
   private final Linearizability<Register.Content> checker = Linearizability.of(new Register());
 
   @Test
+  @Tag("integration")
   void a_hundred_thousand_operations_on_a_thousand_keys_take_a_few_steps_each() {
     List<String> keys = IntStream.range(0, 1_000).mapToObj(i -> "k" + i).toList();
     List<Operation> history = new Executions(new SeededRandom(7), 50, 5, 0.03).run(100_000, keys);
