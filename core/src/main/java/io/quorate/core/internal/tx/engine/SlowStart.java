@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>An <i>answer</i> is a known verdict after more than 5 ms. A quicker call may not have
  *       reached the participant.
  *   <li>A <i>loss</i> is an unknown verdict after at least 1 s, if a recent answer took over half
- *       as long. That is evidence of a queue, which a participant that hangs does not give.
+ *       as long, or {@linkplain #projected predicts} that much. That is evidence of a queue, which
+ *       a participant that hangs does not give.
  *   <li>Both counts decay by {@code exp(-elapsed / timeout)}. When losses exceed answers by 32, the
  *       step <i>falls back</i> to a limit of 8, and further calls wait in order of arrival.
  *   <li>An answer raises the limit by one if it lies in the first quarter of the span from the
@@ -33,11 +34,8 @@ final class SlowStart<C> {
   private static final long ANSWER_NANOS_MIN = 5_000_000;
   private static final long LOSS_NANOS_MIN = 1_000_000_000;
 
-  /**
-   * The slowest answer, which fades by a quarter of the elapsed time. The steps of a definition
-   * share it, because a later step at the same participant may never have been answered.
-   */
-  static final class SlowestAnswer {
+  /** A duration that indicates a queue, and fades by a quarter of the elapsed time. */
+  static final class Evidence {
     private long duration;
     private long answeredAt;
 
@@ -45,13 +43,25 @@ final class SlowStart<C> {
       return duration - (now - answeredAt) / 4;
     }
 
-    private void add(long answer, long now) {
-      duration = Math.max(at(now), answer);
+    private void set(long answer, long now) {
+      duration = answer;
       answeredAt = now;
     }
   }
 
-  private final SlowestAnswer slowest;
+  /**
+   * The slowest answer. The steps of a definition share it, because a later step at the same
+   * participant may never have been answered.
+   */
+  private final Evidence slowest;
+
+  /**
+   * How long the calls in flight would take at the pace of the answers so far, if the latest one was
+   * over 1 s slower than the quickest. Replicas send a batch in bursts, so one of them may get only
+   * the early answers, while its other calls queue behind those of its peers.
+   */
+  private final Evidence projected = new Evidence();
+
   private final long timeout;
   private final SequencedSet<C> waiting = new LinkedHashSet<>();
   private int limit = UNLIMITED;
@@ -62,10 +72,10 @@ final class SlowStart<C> {
   private double answers;
   private double losses;
   private long decayedAt;
-  private long quickestAnswer;
+  private long quickestAnswer = Long.MAX_VALUE;
   private long fallbackLoss;
 
-  SlowStart(SlowestAnswer slowest, long timeout) {
+  SlowStart(Evidence slowest, long timeout) {
     this.slowest = slowest;
     this.timeout = timeout;
   }
@@ -111,8 +121,11 @@ final class SlowStart<C> {
     if (duration > ANSWER_NANOS_MIN) {
       decay(now);
       answers++;
-      slowest.add(duration, now);
+      slowest.set(Math.max(slowest.at(now), duration), now);
       quickestAnswer = Math.min(quickestAnswer, duration);
+      boolean hasQueued = duration - quickestAnswer > LOSS_NANOS_MIN;
+      double drain = hasQueued ? (double) duration * inFlight / answers : 0;
+      projected.set(Math.min(timeout, (long) drain), now);
       if (isLimited() && duration - quickestAnswer <= (fallbackLoss - quickestAnswer) / 4) {
         limit++;
       }
@@ -127,7 +140,7 @@ final class SlowStart<C> {
     inFlight--;
     // A call that ignores its interrupt ends only after a grace period.
     long loss = Math.min(duration, timeout);
-    if (duration < LOSS_NANOS_MIN || slowest.at(now) <= loss / 2) {
+    if (duration < LOSS_NANOS_MIN || Math.max(slowest.at(now), projected.at(now)) <= loss / 2) {
       return;
     }
     decay(now);

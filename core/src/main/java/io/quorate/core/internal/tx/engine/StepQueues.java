@@ -19,7 +19,7 @@ final class StepQueues {
   /** Guards the fields below. One lock serves all steps, because they share the slowest answer. */
   private final ReentrantLock lock = new ReentrantLock();
 
-  private final SlowStart.SlowestAnswer slowest = new SlowStart.SlowestAnswer();
+  private final SlowStart.Evidence slowest = new SlowStart.Evidence();
   private final Map<String, SlowStart<Place>> steps = new HashMap<>();
 
   StepQueues(ProtocolId definition, Ticker ticker) {

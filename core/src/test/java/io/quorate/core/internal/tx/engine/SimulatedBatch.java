@@ -29,6 +29,9 @@ final class SimulatedBatch {
   boolean dropsAbandoned;
   int replicas = 1;
 
+  /** The number of consecutive sagas that one replica starts. */
+  int burst = 1;
+
   int done;
   int undone;
   double seconds;
@@ -52,9 +55,11 @@ final class SimulatedBatch {
   SimulatedBatch run(boolean withRule) {
     hasRule = withRule;
     for (int replica = 0; replica < replicas; replica++) {
-      var rule = new SlowStart<Attempt>(new SlowStart.SlowestAnswer(), nanos(30));
-      for (int saga = replica; saga < sagas; saga += replicas) {
-        after(saga / rate, new Attempt(rule, 1)::begin);
+      var rule = new SlowStart<Attempt>(new SlowStart.Evidence(), nanos(30));
+      for (int saga = 0; saga < sagas; saga++) {
+        if (saga / burst % replicas == replica) {
+          after(saga / rate, new Attempt(rule, 1)::begin);
+        }
       }
     }
     while (done + undone < sagas) {

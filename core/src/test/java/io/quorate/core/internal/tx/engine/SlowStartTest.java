@@ -14,10 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests each rule, and then whole batches in virtual time. */
 class SlowStartTest {
-  private final SlowStart.SlowestAnswer slowest = new SlowStart.SlowestAnswer();
+  private final SlowStart.Evidence slowest = new SlowStart.Evidence();
   private final SlowStart<Integer> step = new SlowStart<>(slowest, nanos(30));
 
   private static void answer(SlowStart<Integer> rule, int calls, double duration, double at) {
@@ -141,7 +142,22 @@ class SlowStartTest {
     assertThat(workload.run(true).undone).isZero();
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {64, 256, 512, 700})
+  void a_replica_that_gets_only_the_early_answers_falls_back_too(int burst) {
+    var batch = new SimulatedBatch(10_000, takes(0.4));
+    batch.workers = 20;
+    batch.replicas = 3;
+    batch.burst = burst;
+
+    assertThat(batch.run(true).undone).isZero();
+    assertThat(batch.seconds).isLessThan(2.3 * 200);
+  }
+
   static Stream<Workload> unlimited() {
+    SimulatedBatch.Service slowDies = (request, now, random) -> request < 50 ? 5 : HANGS;
+    SimulatedBatch.Service tailDies =
+        (request, now, random) -> now > 40 ? HANGS : request % 20 == 0 ? 10 : 0.1;
     SimulatedBatch.Service slows = (request, now, random) -> now < 20 ? 0.1 : 18;
     SimulatedBatch.Service outage = (request, now, random) -> request / 400 == 3 ? HANGS : 20;
     SimulatedBatch.Service dies = (request, now, random) -> request < 50 ? 0.4 : HANGS;
@@ -152,6 +168,8 @@ class SlowStartTest {
         new Workload("0 to 36 s, 50 arrivals/s", 3_000, upTo(36), b -> b.rate = 50),
         new Workload("from 0.1 to 18 s", 4_000, slows, b -> b.rate = 50),
         new Workload("400 hang", 3_000, outage, b -> b.rate = 20),
+        new Workload("all but 50 slow calls hang", 2_000, slowDies, b -> {}),
+        new Workload("an outage after a long tail", 6_000, tailDies, b -> b.rate = 50),
         new Workload("all but 50 hang", 2_000, dies, b -> {}));
   }
 
