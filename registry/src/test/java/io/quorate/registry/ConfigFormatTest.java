@@ -95,6 +95,8 @@ class ConfigFormatTest {
           a: 1;b:\u00A02;c: 3 | yaml:3: a no-break space
           a:;\u00A0\u00A0b: 1 | yaml:2: a no-break space
           a: 1;b: "x;c: 1     | yaml:3: found unexpected end of stream at column 5, in a value from line 2
+          a: 1 #\u00A0;b: c: d | yaml:2: mapping values are not allowed here at column 5
+          a: "x\ty" z         | yaml:1: expected <block end>
           a: !include b.yaml  | yaml:1: a: a tag
           a: &a {b: *a}       | yaml:1: recursive
           a: &a {<<: *a}      | yaml:1: recursive

@@ -63,8 +63,10 @@ public final class YamlErrors {
         : Optional.empty();
   }
 
+  /** Returns a line without its quoted text and its comment, where any whitespace is legal. */
   private static String line(String text, int number) {
-    return number < 0 ? "" : text.lines().skip(number).findFirst().orElse("").stripTrailing();
+    String line = number < 0 ? "" : text.lines().skip(number).findFirst().orElse("");
+    return line.replaceAll("\"[^\"]*\"|'[^']*'|(^|\\s)#.*", "_").stripTrailing();
   }
 
   /** Cuts a key where a value may begin, such as at a colon, an equals sign or a space. */
