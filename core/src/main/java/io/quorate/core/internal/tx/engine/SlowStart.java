@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Both counts decay by {@code exp(-elapsed / timeout)}. When losses exceed answers by 32, the
  *       step <i>falls back</i> to a limit of 8, and further calls wait in order of arrival.
  *   <li>An answer raises the limit by one if it lies in the first quarter of the span from the
- *       quickest answer since the fallback to the loss that caused it.
+ *       {@link Baseline} since the fallback to the loss that caused it.
  *   <li>The limit ends at a known verdict that leaves fewer calls than it allows.
  * </ol>
  *
@@ -47,17 +47,45 @@ final class SlowStart<C> {
       duration = answer;
       answeredAt = now;
     }
+
+    private void raise(long answer, long now) {
+      set(Math.max(at(now), answer), now);
+    }
   }
 
   /**
-   * The slowest answer. The steps of a definition share it, because a later step at the same
-   * participant may never have been answered.
+   * The duration of an answer that has not queued: the lowest mean of a round of 8 answers. The
+   * quickest single answer may be a cache hit, beside which all others would look slow.
    */
-  private final Evidence slowest;
+  private static final class Baseline {
+    private long lowest = Long.MAX_VALUE;
+    private long sum;
+    private int count;
+
+    /** Adds an answer, and returns the baseline. During the first round, that is its mean so far. */
+    long add(long answer) {
+      sum += answer;
+      if (++count == FIRST_LIMIT) {
+        lowest = Math.min(lowest, sum / count);
+        sum = 0;
+        count = 0;
+      }
+      return lowest == Long.MAX_VALUE ? sum / count : lowest;
+    }
+  }
+
+  /** The slowest recent answer. Quicker ones refute it, so that an outlier is no evidence. */
+  private final Evidence slowest = new Evidence();
+
+  /**
+   * The queueing that any step of the definition has met, because a later step at the same
+   * participant may never have been answered. A step that is always slow adds nothing to it.
+   */
+  private final Evidence shared;
 
   /**
    * How long the calls in flight would take at the pace of the answers so far, if the latest one was
-   * over 1 s slower than the quickest. Replicas send a batch in bursts, so one of them may get only
+   * over 1 s slower than the baseline. Replicas send a batch in bursts, so one of them may get only
    * the early answers, while its other calls queue behind those of its peers.
    */
   private final Evidence projected = new Evidence();
@@ -72,11 +100,14 @@ final class SlowStart<C> {
   private double answers;
   private double losses;
   private long decayedAt;
-  private long quickestAnswer = Long.MAX_VALUE;
+  private Baseline baseline = new Baseline();
   private long fallbackLoss;
 
-  SlowStart(Evidence slowest, long timeout) {
-    this.slowest = slowest;
+  /** The moving average of the time by which answers exceed the baseline. */
+  private long recentDelay;
+
+  SlowStart(Evidence shared, long timeout) {
+    this.shared = shared;
     this.timeout = timeout;
   }
 
@@ -119,19 +150,25 @@ final class SlowStart<C> {
   void onKnown(long duration, long now) {
     inFlight--;
     if (duration > ANSWER_NANOS_MIN) {
-      decay(now);
-      answers++;
-      slowest.set(Math.max(slowest.at(now), duration), now);
-      quickestAnswer = Math.min(quickestAnswer, duration);
-      boolean hasQueued = duration - quickestAnswer > LOSS_NANOS_MIN;
-      double drain = hasQueued ? (double) duration * inFlight / answers : 0;
-      projected.set(Math.min(timeout, (long) drain), now);
-      if (isLimited() && duration - quickestAnswer <= (fallbackLoss - quickestAnswer) / 4) {
-        limit++;
-      }
+      onAnswer(duration, now);
     }
     if (inFlight + waiting.size() < limit) {
       limit = UNLIMITED;
+    }
+  }
+
+  private void onAnswer(long duration, long now) {
+    decay(now);
+    answers++;
+    long unqueued = baseline.add(duration);
+    long delay = duration - unqueued;
+    recentDelay += (delay - recentDelay) / 4;
+    slowest.set(Math.max(duration, (7 * slowest.at(now) + duration) / 8), now);
+    shared.raise(recentDelay, now);
+    double drain = delay > LOSS_NANOS_MIN ? (double) duration * inFlight / answers : 0;
+    projected.set(Math.min(timeout, (long) drain), now);
+    if (isLimited() && delay <= (fallbackLoss - unqueued) / 4) {
+      limit++;
     }
   }
 
@@ -140,7 +177,8 @@ final class SlowStart<C> {
     inFlight--;
     // A call that ignores its interrupt ends only after a grace period.
     long loss = Math.min(duration, timeout);
-    if (duration < LOSS_NANOS_MIN || Math.max(slowest.at(now), projected.at(now)) <= loss / 2) {
+    long own = Math.max(slowest.at(now), projected.at(now));
+    if (duration < LOSS_NANOS_MIN || Math.max(own, shared.at(now)) <= loss / 2) {
       return;
     }
     decay(now);
@@ -148,8 +186,9 @@ final class SlowStart<C> {
     if (losses >= answers + EXCESS_LOSSES) {
       limit = FIRST_LIMIT;
       losses = 0;
+      shared.raise(own, now);
       fallbackLoss = loss;
-      quickestAnswer = loss;
+      baseline = new Baseline();
     }
   }
 

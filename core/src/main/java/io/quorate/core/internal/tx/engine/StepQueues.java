@@ -16,10 +16,10 @@ final class StepQueues {
   private final Ticker ticker;
   private final long originNanos;
 
-  /** Guards the fields below. One lock serves all steps, because they share the slowest answer. */
+  /** Guards the fields below. One lock serves all steps, because they share evidence. */
   private final ReentrantLock lock = new ReentrantLock();
 
-  private final SlowStart.Evidence slowest = new SlowStart.Evidence();
+  private final SlowStart.Evidence shared = new SlowStart.Evidence();
   private final Map<String, SlowStart<Place>> steps = new HashMap<>();
 
   StepQueues(ProtocolId definition, Ticker ticker) {
@@ -33,7 +33,7 @@ final class StepQueues {
     lock.lock();
     try {
       SlowStart<Place> rule =
-          steps.computeIfAbsent(step, name -> new SlowStart<>(slowest, timeout.toNanos()));
+          steps.computeIfAbsent(step, name -> new SlowStart<>(shared, timeout.toNanos()));
       Place place = new Place(step, rule);
       if (!rule.admit(place)) {
         place.turn = new CountDownLatch(1);

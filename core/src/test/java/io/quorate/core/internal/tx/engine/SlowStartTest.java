@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests each rule, and then whole batches in virtual time. */
 class SlowStartTest {
-  private final SlowStart.Evidence slowest = new SlowStart.Evidence();
-  private final SlowStart<Integer> step = new SlowStart<>(slowest, nanos(30));
+  private final SlowStart.Evidence shared = new SlowStart.Evidence();
+  private final SlowStart<Integer> step = new SlowStart<>(shared, nanos(30));
 
   private static void answer(SlowStart<Integer> rule, int calls, double duration, double at) {
     for (int i = 0; i < calls; i++) {
@@ -64,22 +64,55 @@ class SlowStartTest {
 
   @Test
   void quick_answers_raise_the_limit_until_it_ends() {
-    answer(new SlowStart<>(slowest, nanos(30)), 1, 29, 30); // Another step of the definition.
-    lose(32, 30, 30);
+    answer(step, 1, 29, 30);
+    lose(33, 30, 30);
     assertThat(IntStream.range(0, 14).filter(step::admit)).containsExactly(0, 1, 2, 3, 4, 5, 6, 7);
 
     step.onKnown(nanos(2), nanos(32));
     assertThat(admitted()).containsExactly(8, 9);
     step.onKnown(nanos(9), nanos(39));
     assertThat(admitted()).containsExactly(10, 11);
-    step.onKnown(nanos(9.1), nanos(40));
+    step.onKnown(nanos(20), nanos(50));
     assertThat(admitted()).containsExactly(12);
-    step.onKnown(nanos(10), nanos(40));
+    step.onKnown(nanos(20), nanos(50));
     assertThat(admitted()).containsExactly(13);
     step.onUnknown(nanos(30), nanos(60));
     assertThat(step.isLimited()).isTrue();
     step.onKnown(nanos(20), nanos(60));
     assertThat(step.isLimited()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0.4, true", "29, false"})
+  void another_step_is_evidence_only_if_its_answers_have_slowed(double usual, boolean falls) {
+    var earlier = new SlowStart<Integer>(shared, nanos(30));
+    answer(earlier, 8, usual, 29);
+    answer(earlier, 8, 29, 30);
+    lose(32, 30, 30);
+
+    assertThat(step.isLimited()).isEqualTo(falls);
+  }
+
+  @Test
+  void one_slow_answer_among_quick_ones_does_not_make_hanging_calls_an_overload() {
+    answer(step, 20, 0.05, 20);
+    answer(step, 1, 25, 25);
+    answer(step, 5, 0.05, 30);
+    lose(150, 30, 30);
+
+    assertThat(step.isLimited()).isFalse();
+  }
+
+  @Test
+  void a_cache_hit_does_not_keep_the_limit_low() {
+    answer(step, 1, 29, 30);
+    lose(33, 30, 30);
+    IntStream.range(0, 1_000).forEach(step::admit);
+
+    for (int i = 0; i < 300; i++) {
+      step.onKnown(nanos(i % 100 == 0 ? 0.02 : 10), nanos(40));
+      assertThat(admitted()).hasSize(2);
+    }
   }
 
   record Workload(
