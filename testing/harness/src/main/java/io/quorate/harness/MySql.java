@@ -221,6 +221,15 @@ public final class MySql implements AutoCloseable {
     process.awaitReady(this::responds);
   }
 
+  /** Shuts the server down, and starts it as Aurora runs a reader: {@code read_only} stays off. */
+  public void restartAsReader() throws IOException, InterruptedException, SQLException {
+    execute("set global innodb_fast_shutdown = 0");
+    execute("shutdown");
+    process.awaitExit();
+    process = processes.start(command.with("--innodb-read-only"));
+    process.awaitReady(this::responds);
+  }
+
   @Override
   public void close() {
     processes.close();
