@@ -24,7 +24,8 @@ final class InnoDbReaderTest extends Running {
       throws Exception {
     MySql server = opened(MySql.start(product, directory.resolve("data")));
     var config = JdbcLogConfig.builder(MySql.dataSource(server.newDatabase())).createTables(true);
-    var log = opened(JdbcTransactionLog.open(config.unavailableAfter(Duration.ofSeconds(2)).build()));
+    var log =
+        opened(JdbcTransactionLog.open(config.unavailableAfter(Duration.ofSeconds(2)).build()));
     Membership member = log.joinGroup("orders", Duration.ofMinutes(5)).orElseThrow();
 
     server.restartAsReader();

@@ -3,11 +3,11 @@ package io.quorate.core.tx.barrier;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.DataSources;
-import io.quorate.core.internal.tx.database.ServerSession;
 import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.internal.tx.call.CallbackFailures;
 import io.quorate.core.internal.tx.call.Exchange;
 import io.quorate.core.internal.tx.call.ExchangeLog;
+import io.quorate.core.internal.tx.database.ServerSession;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.BranchRef;

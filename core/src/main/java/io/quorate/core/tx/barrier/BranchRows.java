@@ -1,7 +1,7 @@
 package io.quorate.core.tx.barrier;
 
-import io.quorate.core.internal.tx.database.StandbyWait;
 import io.quorate.core.internal.tx.call.DueTimes;
+import io.quorate.core.internal.tx.database.StandbyWait;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.sql.SqlFailures;

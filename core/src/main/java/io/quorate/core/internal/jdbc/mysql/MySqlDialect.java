@@ -27,7 +27,8 @@ import java.util.stream.Collectors;
  *     newer than its snapshot
  * @param isGalera whether the server is a node of a Galera cluster
  */
-public record MySqlDialect(boolean isMariaDb, long packetBytes, boolean checksSnapshots, boolean isGalera)
+public record MySqlDialect(
+    boolean isMariaDb, long packetBytes, boolean checksSnapshots, boolean isGalera)
     implements Dialect {
   static final String NOW = "timestampdiff(microsecond, '1970-01-01', utc_timestamp(6)) * 0.000001";
 

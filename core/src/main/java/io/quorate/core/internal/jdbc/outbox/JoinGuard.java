@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Checks that an application's connection leads to the database that this log polls. Thread-safe.
  *
  * <p>Nothing in the tables can show that, because a restored dump or a cloned server has the same
- * contents. The server is recognized by properties of its own instead, and another node of a
- * Galera cluster by those of the cluster.
+ * contents. The server is recognized by properties of its own instead, and another node of a Galera
+ * cluster by those of the cluster.
  */
 public final class JoinGuard {
   private record Location(String server, String database) {

@@ -62,7 +62,9 @@ final class SlowStart<C> {
     private long sum;
     private int count;
 
-    /** Adds an answer, and returns the baseline. During the first round, that is its mean so far. */
+    /**
+     * Adds an answer, and returns the baseline. During the first round, that is its mean so far.
+     */
     long add(long answer) {
       sum += answer;
       if (++count == FIRST_LIMIT) {
@@ -84,9 +86,9 @@ final class SlowStart<C> {
   private final Evidence shared;
 
   /**
-   * How long the calls in flight would take at the pace of the answers so far, if the latest one was
-   * over 1 s slower than the baseline. Replicas send a batch in bursts, so one of them may get only
-   * the early answers, while its other calls queue behind those of its peers.
+   * How long the calls in flight would take at the pace of the answers so far, if the latest one
+   * was over 1 s slower than the baseline. Replicas send a batch in bursts, so one of them may get
+   * only the early answers, while its other calls queue behind those of its peers.
    */
   private final Evidence projected = new Evidence();
 

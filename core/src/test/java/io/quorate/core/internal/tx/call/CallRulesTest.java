@@ -196,7 +196,8 @@ final class CallRulesTest {
             known.contains("repeat"),
             !known.contains("pivot"),
             known.contains("once"),
-            known.contains("success"), known.contains("tcc"));
+            known.contains("success"),
+            known.contains("tcc"));
     List<Exchange> exchanges =
         record == null
             ? List.of()
