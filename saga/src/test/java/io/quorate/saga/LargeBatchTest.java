@@ -10,9 +10,11 @@ import io.quorate.harness.Postgres;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,10 +44,20 @@ final class LargeBatchTest extends Running {
     }
     long began = System.nanoTime();
 
-    var outcomes =
-        IntStream.range(0, 10_000)
-            .mapToObj(i -> all.get(i % replicas).runAsync(saga, new TxId("bill/" + i), "lamp"))
-            .toList();
+    // Callers wait for each start, as those behind a load balancer do, so the replicas take turns.
+    Queue<CompletableFuture<? extends Outcome<?>>> outcomes = new ConcurrentLinkedQueue<>();
+    try (var callers = Executors.newFixedThreadPool(200)) {
+      for (int i = 0; i < 10_000; i++) {
+        SagaCoordinator replica = all.get(i % replicas);
+        TxId id = new TxId("bill/" + i);
+        var unused =
+            callers.submit(
+                () -> {
+                  replica.start(saga, id, "lamp");
+                  return outcomes.add(replica.runAsync(saga, id, "lamp"));
+                });
+      }
+    }
 
     assertThat(outcomes.stream().filter(each -> each.join() instanceof Outcome.Done).count())
         .isEqualTo(10_000);
