@@ -31,7 +31,7 @@ final class DelayRelay implements AutoCloseable {
 
   private void delayRequests(Link link) throws IOException {
     try {
-      for (byte[] read; (read = link.read()).length > 0; ) {
+      for (byte[] read = link.read(); read.length > 0; read = link.read()) {
         byte[] request = read;
         runAfterDelay(link, late -> late.server.getOutputStream().write(request));
       }

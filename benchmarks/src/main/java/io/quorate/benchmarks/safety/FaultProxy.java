@@ -91,7 +91,7 @@ final class FaultProxy implements AutoCloseable {
   private void forwardRequests(Link link) throws Exception {
     String before = "";
     try {
-      for (byte[] chunk; (chunk = link.read()).length > 0; ) {
+      for (byte[] chunk = link.read(); chunk.length > 0; chunk = link.read()) {
         String received = new String(chunk, ISO_8859_1).toLowerCase(Locale.ROOT);
         fireTriggers(link, before, received);
         before = received;

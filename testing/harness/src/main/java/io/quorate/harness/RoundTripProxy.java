@@ -63,7 +63,7 @@ public final class RoundTripProxy implements AutoCloseable {
 
   private void forwardRequests(Link link) throws IOException {
     try {
-      for (byte[] request; (request = link.read()).length > 0; ) {
+      for (byte[] request = link.read(); request.length > 0; request = link.read()) {
         if (link.answered.getAndSet(false)) {
           roundTrips.incrementAndGet();
         }
