@@ -994,7 +994,7 @@
       <properties>
         <surefire.groups>long,scaled</surefire.groups>
         <quorate.full>true</quorate.full>
-        <surefire.excluded.groups>compatibility</surefire.excluded.groups>
+        <surefire.excluded.groups>compatibility,clusters</surefire.excluded.groups>
         <surefire.reports>surefire-reports-long</surefire.reports>
       </properties>
     </profile>
@@ -1005,6 +1005,15 @@
         <surefire.groups>compatibility</surefire.groups>
         <surefire.excluded.groups/>
         <surefire.reports>surefire-reports-long-compatibility</surefire.reports>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Only the long tests on replicated databases. See .ci/long clusters. -->
+      <id>clusters</id>
+      <properties>
+        <surefire.groups>clusters</surefire.groups>
+        <surefire.excluded.groups/>
+        <surefire.reports>surefire-reports-long-clusters</surefire.reports>
       </properties>
     </profile>
     <profile>

@@ -25,10 +25,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One database server and up to three {@link Service} processes. Each reaches the database through
+ * One database and up to three {@link Service} processes. Each reaches the database through
  * its own TCP proxy, and the last one also through PgBouncer, if that is installed.
  */
 final class Cluster implements AutoCloseable {
@@ -45,11 +46,24 @@ final class Cluster implements AutoCloseable {
   private static final String DATABASE = "orders";
   private static final int POOLER_SESSIONS = 10;
 
+  /** A database on loopback that the caller starts and stops, and whose servers can change. */
+  interface External {
+    /** Returns the URL for a connection through a proxy's port. */
+    String url(int port);
+
+    /** Returns an unpooled source of direct connections that see every commit. */
+    DataSource dataSource();
+
+    /** Returns the URL of {@link #dataSource}. */
+    String directUrl();
+  }
+
   private final Path directory;
   private final Duration lease;
   private final boolean allShare;
   private final @Nullable Postgres postgres;
   private final @Nullable MySql mysql;
+  private final @Nullable External external;
   private final int port;
   private final @Nullable PgBouncer pooler;
   private final ProcessGroup processes = ProcessGroup.guarded();
@@ -73,6 +87,7 @@ final class Cluster implements AutoCloseable {
     this.allShare = allShare;
     this.directory = directory;
     this.lease = lease;
+    external = null;
     if (product == null) {
       mysql = null;
       postgres = Postgres.start(directory.resolve("postgres"));
@@ -92,6 +107,22 @@ final class Cluster implements AutoCloseable {
       LinkProxy link = new LinkProxy();
       link.target(pooler != null && name.equals(POOLED) ? pooler.port() : port);
       links.put(name, link);
+    }
+  }
+
+  /** Uses a running database. The caller sets the target of each {@link #link}. */
+  Cluster(Path directory, Duration lease, External external) throws IOException, SQLException {
+    this.directory = directory;
+    this.lease = lease;
+    this.external = external;
+    allShare = true;
+    postgres = null;
+    mysql = null;
+    pooler = null;
+    port = 0;
+    OrderSaga.createTables(external.dataSource());
+    for (String name : NAMES) {
+      links.put(name, new LinkProxy());
     }
   }
 
@@ -201,10 +232,13 @@ final class Cluster implements AutoCloseable {
 
   /** Returns the URL of a direct connection. */
   String url() {
-    return url(port);
+    return external == null ? url(port) : external.directUrl();
   }
 
   private String url(int through) {
+    if (external != null) {
+      return external.url(through);
+    }
     return mysql == null
         ? String.format(
             Locale.ROOT, "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres", through)
@@ -212,6 +246,9 @@ final class Cluster implements AutoCloseable {
   }
 
   Sql sql() {
+    if (external != null) {
+      return new Sql(external.dataSource());
+    }
     return new Sql(postgres == null ? MySql.dataSource(url()) : postgres.dataSource());
   }
 

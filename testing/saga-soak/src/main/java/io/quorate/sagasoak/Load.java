@@ -46,13 +46,18 @@ final class Load implements AutoCloseable {
 
   /** Starts the load. With {@code signals}, every instance must be a replica. */
   Load(Client client, long seed, boolean signals) {
+    this(client, seed, signals, INTERVAL);
+  }
+
+  /** Starts one order in each {@code interval}. */
+  Load(Client client, long seed, boolean signals, Duration interval) {
     if (signals) {
       kinds.add(Order.Kind.SIGNALLED);
     }
     this.client = client;
     random = new Random(seed);
     Future<?> unused =
-        timer.scheduleAtFixedRate(this::startOrder, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        timer.scheduleAtFixedRate(this::startOrder, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void startOrder() {

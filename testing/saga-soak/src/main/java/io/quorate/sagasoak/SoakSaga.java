@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 /** The command {@code ./quorate soak saga}. */
 public final class SoakSaga {
   /** Shorter than the default, so that more faults that outlast it fit into a run. */
-  private static final Duration LEASE = Duration.ofSeconds(3);
+  static final Duration LEASE = Duration.ofSeconds(3);
 
   private static final int VIOLATIONS_SHOWN = 20;
 
@@ -190,10 +190,7 @@ public final class SoakSaga {
           System.out.printf(
               "the run was too short for the last %d deployment steps%n", faults.deploymentsLeft());
         }
-        for (String name : Cluster.NAMES) {
-          Await.until("instance " + name + " completes a saga", () -> completesSaga(client, name));
-        }
-        cluster.awaitAllEnded();
+        completeSagaOnEachInstance(cluster, client);
       } catch (TimeoutException stuck) {
         violations.add(String.valueOf(stuck.getMessage()));
       }
@@ -201,8 +198,15 @@ public final class SoakSaga {
         Sql.execute(
             snapshot, "do 'begin assert not exists (select from effect), ''snapshot lost''; end'");
       }
-      return report(cluster, client, violations);
+      return report(cluster, client, client.audit(), violations);
     }
+  }
+
+  static void completeSagaOnEachInstance(Cluster cluster, Client client) throws Exception {
+    for (String name : Cluster.NAMES) {
+      Await.until("instance " + name + " completes a saga", () -> completesSaga(client, name));
+    }
+    cluster.awaitAllEnded();
   }
 
   private static boolean completesSaga(Client client, String name) {
@@ -227,9 +231,9 @@ public final class SoakSaga {
     }
   }
 
-  private static boolean report(Cluster cluster, Client client, List<String> violations)
+  /** Adds the audit's violations to the list, prints the results, and returns whether it is empty. */
+  static boolean report(Cluster cluster, Client client, Audit audit, List<String> violations)
       throws SQLException {
-    Audit audit = client.audit();
     violations.addAll(audit.violations());
     System.out.println("responses:");
     client.responses().forEach((result, count) -> System.out.printf("%8d  %s%n", count, result));
