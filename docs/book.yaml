@@ -84,6 +84,7 @@ navigation:
       - { page: docs/operations/console.md }
       - { page: docs/operations/personal-data.md, keywords: [GDPR, PII, privacy, right to be forgotten, 隐私, 个人信息保护] }
       - { page: docs/operations/replicas.md }
+      - { page: docs/operations/replicated-databases.md }
       - { page: docs/operations/two-phase-commit.md }
       - { page: docs/operations/raft.md }
       - { page: docs/operations/etcd.md }
@@ -195,6 +196,7 @@ bundles:
     - docs/reference/barrier.md
     - docs/reference/receipts.md
     - docs/reference/mysql.md
+    - docs/operations/replicated-databases.md
     - docs/reference/participants.md
     - docs/reference/payloads.md
     - docs/reference/search.md
