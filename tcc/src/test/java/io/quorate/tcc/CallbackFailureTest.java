@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever application code throws affects one call of one transaction. */
 @Timeout(300)
@@ -132,15 +133,16 @@ final class CallbackFailureTest {
     assertThat(bank.undecided()).isZero();
   }
 
-  @Test
-  void the_barrier_commits_nothing_even_if_its_rollback_throws() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void the_barrier_commits_nothing_even_if_its_rollback_throws(boolean isRejected) throws Exception {
     Connection real = bank.dataSource().getConnection();
     Connection broken =
         proxy(
             Connection.class,
             (self, method, arguments) -> {
               if (method.getName().equals("rollback")) {
-                throw Thrown.ERROR.raise();
+                throw isRejected ? new SQLException("blocked", "HY000", 4094) : Thrown.ERROR.raise();
               }
               try {
                 return method.invoke(real, arguments);

@@ -487,15 +487,16 @@ public final class Barrier {
   /**
    * Rolls back even in autocommit mode, where an explicit BEGIN may have left a transaction open.
    */
-  private static void rollBack(Connection connection, Throwable cause) {
+  static void rollBack(Connection connection, Throwable cause) {
     try {
       connection.setAutoCommit(false);
       connection.rollback();
-    } catch (SQLException lost) {
-      cause.addSuppressed(lost);
     } catch (Throwable broken) {
+      if (broken instanceof SQLException) {
+        cause.addSuppressed(broken);
+      }
       // Discard the connection. The transaction may still be open, and restoring autocommit would
-      // commit it.
+      // commit it. Group Replication rejects a ROLLBACK during a switchover, but allows that.
       try (connection) {
         SqlFailures.evict(connection);
       } catch (SQLException lost) {
@@ -504,7 +505,7 @@ public final class Barrier {
     }
   }
 
-  private static void restore(Connection connection, boolean autoCommit) {
+  static void restore(Connection connection, boolean autoCommit) {
     try {
       connection.setAutoCommit(autoCommit);
     } catch (SQLException lost) {

@@ -123,10 +123,10 @@ public final class BarrierGc {
         connection.commit();
         return deleted;
       } catch (Throwable e) {
-        connection.rollback();
+        Barrier.rollBack(connection, e);
         throw e;
       } finally {
-        connection.setAutoCommit(autoCommit);
+        Barrier.restore(connection, autoCommit);
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.quorate.core.internal.jdbc.connection;
 
 import io.quorate.core.internal.jdbc.dialect.LogTables;
+import io.quorate.core.tx.sql.SqlFailures;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -69,7 +70,7 @@ public final class BorrowedConnection implements AutoCloseable {
   public void close() {
     try (connection) {
       if (!connection.getAutoCommit()) {
-        connection.rollback();
+        rollBack();
       }
       tables.exit(connection);
       if (isolation != Connection.TRANSACTION_READ_COMMITTED) {
@@ -81,6 +82,16 @@ public final class BorrowedConnection implements AutoCloseable {
       swapNetworkTimeout(connection, networkTimeoutMillis);
     } catch (SQLException broken) {
       // The result of the work is already determined, and the pool discards a broken connection.
+    }
+  }
+
+  private void rollBack() throws SQLException {
+    try {
+      connection.rollback();
+    } catch (SQLException rejected) {
+      // The transaction may still be open, and the next borrower would commit it.
+      SqlFailures.evict(connection);
+      throw rejected;
     }
   }
 
