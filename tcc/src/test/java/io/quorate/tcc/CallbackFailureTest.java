@@ -135,14 +135,17 @@ final class CallbackFailureTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void the_barrier_commits_nothing_even_if_its_rollback_throws(boolean isRejected) throws Exception {
+  void the_barrier_commits_nothing_even_if_its_rollback_throws(boolean isRejected)
+      throws Exception {
     Connection real = bank.dataSource().getConnection();
     Connection broken =
         proxy(
             Connection.class,
             (self, method, arguments) -> {
               if (method.getName().equals("rollback")) {
-                throw isRejected ? new SQLException("blocked", "HY000", 4094) : Thrown.ERROR.raise();
+                throw isRejected
+                    ? new SQLException("blocked", "HY000", 4094)
+                    : Thrown.ERROR.raise();
               }
               try {
                 return method.invoke(real, arguments);

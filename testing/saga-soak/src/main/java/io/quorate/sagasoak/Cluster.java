@@ -29,8 +29,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One database and up to three {@link Service} processes. Each reaches the database through
- * its own TCP proxy, and the last one also through PgBouncer, if that is installed.
+ * One database and up to three {@link Service} processes. Each reaches the database through its own
+ * TCP proxy, and the last one also through PgBouncer, if that is installed.
  */
 final class Cluster implements AutoCloseable {
   static final List<String> NAMES = List.of("a", "b", "c");

@@ -231,7 +231,9 @@ public final class SoakSaga {
     }
   }
 
-  /** Adds the audit's violations to the list, prints the results, and returns whether it is empty. */
+  /**
+   * Adds the audit's violations to the list, prints the results, and returns whether it is empty.
+   */
   static boolean report(Cluster cluster, Client client, Audit audit, List<String> violations)
       throws SQLException {
     violations.addAll(audit.violations());

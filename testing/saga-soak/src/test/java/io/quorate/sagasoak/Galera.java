@@ -101,7 +101,10 @@ final class Galera implements ReplicatedDatabase {
   }
 
   private String status(int node, String name) throws SQLException {
-    return nodes.admin(node).query("show status like '" + name + "'", row -> row.getString(2)).getFirst();
+    return nodes
+        .admin(node)
+        .query("show status like '" + name + "'", row -> row.getString(2))
+        .getFirst();
   }
 
   @Override

@@ -87,7 +87,8 @@ final class GroupReplication implements ReplicatedDatabase {
   private void awaitPrimary(int node) throws Exception {
     nodes
         .server(node)
-        .awaitReady(() -> isMember(nodes.admin(node), "member_role = 'PRIMARY' and not @@read_only"));
+        .awaitReady(
+            () -> isMember(nodes.admin(node), "member_role = 'PRIMARY' and not @@read_only"));
     primary = node;
   }
 

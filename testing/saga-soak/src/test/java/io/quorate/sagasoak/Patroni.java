@@ -214,7 +214,9 @@ final class Patroni implements ReplicatedDatabase {
 
   @Override
   public String url(int port) {
-    return "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=postgres&targetServerType=primary";
+    return "jdbc:postgresql://127.0.0.1:"
+        + port
+        + "/postgres?user=postgres&targetServerType=primary";
   }
 
   @Override

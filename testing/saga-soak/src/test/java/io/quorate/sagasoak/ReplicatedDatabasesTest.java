@@ -72,7 +72,8 @@ class ReplicatedDatabasesTest {
 
   private void soak(ReplicatedDatabase database, Fault... faults) throws Throwable {
     long seed = new Random().nextInt(Integer.MAX_VALUE);
-    System.out.printf("%s: seed %d, logs in %s%n", database.getClass().getSimpleName(), seed, directory);
+    System.out.printf(
+        "%s: seed %d, logs in %s%n", database.getClass().getSimpleName(), seed, directory);
     database.start();
     try (Cluster cluster = new Cluster(directory, SoakSaga.LEASE, database)) {
       route(cluster, database);
@@ -142,7 +143,9 @@ class ReplicatedDatabasesTest {
             .count();
     // The audit cannot see these, because the load repeats a rejected signal on another instance.
     int rejected =
-        client.responses().getOrDefault("signal " + Requests.FAILED + "IllegalArgumentException", 0);
+        client
+            .responses()
+            .getOrDefault("signal " + Requests.FAILED + "IllegalArgumentException", 0);
     long exited = instances.stream().filter(instance -> !instance.process().isAlive()).count();
     System.out.printf(
         "%d sagas; lost: %d of %d acknowledged starts, %d of %d signals; %d signals failed with"
