@@ -6,6 +6,7 @@ import io.quorate.core.internal.Require;
 import io.quorate.core.internal.concurrent.Scheduler;
 import io.quorate.core.internal.tx.SharedLog;
 import io.quorate.core.internal.tx.SignalStore;
+import io.quorate.core.internal.tx.database.MySqlServer;
 import io.quorate.core.internal.tx.engine.OutcomeWait;
 import io.quorate.core.internal.tx.host.Platform;
 import io.quorate.core.internal.tx.stored.StoredTags;
@@ -360,7 +361,7 @@ public final class SagaCoordinator implements AutoCloseable {
     } catch (SQLException failed) {
       throw new LogUnavailableException(
           "saga %s: signal %s was not stored: %s".formatted(id, step.name(), failed.getMessage()),
-          failed);
+          MySqlServer.abortOnSwitchover(callersTransaction, failed));
     }
   }
 

@@ -7,6 +7,7 @@ import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.internal.tx.call.CallbackFailures;
 import io.quorate.core.internal.tx.call.Exchange;
 import io.quorate.core.internal.tx.call.ExchangeLog;
+import io.quorate.core.internal.tx.database.MySqlServer;
 import io.quorate.core.internal.tx.database.ServerSession;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.time.Ticker;
@@ -201,7 +202,12 @@ public final class Barrier {
           "connection: autocommit is on (expected: off, work and barrier commit together)");
     }
     ServerSession session = dialect.session(connection);
-    Savepoint before = connection.setSavepoint();
+    Savepoint before;
+    try {
+      before = connection.setSavepoint();
+    } catch (SQLException failure) {
+      throw MySqlServer.abortOnSwitchover(connection, failure);
+    }
     try {
       BarrierDecision<T> decision =
           apply(connection, ref, encode, decode, work, /* ownsTransaction= */ false);

@@ -21,6 +21,8 @@ public final class MySqlServer {
 
   private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+)");
 
+  private static final int PRIMARY_IS_CHANGING = 4094;
+
   private MySqlServer() {}
 
   /** Returns whether the server is MariaDB, whichever driver is connected to it. */
@@ -53,6 +55,24 @@ public final class MySqlServer {
       throw new SQLException(
           "the server is read-only (expected: the primary)", SqlFailures.READ_ONLY);
     }
+  }
+
+  /**
+   * Aborts an application's connection if Group Replication has rejected a statement during a
+   * switchover. The server would reject the rollback too, and a transaction manager that then
+   * restores autocommit would commit half of the transaction.
+   *
+   * @return the failure, to be thrown
+   */
+  public static SQLException abortOnSwitchover(Connection connection, SQLException failure) {
+    if (failure.getErrorCode() == PRIMARY_IS_CHANGING) {
+      try {
+        SqlFailures.evict(connection);
+      } catch (SQLException notAborted) {
+        failure.addSuppressed(notAborted);
+      }
+    }
+    return failure;
   }
 
   private static String value(Connection connection, String sql) throws SQLException {

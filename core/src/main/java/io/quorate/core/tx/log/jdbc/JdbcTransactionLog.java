@@ -32,6 +32,7 @@ import io.quorate.core.internal.tx.Membership;
 import io.quorate.core.internal.tx.SharedLog;
 import io.quorate.core.internal.tx.SignalStore;
 import io.quorate.core.internal.tx.database.DerivedPool;
+import io.quorate.core.internal.tx.database.MySqlServer;
 import io.quorate.core.time.BoundedWait;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
@@ -384,7 +385,11 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   public void append(Connection callersTransaction, LogRecord begin)
       throws SQLException, SequenceConflictException {
     ensureOpen();
-    outbox.append(callersTransaction, begin);
+    try {
+      outbox.append(callersTransaction, begin);
+    } catch (SQLException failure) {
+      throw MySqlServer.abortOnSwitchover(callersTransaction, failure);
+    }
   }
 
   /**
@@ -407,9 +412,13 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
 
   @Override
   public List<LogRecord> readWithin(Connection callersTransaction, TxId tx) throws SQLException {
-    joinGuard.require(callersTransaction);
-    List<LogRecord> seen = queries.read(callersTransaction, tx);
-    return seen.isEmpty() && names.dialect().defaultsToSnapshots() ? read(tx) : seen;
+    try {
+      joinGuard.require(callersTransaction);
+      List<LogRecord> seen = queries.read(callersTransaction, tx);
+      return seen.isEmpty() && names.dialect().defaultsToSnapshots() ? read(tx) : seen;
+    } catch (SQLException failure) {
+      throw MySqlServer.abortOnSwitchover(callersTransaction, failure);
+    }
   }
 
   @Override
