@@ -96,7 +96,7 @@ class GaleraNodesTest {
       caller.setAutoCommit(false);
 
       assertThatThrownBy(() -> sagas.startWithin(ORDER, new TxId("order/2"), "lamp", caller))
-          .isInstanceOf(ForeignConnectionException.class);
+          .hasCauseInstanceOf(ForeignConnectionException.class);
     }
   }
 
