@@ -268,7 +268,7 @@ class LostRaceTest {
 
   @ParameterizedTest
   @EnumSource(names = {"TRY", "CONFIRM"})
-  void a_tcc_participant_that_loses_a_race_uses_no_attempt(Phase contested, @TempDir Path directory)
+  void in_tcc_only_a_try_that_loses_a_race_uses_no_attempt(Phase contested, @TempDir Path directory)
       throws Exception {
     calls.set(RACES - 1);
     AtomicInteger attempts = new AtomicInteger();
@@ -293,7 +293,7 @@ class LostRaceTest {
       assertThat(tcc.runAsync(id, Duration.ofMinutes(2), lamps.with("lamp")).get())
           .isInstanceOf(Outcome.Done.class);
     }
-    assertThat(attempts).hasValue(1);
+    assertThat(attempts).hasValue(contested == Phase.TRY ? 1 : 2);
     assertThat(reserved()).isOne();
   }
 
