@@ -58,9 +58,13 @@ class ReplicasTest extends ReplicaScenarios {
       List<String> sent = new CopyOnWriteArrayList<>();
       link.hook = (sql, isResponse) -> sent.add(sql);
 
-      await().until(() -> sent.size() > 20);
-
-      assertThat(List.copyOf(sent)).allMatch(DatabaseLink::isPoll);
+      // The check of unfinished sagas, which runs once in the background, may come first.
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(List.copyOf(sent).reversed().stream().limit(21))
+                      .hasSize(21)
+                      .allMatch(DatabaseLink::isPoll));
     }
   }
 
