@@ -320,6 +320,9 @@ final class WaitingCallsTest extends Running {
     assertThatThrownBy(() -> sagas.cancel(ID, "not recorded").get())
         .hasCauseInstanceOf(LogUnavailableException.class);
     sagas.cancel(ID, "by the customer").get();
+    // The reloaded saga's own call must have ended while the limit still holds. Under atMost, its
+    // interrupt suffices, and the compensation needs a slot.
+    await().until(() -> limit == Limit.AT_MOST || calls.contains("undo new"));
 
     finishOthers();
     assertThat(sagas.run(saga, ID, "new")).isInstanceOf(Outcome.Undone.class);
