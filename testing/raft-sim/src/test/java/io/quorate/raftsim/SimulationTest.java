@@ -148,7 +148,6 @@ final class SimulationTest {
 
   @Tag("scaled")
   @Test
-  @Tag("integration")
   void an_operators_slips_mix_no_histories_and_are_reported() {
     for (long seed = 1; seed <= Scaled.count(60, 2_000); seed++) {
       World world = new World(seed, null);
