@@ -53,6 +53,7 @@ final class BuildTest {
             TextRules.all().stream()
                 .filter(text -> text.name().endsWith(".java") && !text.name().startsWith("docs/"))
                 .flatMap(text -> matches(text.text(), "@Tag\\(\"(.*?)\"").stream()))
-        .allMatch(tag -> tag.matches("integration|containers|long|compatibility|repeat|scaled"));
+        .allMatch(
+            tag -> tag.matches("integration|containers|long|compatibility|clusters|repeat|scaled"));
   }
 }
