@@ -8,6 +8,7 @@ import io.quorate.core.internal.tx.call.ExpiringCalls;
 import io.quorate.core.internal.tx.call.Failure;
 import io.quorate.core.internal.tx.call.QueuedCalls;
 import io.quorate.core.internal.tx.call.ReceiptMismatch;
+import io.quorate.core.internal.tx.overload.StepQueues;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.time.Timers;
 import io.quorate.core.tx.CallLimit;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * responds to the interrupt therefore does not overlap with the next attempt.
  *
  * <p>Before its timeout begins, a call may wait for a concurrency limit: its own {@code atMost}, or
- * else that of a {@link SlowStart}.
+ * else that of the {@link StepQueues}.
  */
 final class CallRunner {
   /** A handler that also shows what has happened to its transaction while the call waited. */
@@ -242,7 +243,7 @@ final class CallRunner {
       }
       StepQueues.Place entered =
           queues
-              .computeIfAbsent(protocol.id(), id -> new StepQueues(id, ticker))
+              .computeIfAbsent(protocol.id(), id -> new StepQueues(id, ticker, Loggers.runtime()))
               .enter(step, call.timeout());
       place = entered;
       if (!entered.mustWait()) {

@@ -1,4 +1,4 @@
-package io.quorate.core.internal.tx.engine;
+package io.quorate.core.internal.tx.overload;
 
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.Verdict;
@@ -9,11 +9,13 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** Applies {@link SlowStart} to the threads that call the steps of one definition. Thread-safe. */
-final class StepQueues {
+public final class StepQueues {
   private final ProtocolId definition;
   private final Ticker ticker;
+  private final Logger logger;
   private final long originNanos;
 
   /** Guards the fields below. One lock serves all steps, because they share evidence. */
@@ -22,14 +24,15 @@ final class StepQueues {
   private final SlowStart.Evidence shared = new SlowStart.Evidence();
   private final Map<String, SlowStart<Place>> steps = new HashMap<>();
 
-  StepQueues(ProtocolId definition, Ticker ticker) {
+  public StepQueues(ProtocolId definition, Ticker ticker, Logger logger) {
+    this.logger = logger;
     this.definition = definition;
     this.ticker = ticker;
     originNanos = ticker.nanos();
   }
 
   /** Returns the place of a new call, which must {@linkplain Place#leave leave} it exactly once. */
-  Place enter(String step, Duration timeout) {
+  public Place enter(String step, Duration timeout) {
     lock.lock();
     try {
       SlowStart<Place> rule =
@@ -45,7 +48,7 @@ final class StepQueues {
   }
 
   /** The place of one call: first in the queue, if the step is limited, and then in flight. */
-  final class Place {
+  public final class Place {
     private final String step;
     private final SlowStart<Place> rule;
 
@@ -59,12 +62,13 @@ final class StepQueues {
       this.rule = rule;
     }
 
-    boolean mustWait() {
+    /** Returns whether the call was queued. */
+    public boolean mustWait() {
       return turn != null;
     }
 
     /** Blocks until it is this call's turn, or until {@link #stopWaiting}. */
-    void await() throws InterruptedException {
+    public void await() throws InterruptedException {
       if (turn != null) {
         turn.await();
         sentNanos = ticker.nanos();
@@ -72,7 +76,7 @@ final class StepQueues {
     }
 
     /** Lets the call proceed, even above the limit. */
-    void stopWaiting() {
+    public void stopWaiting() {
       lock.lock();
       try {
         rule.stopWaiting(this);
@@ -89,7 +93,7 @@ final class StepQueues {
      *
      * @param verdict {@code null} if the call was cancelled or not sent
      */
-    void leave(@Nullable Verdict verdict) {
+    public void leave(@Nullable Verdict verdict) {
       boolean wasLimited;
       boolean isLimited;
       lock.lock();
@@ -107,15 +111,14 @@ final class StepQueues {
         lock.unlock();
       }
       if (isLimited && !wasLimited) {
-        Loggers.runtime()
-            .warn(
-                "participant overloaded definition={} branch={}; the step falls back to {}"
-                    + " concurrent calls, and the others wait. Set atMost on it to prevent this",
-                definition,
-                step,
-                SlowStart.FIRST_LIMIT);
+        logger.warn(
+            "participant overloaded definition={} branch={}; the step falls back to {}"
+                + " concurrent calls, and the others wait. Set atMost on it to prevent this",
+            definition,
+            step,
+            SlowStart.FIRST_LIMIT);
       } else if (wasLimited && !isLimited) {
-        Loggers.runtime().info("call limit ended definition={} branch={}", definition, step);
+        logger.info("call limit ended definition={} branch={}", definition, step);
       }
     }
 

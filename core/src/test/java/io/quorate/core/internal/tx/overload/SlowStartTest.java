@@ -1,7 +1,7 @@
-package io.quorate.core.internal.tx.engine;
+package io.quorate.core.internal.tx.overload;
 
-import static io.quorate.core.internal.tx.engine.SimulatedBatch.HANGS;
-import static io.quorate.core.internal.tx.engine.SimulatedBatch.nanos;
+import static io.quorate.core.internal.tx.overload.SimulatedBatch.HANGS;
+import static io.quorate.core.internal.tx.overload.SimulatedBatch.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.quorate.core.internal.tx.engine;
+package io.quorate.core.internal.tx.overload;
 
 import java.util.ArrayDeque;
 import java.util.Comparator;
