@@ -19,6 +19,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -28,6 +29,7 @@ class SagaWithPolicyTest {
   private static final int ORDERS = 60;
 
   @Test
+  @Tag("integration")
   void orders_beyond_the_concurrency_limit_wait_and_none_is_undone() throws Exception {
     Policy payments =
         Policy.of(

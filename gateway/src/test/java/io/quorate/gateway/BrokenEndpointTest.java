@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BrokenEndpointTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("integration")
   void failing_instance_is_ejected_before_the_breaker_opens_and_later_readmitted(
       boolean isGrpc, @TempDir Path files) throws Exception {
     try (TwoEndpoints route =

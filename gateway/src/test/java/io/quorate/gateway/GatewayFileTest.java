@@ -169,6 +169,7 @@ class GatewayFileTest {
   /** The other services are routed while one is unavailable. */
   @Test
   @Tag("repeat")
+  @Tag("integration")
   void service_that_is_down_at_startup_is_discovered_later() throws Exception {
     Shop.Late late = Shop.late();
     Files.writeString(

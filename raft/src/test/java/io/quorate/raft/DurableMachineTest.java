@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -291,6 +292,7 @@ class DurableMachineTest {
   }
 
   @Test
+  @Tag("integration")
   void failed_view_is_retried() {
     RaftNode first = start(1, "a", Membership.of(1), Map.of());
     store(1).failsFirstSnapshot = true;

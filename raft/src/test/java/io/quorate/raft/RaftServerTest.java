@@ -112,6 +112,7 @@ class RaftServerTest {
   }
 
   @Test
+  @Tag("integration")
   void a_partitioned_leader_steps_down_and_its_proposal_is_superseded() {
     try (Group group = Group.of(directory, 1, 2, 3)) {
       group.put("a");
@@ -152,6 +153,7 @@ class RaftServerTest {
   }
 
   @Test
+  @Tag("integration")
   void a_new_node_joins_as_a_learner_gets_a_snapshot_and_becomes_a_voter() {
     try (Group group =
         new Group(

@@ -246,6 +246,7 @@ class RaftTelemetryTest {
   }
 
   @Test
+  @Tag("integration")
   void a_snapshot_is_measured_where_it_is_taken_sent_received_and_restored() {
     try (Group group = group(server -> server)) {
       for (int i = 0; i < 500; i++) {

@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -151,6 +152,7 @@ class MemberStatesTest {
 
   @ParameterizedTest
   @MethodSource("combinations")
+  @Tag("integration")
   void a_new_process_uses_the_cluster_of_a_majority_or_of_all_responses(List<Kind> kinds) {
     become(kinds.toArray(Kind[]::new));
     int foreign = Collections.frequency(kinds, Kind.FOREIGN);

@@ -15,6 +15,7 @@ class MembersTest {
 
   @Test
   @SuppressWarnings("deprecation") // Also tests the former option names.
+  @Tag("integration")
   void a_view_fails_over_from_a_partitioned_member() throws Exception {
     try (EtcdCluster cluster = EtcdCluster.start(3)) {
       int follower = cluster.leader() % 3 + 1;

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -95,6 +96,7 @@ class MetricsTest {
   }
 
   @Test
+  @Tag("integration")
   void metrics_report_lock_waits_and_losses() {
     HeldLock held = registry.lock("jobs").join();
     assertThat(held.isHeld()).isTrue();

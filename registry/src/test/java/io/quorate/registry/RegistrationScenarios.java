@@ -208,6 +208,7 @@ abstract class RegistrationScenarios {
 
   /** An unresponsive member gets no second renewal until the first has timed out. */
   @Test
+  @Tag("integration")
   void at_most_one_renewal_is_in_flight() {
     long begun = world.nanos();
     register(1);

@@ -111,6 +111,7 @@ class AdaptiveLimitTest {
   @Tag("scaled")
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
+  @Tag("integration")
   void goodput_recovers_after_a_slowdown_that_causes_timeouts(long seed) {
     SimWorld world = new SimWorld(seed);
     SimulatedService service = service(world, WORK.multipliedBy(20));
@@ -126,6 +127,7 @@ class AdaptiveLimitTest {
 
   /** One call in seven exceeds its timeout regardless of the concurrency. */
   @Test
+  @Tag("integration")
   void tail_latency_timeouts_do_not_collapse_the_limit() {
     SimWorld world = new SimWorld(3);
     SimulatedService service = service(world, WORK.multipliedBy(2));

@@ -96,6 +96,7 @@ class CancellationPropagationTest {
 
   /** The remaining time must also decrease from each server to the next. */
   @Test
+  @Tag("integration")
   void handlers_are_interrupted_when_the_deadline_expires() throws Exception {
     ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
     try (Chain chain = new Chain();
@@ -123,6 +124,7 @@ class CancellationPropagationTest {
 
   /** The client sets no deadline, so only the closed connection triggers the cancellation. */
   @Test
+  @Tag("integration")
   void handlers_are_interrupted_when_the_client_disconnects() throws Exception {
     try (Chain chain = new Chain()) {
       ManagedChannel channel = chain.first.channel();

@@ -166,6 +166,7 @@ class EndpointBreakersTest {
   }
 
   @Test
+  @Tag("integration")
   void a_failing_server_is_ejected() throws IOException {
     start(4, STAYS_OPEN);
     failing = 1;

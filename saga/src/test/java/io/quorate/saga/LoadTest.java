@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Long calls, bursts, busy processors, and callers that stop waiting. */
 @Tag("repeat")
+@Tag("integration")
 class LoadTest extends Running {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -7,6 +7,7 @@ import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.codec.Codec;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A migration to a version that lacks the option which has won a choice. */
@@ -16,6 +17,7 @@ final class RenamedOptionTest extends LongRunning {
   private final Step<String, String> delivery = steps.await("delivery", String.class, FORTNIGHT);
 
   @Test
+  @Tag("integration")
   void the_saga_is_listed_as_skipped_and_keeps_a_signal_for_the_old_version() throws Exception {
     SagaDefinition<String> old = saga(1, decision, delivery);
     SagaDefinition<String> renamed =

@@ -22,6 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,6 +90,7 @@ class TccReplicasTest {
 
   @ParameterizedTest
   @CsvSource({"hotel", "renamed"})
+  @Tag("integration")
   void an_unreadable_transaction_waits_for_a_replica_that_can_read_it(String name)
       throws Exception {
     second.close();

@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -141,6 +142,7 @@ class RecoveryTest {
 
   /** The connections die between the decision and the commit. */
   @Test
+  @Tag("integration")
   void connections_that_die_after_the_decision_do_not_change_it() throws Exception {
     Banks banks = banks(atDecision());
     onDecision.set(

@@ -107,6 +107,7 @@ class OperationsTest {
   }
 
   @Test
+  @Tag("integration")
   void an_operator_finds_and_retries_a_saga_in_their_own_name() throws Exception {
     var context =
         startWithParkedSaga(
@@ -147,6 +148,7 @@ class OperationsTest {
   }
 
   @Test
+  @Tag("integration")
   void exposing_all_endpoints_allows_no_change_and_serves_no_console() {
     startWithParkedSaga("management.endpoints.web.exposure.include=*");
 

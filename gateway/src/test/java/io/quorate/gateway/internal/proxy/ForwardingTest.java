@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -197,6 +198,7 @@ class ForwardingTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"timeout: 1s", "policy: timeout=1s", "idle_timeout: 200ms"})
+  @Tag("integration")
   void client_that_sends_no_body_gets_408(String setting) throws Exception {
     site.route("to: $A, " + setting);
     assertThat(site.call("POST /", "Content-Length: 9").status()).isEqualTo(408);

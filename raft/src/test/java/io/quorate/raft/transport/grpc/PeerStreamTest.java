@@ -146,6 +146,7 @@ class PeerStreamTest {
   }
 
   @Test
+  @Tag("integration")
   void a_silently_dead_connection_is_replaced() throws Exception {
     Recorder other = new Recorder();
     GrpcTransport two = new GrpcTransport(GrpcTransportConfig.builder("c", 2, BIND).build());

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
  * in the database, and which a background write raises.
  */
 @Tag("repeat")
+@Tag("integration")
 final class JdbcLogClockTest {
   /** Long enough to move the clock past its ceiling. */
   private static final Duration BEYOND = Duration.ofSeconds(10);

@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Two instances that write to one shard at the same moment, with SERIALIZABLE as the default. */
 @Timeout(120)
 @Tag("repeat")
+@Tag("integration")
 final class JdbcLogRaceTest {
   private static final Duration LEASE = Duration.ofMinutes(10);
   private static final Membership.Filter ALL = new Membership.Filter(100, List.of(), List.of());
