@@ -4,13 +4,13 @@ import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.Grpc;
-import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
+import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.quorate.gateway.shop.GetItemRequest;
 import io.quorate.gateway.shop.Item;
 import io.quorate.gateway.shop.ShopGrpc;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -45,7 +45,7 @@ class CanaryTest {
   void start() throws Exception {
     shop = new Shop();
     canaryServer =
-        Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
+        NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
             .addService(
                 new ShopGrpc.ShopImplBase() {
                   @Override

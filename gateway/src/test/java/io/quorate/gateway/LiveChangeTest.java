@@ -8,9 +8,8 @@ import com.google.api.HttpRule;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.DescriptorProtos.MethodDescriptorProto;
-import io.grpc.Grpc;
-import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
+import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.quorate.etcd.EtcdNode;
 import io.quorate.gateway.shop.GetItemRequest;
@@ -26,6 +25,7 @@ import io.quorate.registry.Registry;
 import io.quorate.registry.RegistryConfig;
 import io.quorate.testsupport.Scaled;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -73,7 +73,7 @@ class LiveChangeTest {
     Store(int port, Consumer<String> requested) throws IOException {
       this.requested = requested;
       server =
-          Grpc.newServerBuilderForPort(port, InsecureServerCredentials.create())
+          NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port))
               .addService(this)
               .build()
               .start();

@@ -9,12 +9,12 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.UnknownFieldSet;
 import io.grpc.BindableService;
-import io.grpc.Grpc;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.ServerCredentials;
 import io.grpc.TlsServerCredentials;
+import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.quorate.gateway.internal.status.GrpcTimeout;
 import io.quorate.gateway.shop.GetItemRequest;
@@ -26,6 +26,7 @@ import io.quorate.harness.Command;
 import io.quorate.testkit.tls.Certificates;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.URI;
@@ -306,7 +307,7 @@ class RouteTest {
   private void startService(ServerCredentials credentials, BindableService reflection)
       throws IOException {
     servers.add(
-        Grpc.newServerBuilderForPort(0, credentials)
+        NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0), credentials)
             .addService(shop.service)
             .addService(reflection)
             .build()

@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Empty;
 import io.grpc.ClientInterceptor;
-import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
-import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.grpc.stub.StreamObserver;
 import io.quorate.gateway.shop.LateGrpc;
@@ -43,7 +42,7 @@ final class Shop implements AutoCloseable {
 
   Shop(int gatewayPort) throws IOException {
     server =
-        Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
+        NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
             .addService(service)
             .addService(ProtoReflectionServiceV1.newInstance())
             .intercept(ShopService.ECHO)
@@ -112,7 +111,7 @@ final class Shop implements AutoCloseable {
 
     void start() throws IOException {
       server =
-          Grpc.newServerBuilderForPort(port, InsecureServerCredentials.create())
+          NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port))
               .addService(this)
               .addService(ProtoReflectionServiceV1.newInstance())
               .build()
