@@ -11,7 +11,6 @@ import io.quorate.gateway.shop.GetItemRequest;
 import io.quorate.gateway.shop.ShopGrpc;
 import io.quorate.gateway.shop.ShopProto;
 import io.quorate.testkit.tls.Certificates;
-import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -19,11 +18,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.util.concurrent.atomic.AtomicReference;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,7 +40,8 @@ class TlsTest {
                     ShopProto.getDescriptor().findServiceByName("Shop"), shop.channelToService())
                 .tls(certificate, files.resolve("gateway.key"))
                 .start();
-        HttpClient client = HttpClient.newBuilder().sslContext(trusting(certificate)).build()) {
+        HttpClient client =
+            HttpClient.newBuilder().sslContext(TlsClients.trusting(certificate)).build()) {
       int port = gateway.address().getPort();
       URI uri = URI.create("https://127.0.0.1:" + port + "/v1/items/tea");
       for (HttpClient.Version version : HttpClient.Version.values()) {
@@ -107,20 +103,5 @@ class TlsTest {
         channel.shutdownNow();
       }
     }
-  }
-
-  private static SSLContext trusting(Path certificate) throws Exception {
-    KeyStore trusted = KeyStore.getInstance("PKCS12");
-    trusted.load(null, null);
-    try (InputStream in = Files.newInputStream(certificate)) {
-      trusted.setCertificateEntry(
-          "gateway", CertificateFactory.getInstance("X.509").generateCertificate(in));
-    }
-    TrustManagerFactory managers =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    managers.init(trusted);
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(null, managers.getTrustManagers(), null);
-    return context;
   }
 }

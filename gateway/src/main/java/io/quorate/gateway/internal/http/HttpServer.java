@@ -32,7 +32,7 @@ public final class HttpServer implements AutoCloseable {
   /**
    * How long a shutdown waits for requests that clients have sent but that have not arrived yet.
    */
-  private static final int IN_TRANSIT_MILLIS = 500;
+  static final int IN_TRANSIT_MILLIS = 500;
 
   private final EventLoopGroup loops;
   private final Channel channel;
@@ -73,7 +73,7 @@ public final class HttpServer implements AutoCloseable {
               .group(loops)
               .channel(Sockets.listening())
               .option(ChannelOption.SO_REUSEADDR, true)
-              .option(ChannelOption.RCVBUF_ALLOCATOR, new AcceptBatches())
+              .option(ChannelOption.RCVBUF_ALLOCATOR, new AcceptBatches(tls.isPresent()))
               .childOption(ChannelOption.TCP_NODELAY, true)
               .childOption(ChannelOption.SO_KEEPALIVE, true)
               .childOption(ChannelOption.ALLOCATOR, SmallHeapAllocator.INSTANCE)
@@ -153,6 +153,7 @@ public final class HttpServer implements AutoCloseable {
     long nanos = shutdown.drain().toNanos();
     long endNanos = Ticker.system().nanos() + nanos;
     // Closing the listener resets the connections in its backlog, so accept them all first.
+    channel.config().<AcceptBatches>getRecvByteBufAllocator().acceptAll();
     awaitPoll(endNanos - nanos / 2);
     channel.close().syncUninterruptibly();
     awaitPoll(endNanos - nanos / 2); // A connection whose request is unread would count as idle.

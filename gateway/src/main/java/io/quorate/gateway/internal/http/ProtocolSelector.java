@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.ssl.SslHandler;
 import java.util.List;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +19,7 @@ final class ProtocolSelector extends ByteToMessageDecoder {
   private final ServerContext server;
   private @Nullable ScheduledFuture<?> timer;
   private boolean isDraining;
+  private boolean hasRead;
 
   ProtocolSelector(ServerContext server) {
     this.server = server;
@@ -25,16 +27,29 @@ final class ProtocolSelector extends ByteToMessageDecoder {
 
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
-    timer =
-        context
-            .executor()
-            .schedule(
-                () -> context.close(), server.limits().idle().toMillis(), TimeUnit.MILLISECONDS);
+    closeAfter(context, server.limits().idle().toMillis());
+  }
+
+  private void closeAfter(ChannelHandlerContext context, long millis) {
+    cancelTimer();
+    if (!context.isRemoved()) {
+      timer = context.executor().schedule(() -> context.close(), millis, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) throws Exception {
+    hasRead = true;
+    super.channelReadComplete(context);
   }
 
   /** Cancels the idle timer, once the protocol is selected or the connection is closed. */
   @Override
   protected void handlerRemoved0(ChannelHandlerContext context) {
+    cancelTimer();
+  }
+
+  private void cancelTimer() {
     if (timer != null) {
       timer.cancel(false);
     }
@@ -65,7 +80,14 @@ final class ProtocolSelector extends ByteToMessageDecoder {
   public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
     isDraining |= event == Drain.ANNOUNCE;
     if (event == Drain.CLOSE) {
-      context.close();
+      SslHandler tls = context.pipeline().get(SslHandler.class);
+      if (tls != null && hasRead) {
+        // A client that has begun its handshake sends its request right after it.
+        tls.handshakeFuture()
+            .addListener(done -> closeAfter(context, HttpServer.IN_TRANSIT_MILLIS));
+      } else {
+        context.close();
+      }
     }
     super.userEventTriggered(context, event);
   }
