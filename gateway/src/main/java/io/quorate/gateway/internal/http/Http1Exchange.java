@@ -208,8 +208,22 @@ final class Http1Exchange extends Exchange {
     }
   }
 
+  /**
+   * An orderly close ends an HTTP/1.0 body without a length. Until that body is complete, the
+   * kernel therefore closes with a TCP reset, even if the process is killed. Afterwards it must
+   * not, because a reset discards what a slow client has not read yet.
+   */
+  private void resetOnClose(boolean isIncomplete) {
+    if (context.channel().isActive()) {
+      context.channel().config().setOption(ChannelOption.SO_LINGER, isIncomplete ? 0 : -1);
+    }
+  }
+
   private void responseSent() {
     isResponseSent = true;
+    if (isHttp10) {
+      resetOnClose(false);
+    }
     if (isRequestComplete) {
       next();
       return;
@@ -260,9 +274,13 @@ final class Http1Exchange extends Exchange {
       boolean isBodiless = Head.forbidsBody(headers) || method().equals("HEAD");
       if (isEnd && !isBodiless) {
         headers.set(HttpHeaderNames.CONTENT_LENGTH, "0");
-      } else if (!isBodiless && !isHttp10 && !headers.contains(HttpHeaderNames.CONTENT_LENGTH)) {
-        isChunked = true;
-        headers.set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
+      } else if (!isBodiless && !headers.contains(HttpHeaderNames.CONTENT_LENGTH)) {
+        if (isHttp10) {
+          resetOnClose(true);
+        } else {
+          isChunked = true;
+          headers.set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
+        }
       }
       // A connection with an unfinished request body cannot be reused without reading the rest.
       isKeptAlive &= !owner.isDraining() && (isRequestComplete || !hasBody());
@@ -302,10 +320,6 @@ final class Http1Exchange extends Exchange {
       }
       isResponseComplete = true;
       unsent.unreserve();
-      if (isHttp10 && context.channel().isActive()) {
-        // An orderly close would mark the end of the body, so send a TCP reset.
-        context.channel().config().setOption(ChannelOption.SO_LINGER, 0);
-      }
       context.flush().close();
     }
   }

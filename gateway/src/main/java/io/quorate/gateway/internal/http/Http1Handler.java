@@ -197,6 +197,6 @@ final class Http1Handler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    context.close();
+    BrokenConnection.close(context, cause);
   }
 }
