@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,7 +37,7 @@ public record GatewayFile(
     Edge edge,
     Shutdown shutdown,
     Optional<RegistryAccess> etcd,
-    Optional<RedisAccess> redis,
+    Optional<Supplier<RedisAccess>> redis,
     long checksum,
     UnaryOperator<JsonSettings> json,
     List<ServiceRoute> services,

@@ -165,7 +165,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
     Optional<RegistryAccess> etcd =
         checked("etcd.tls", () -> file.etcd().map(RegistryAccess::load));
     var unused = isReady(); // The previous routes count, whether or not a load balancer has asked.
-    guards.shareLimitsIn(file.redis());
+    guards.shareLimitsIn(checked("redis.tls", () -> file.redis().map(Supplier::get)));
     Set<ChannelKey> keys = new HashSet<>();
     RouteTable.Builder routes = services(file, keys, number != generation);
     HttpRoutes http =

@@ -3,11 +3,13 @@ package io.quorate.gateway.internal.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.gateway.internal.guard.RedisAccess;
+import io.quorate.gateway.internal.http.ClientTls;
 import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -17,23 +19,28 @@ final class RedisFields {
       Pattern.compile(
           "(?<scheme>rediss?)://(?:(?<user>[^:@/]*):(?<password>.*)@)?(?<host>[\\w.-]+|\\[[\\p{XDigit}:.]+])(?::(?<port>\\d{1,5}))?(?:/(?<database>\\d{0,4}))?");
   private static final int PORT = 6379;
+  private static final int SENTINEL_PORT = 26_379;
   private static final Duration TIMEOUT = Duration.ofMillis(500);
 
   private RedisFields() {}
 
-  static RedisAccess read(YamlValue value) {
+  /** Returns a supplier that reads the TLS files anew, and throws if one cannot be used. */
+  static Supplier<RedisAccess> read(YamlValue value) {
     YamlFields fields =
-        value.fieldsOrFirst("url", "cluster", "user", "password", "prefix", "timeout");
-    List<Matcher> urls =
-        fields.required("url").someItems("a URL").stream().map(RedisFields::url).toList();
-    Matcher first = urls.getFirst();
+        value.fieldsOrFirst(
+            "url",
+            "cluster",
+            "sentinel",
+            "sentinelPassword",
+            "tls",
+            "user",
+            "password",
+            "prefix",
+            "timeout");
     boolean isCluster = fields.flag("cluster", false);
-    if (urls.size() > 1
-        && (!isCluster || urls.stream().map(each -> each.group("scheme")).distinct().count() > 1)) {
-      throw fields
-          .required("url")
-          .problem("several URLs", "one, or cluster: true and the same scheme in all");
-    }
+    Optional<String> sentinel = sentinel(fields, isCluster);
+    List<Matcher> urls = urls(fields.required("url"), isCluster || sentinel.isPresent());
+    Matcher first = urls.getFirst();
     int database = part(first, "database").map(Integer::parseInt).orElse(0);
     if (isCluster && database != 0) {
       throw fields.required("url").problem("database " + database, "0 in a cluster");
@@ -45,32 +52,77 @@ final class RedisFields {
     if (RedisFields.class.getResource("/redis/clients/jedis/RedisClient.class") == null) {
       throw value.problem("no Redis client", "redis.clients:jedis 8 on the class path");
     }
-    return new RedisAccess(
+    int port = sentinel.isPresent() ? SENTINEL_PORT : PORT;
+    List<InetSocketAddress> nodes =
         urls.stream()
-            .map(each -> InetSocketAddress.createUnresolved(each.group("host"), port(each)))
-            .toList(),
-        isCluster,
-        first.group("scheme").equals("rediss"),
-        database,
-        fields.text("user").or(() -> part(first, "user")),
-        fields.text("password").or(() -> part(first, "password")),
-        fields.text("prefix").orElse("quorate-gateway"),
-        timeout);
+            .map(each -> InetSocketAddress.createUnresolved(each.group("host"), port(each, port)))
+            .toList();
+    Optional<Supplier<ClientTls>> tls = tls(fields, first.group("scheme").equals("rediss"));
+    Optional<String> sentinelPassword = fields.text("sentinelPassword");
+    Optional<String> user = fields.text("user").or(() -> part(first, "user"));
+    Optional<String> password = fields.text("password").or(() -> part(first, "password"));
+    String prefix = fields.text("prefix").orElse("quorate-gateway");
+    return () ->
+        new RedisAccess(
+            nodes,
+            isCluster,
+            sentinel,
+            sentinelPassword,
+            tls.map(Supplier::get),
+            database,
+            user,
+            password,
+            prefix,
+            timeout);
+  }
+
+  private static Optional<String> sentinel(YamlFields fields, boolean isCluster) {
+    if (fields.has("sentinel") && isCluster) {
+      throw fields.required("sentinel").wrong("either sentinel or cluster: true");
+    }
+    if (fields.has("sentinelPassword") && !fields.has("sentinel")) {
+      throw fields
+          .required("sentinelPassword")
+          .problem("set without sentinel", "sentinel: NAME too");
+    }
+    return fields.text("sentinel");
+  }
+
+  private static Optional<Supplier<ClientTls>> tls(YamlFields fields, boolean isEncrypted) {
+    YamlValue tls = fields.optional("tls").orElse(null);
+    if (tls == null) {
+      return isEncrypted ? Optional.of(() -> ClientTls.DEFAULTS) : Optional.empty();
+    }
+    if (!isEncrypted) {
+      throw tls.problem("set for a redis:// URL", "rediss://");
+    }
+    return Optional.of(UpstreamTls.readWithoutName(tls)::load);
+  }
+
+  private static List<Matcher> urls(YamlValue value, boolean allowsSeveral) {
+    List<Matcher> urls = value.someItems("a URL").stream().map(RedisFields::url).toList();
+    if (urls.size() > 1
+        && (!allowsSeveral
+            || urls.stream().map(each -> each.group("scheme")).distinct().count() > 1)) {
+      throw value.problem(
+          "several URLs", "one, or the same scheme in all, with cluster: true or sentinel: NAME");
+    }
+    return urls;
   }
 
   private static Matcher url(YamlValue value) {
     Matcher url = URL.matcher(value.text());
     if (!url.matches()
-        || port(url) < 1
-        || port(url) > 65_535
+        || port(url, PORT) < 1
+        || port(url, PORT) > 65_535
         || value.text().matches(".*%(?!\\p{XDigit}{2}).*")) {
       throw value.wrong("redis://[USER:PASSWORD@]HOST[:PORT][/DATABASE], or rediss:// for TLS");
     }
     return url;
   }
 
-  private static int port(Matcher url) {
-    return part(url, "port").map(Integer::parseInt).orElse(PORT);
+  private static int port(Matcher url, int byDefault) {
+    return part(url, "port").map(Integer::parseInt).orElse(byDefault);
   }
 
   private static Optional<String> part(Matcher url, String name) {

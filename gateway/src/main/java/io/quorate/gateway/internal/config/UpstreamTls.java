@@ -16,7 +16,15 @@ record UpstreamTls(
     Optional<Path> trust, Optional<String> name, Optional<Path> certificates, Optional<Path> key) {
 
   static UpstreamTls read(YamlValue value) {
-    YamlFields fields = value.fields("trust", "name", "certificates", "key");
+    return of(value.fields("trust", "name", "certificates", "key"));
+  }
+
+  /** Reads the settings for several servers, each of which is verified by its own host name. */
+  static UpstreamTls readWithoutName(YamlValue value) {
+    return of(value.fields("trust", "certificates", "key"));
+  }
+
+  private static UpstreamTls of(YamlFields fields) {
     fields.requireBothOrNone("certificates", "key");
     return new UpstreamTls(
         fields.optional("trust").map(YamlValue::path),

@@ -2,36 +2,33 @@ package io.quorate.gateway.internal.guard;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.time.Ticker;
 import io.quorate.resilience.RedisScript;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
-import redis.clients.jedis.ConnectionPoolConfig;
-import redis.clients.jedis.DefaultJedisClientConfig;
-import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisClient;
-import redis.clients.jedis.RedisClusterClient;
-import redis.clients.jedis.SslOptions;
-import redis.clients.jedis.SslVerifyMode;
+import redis.clients.jedis.RedisSentinelClient;
 import redis.clients.jedis.UnifiedJedis;
 
 /**
- * Runs scripts through Jedis, an optional dependency that no other class refers to. It connects on
- * first use, so that a gateway starts while Redis is down. Thread-safe.
+ * Runs scripts through Jedis, an optional dependency that only this class and {@link RedisClients}
+ * refer to. It connects on first use, so that a gateway starts while Redis is down. Thread-safe.
  */
 final class RedisConnections implements RedisScript, AutoCloseable {
-  private static final int CONNECTIONS_MAX = 32;
-
-  /** Enough to follow a slot that has moved. */
-  private static final int CLUSTER_ATTEMPTS = 2;
-
-  private static final Duration TOPOLOGY_REFRESH = Duration.ofSeconds(5);
+  /** A client starts a thread for each sentinel, and logs each one that it cannot reach. */
+  private static final Duration SENTINEL_BACKOFF = Duration.ofSeconds(5);
 
   private final RedisAccess access;
-  private final AtomicReference<@Nullable UnifiedJedis> client = new AtomicReference<>();
+  private final Ticker ticker = Ticker.system();
+  private final ReentrantLock opening = new ReentrantLock();
+  private volatile @Nullable UnifiedJedis client;
+  private volatile @Nullable RuntimeException openFailure;
   private volatile boolean isClosed;
+
+  /** Callers that have arrived before this time share the result of the latest {@link #open}. */
+  private long reopenNanos = ticker.nanos();
 
   RedisConnections(RedisAccess access) {
     this.access = access;
@@ -39,65 +36,58 @@ final class RedisConnections implements RedisScript, AutoCloseable {
 
   @Override
   public Object run(String script, List<String> keys, List<String> arguments) {
-    if (client.get() == null) {
-      UnifiedJedis opened = connect();
-      if (!client.compareAndSet(null, opened) || isClosed) {
-        opened.close();
-      }
+    if (client == null) {
+      open(false);
     }
-    UnifiedJedis redis = requireNonNull(client.get());
+    UnifiedJedis redis = client;
+    if (redis == null) {
+      throw requireNonNull(openFailure);
+    }
     try {
       return redis.eval(script, keys, arguments);
     } catch (RuntimeException e) {
+      // The other connections may lead to a stopped server, or to a former primary.
       if (redis instanceof RedisClient single) {
-        // The other connections may lead to a stopped server, or to a former primary.
         single.getPool().clear();
+      } else if (redis instanceof RedisSentinelClient && !isClosed) {
+        // The client misses a failover if its idle connections to the sentinels were dropped.
+        Thread.startVirtualThread(() -> open(true));
       }
       throw e;
     }
   }
 
-  private UnifiedJedis connect() {
-    DefaultJedisClientConfig.Builder config =
-        DefaultJedisClientConfig.builder()
-            .serverDefaultProtocol()
-            .timeoutMillis((int) access.timeout().toMillis())
-            .database(access.database());
-    access.user().ifPresent(config::user);
-    access.password().ifPresent(config::password);
-    if (access.isEncrypted()) {
-      config.sslOptions(SslOptions.builder().sslVerifyMode(SslVerifyMode.FULL).build());
+  /** Opens a client. If that fails, the previous one stays in use. */
+  private void open(boolean replaces) {
+    long arrival = ticker.nanos();
+    opening.lock();
+    try {
+      UnifiedJedis previous = client;
+      if (arrival - reopenNanos < 0 || (previous != null && !replaces)) {
+        return;
+      }
+      try {
+        client = RedisClients.open(access);
+        if (previous != null) {
+          previous.close();
+        }
+      } catch (RuntimeException e) {
+        openFailure = e;
+      }
+      reopenNanos =
+          ticker.nanos() + (access.sentinel().isPresent() ? SENTINEL_BACKOFF.toNanos() : 0);
+    } finally {
+      opening.unlock();
     }
-    ConnectionPoolConfig pool = new ConnectionPoolConfig();
-    pool.setMaxTotal(CONNECTIONS_MAX);
-    pool.setMaxIdle(CONNECTIONS_MAX);
-    pool.setMaxWait(access.timeout());
-    pool.setJmxEnabled(false);
-    List<HostAndPort> nodes =
-        access.nodes().stream()
-            .map(each -> new HostAndPort(each.getHostString(), each.getPort()))
-            .toList();
-    if (access.isCluster()) {
-      return RedisClusterClient.builder()
-          .nodes(Set.copyOf(nodes))
-          .maxAttempts(CLUSTER_ATTEMPTS)
-          .maxTotalRetriesDuration(access.timeout())
-          .topologyRefreshPeriod(TOPOLOGY_REFRESH)
-          .clientConfig(config.build())
-          .poolConfig(pool)
-          .build();
+    if (isClosed) {
+      close();
     }
-    return RedisClient.builder()
-        .hostAndPort(nodes.getFirst())
-        .clientConfig(config.build())
-        .poolConfig(pool)
-        .build();
   }
 
   @Override
   public void close() {
     isClosed = true;
-    UnifiedJedis redis = client.get();
+    UnifiedJedis redis = client;
     if (redis != null) {
       redis.close();
     }

@@ -11,6 +11,7 @@ import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.Instance;
 import io.quorate.registry.Registry;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ class ReplicaSettingsTest {
   }
 
   @Test
+  @Tag("integration")
   void the_drain_ends_event_streams_so_that_browsers_reconnect() throws Exception {
     try (Subscriptions service = new Subscriptions(100);
         Site site = new Site(files)) {
@@ -75,6 +77,12 @@ class ReplicaSettingsTest {
         "redis: redis://:secret@a:70000|redis://",
         "redis: [redis://a, redis://b]|cluster: true",
         "redis: {url: redis://a/1, cluster: true}|0 in a cluster",
+        "redis: {url: redis://a, cluster: true, sentinel: main}|either sentinel or cluster",
+        "redis: {url: redis://a, sentinelPassword: secret}|sentinel: NAME",
+        "redis: {url: [redis://a, rediss://b], sentinel: main}|the same scheme",
+        "redis: {url: redis://a, tls: {}}|rediss://",
+        "redis: {url: rediss://a, tls: {name: b}}|redis.tls.name",
+        "redis: {url: rediss://a, tls: {trust: missing.pem}}|missing.pem",
         "etcd: {members: http://127.0.0.1:1, directory: gateway.yaml}|a directory"
       })
   void invalid_settings_of_replicas_are_rejected(String yaml, String rule) throws Exception {
