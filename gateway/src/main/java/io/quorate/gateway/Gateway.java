@@ -319,7 +319,8 @@ public final class Gateway implements AutoCloseable {
                       json.contains(JsonOption.PROTO_NAMES),
                       json.contains(JsonOption.UPDATE_MASK)));
       CallRules rules =
-          new CallRules(timeout, false, CallRules.Visibility.ALL, Optional.empty(), heartbeat);
+          new CallRules(
+              timeout, false, CallRules.Visibility.ALL, Optional.empty(), heartbeat, false);
       services.forEach(
           (service, each) ->
               routes.add(

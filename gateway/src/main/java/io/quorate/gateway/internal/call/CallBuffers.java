@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * while it receives response data. It releases the reservation once it is idle, so that idle
  * streams do not use up the budget.
  *
+ * <p>A broadcast would make all of its subscribers reserve a window together. Once admitted, a
+ * subscription therefore reserves only the bytes that have arrived, until its client falls behind.
+ *
  * <p>A call that cannot be repeated should not learn too late that its response does not fit. If
  * the method's latest response was large, the call waits while the budget is nearly full. It holds
  * no reservation while the service works, because that would limit the concurrency of slow methods.
@@ -35,6 +38,7 @@ final class CallBuffers {
   private final Exchange exchange;
   private final BufferBudget budget;
   private final boolean isStream;
+  private final boolean isSubscription;
   private final int windowBytes;
   private final AtomicLong latestBytes;
   private final BufferBudget.Share request;
@@ -53,6 +57,10 @@ final class CallBuffers {
     isStream = CallRules.streamsResponses(type);
     windowBytes =
         type.serverSendsOneMessage() ? 0 : BufferBudget.serviceWindow(budget.limitBytes());
+    isSubscription = windowBytes > 0 && target.rules().isSubscription();
+    if (isSubscription) {
+      budget.noteSubscription();
+    }
     request = budget.new Share();
     response = budget.new Share();
   }
@@ -77,6 +85,10 @@ final class CallBuffers {
         && tryReserve(bytes, isStream ? Level.REFUSE_WINDOWS : Level.REFUSE_LARGE);
   }
 
+  boolean isSubscription() {
+    return isSubscription;
+  }
+
   BudgetQueue queue() {
     return budget.queue(exchange.eventLoop(), isStream);
   }
@@ -92,6 +104,10 @@ final class CallBuffers {
   /** Records how much of the next response message has arrived. */
   void onPartialMessage(long bytes) {
     partialBytes = bytes;
+    if (isSubscription) {
+      reserve(bytes, Level.REFUSE_GROWTH);
+      return;
+    }
     boolean isLarge = !hasMessage && bytes > BufferBudget.SMALL_BYTES;
     if (isLarge && bytes > latestBytes.get()) {
       latestBytes.set(bytes);
@@ -108,6 +124,10 @@ final class CallBuffers {
   void onMessage(int bytes) {
     partialBytes = 0;
     messageBytes = bytes;
+    if (isSubscription) {
+      response.set(0);
+      return;
+    }
     if (windowBytes == 0) {
       long large = bytes > BufferBudget.SMALL_BYTES ? bytes : 0;
       if (large != latestBytes.get()) {
@@ -132,7 +152,7 @@ final class CallBuffers {
 
   /** Records that the client does not keep up. Its write queue now counts the last message. */
   void onClientBlocked() {
-    if (isStream || response.bytes() > 0) {
+    if (isStream || isSubscription || response.bytes() > 0) {
       reserve(windowBytes, Level.REFUSE_GROWTH);
       response.set(Math.max(windowBytes, response.bytes() - messageBytes));
     }
@@ -140,7 +160,9 @@ final class CallBuffers {
 
   /** Reserves space for the next message again, now that the last one has left the write queue. */
   void onClientWritable() {
-    if (response.bytes() > 0) {
+    if (isSubscription) {
+      response.set(0);
+    } else if (response.bytes() > 0) {
       response.set(Math.max(response.bytes(), windowBytes + messageBytes));
     }
   }

@@ -11,17 +11,19 @@ import java.util.Optional;
  * @param timesStreams whether the timeout also applies to methods that are known to stream
  * @param idleTimeout the longest silence within a request or a response
  * @param heartbeat the interval of heartbeats in a quiet JSON stream
+ * @param isSubscription whether a response stream carries events, and so is mostly idle
  */
 public record CallRules(
     Optional<Duration> timeout,
     boolean timesStreams,
     Visibility visibility,
     Optional<Duration> idleTimeout,
-    Duration heartbeat) {
+    Duration heartbeat,
+    boolean isSubscription) {
   /** No timeout, visible, and a heartbeat well within the 60 s after which most proxies give up. */
   public static final CallRules DEFAULTS =
       new CallRules(
-          Optional.empty(), false, Visibility.ALL, Optional.empty(), Duration.ofSeconds(10));
+          Optional.empty(), false, Visibility.ALL, Optional.empty(), Duration.ofSeconds(10), false);
 
   /** The clients that can reach a method. */
   public enum Visibility {

@@ -64,6 +64,9 @@ final class Relay extends ClientCall.Listener<byte[]>
   /** Whether reading the response is paused until the client becomes writable. */
   private boolean isPaused;
 
+  /** Numbers the pauses, because one flush can end a pause and begin the next. */
+  private int pauses;
+
   private boolean isFinished;
 
   /**
@@ -424,7 +427,25 @@ final class Relay extends ClientCall.Listener<byte[]>
     if (exchange.isWritable()) {
       call().request(1);
     } else {
-      isPaused = true;
+      pause();
+    }
+  }
+
+  /**
+   * A subscriber counts as blocked only if the flush, which is already scheduled, does not help.
+   */
+  private void pause() {
+    isPaused = true;
+    int pause = ++pauses;
+    if (buffers.isSubscription()) {
+      exchange.eventLoop().execute(() -> chargeIfLasting(pause));
+    } else {
+      chargeIfLasting(pause);
+    }
+  }
+
+  private void chargeIfLasting(int pause) {
+    if (isPaused && pause == pauses) {
       guarded(buffers::onClientBlocked);
     }
   }

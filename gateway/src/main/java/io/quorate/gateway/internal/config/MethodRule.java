@@ -31,7 +31,7 @@ record MethodRule(
     List<MethodRule> all = new ArrayList<>();
     Set<String> seen = new HashSet<>();
     for (YamlValue rule : rules) {
-      YamlFields fields = RouteFields.of(rule, "method", "hidden");
+      YamlFields fields = RouteFields.of(rule, "method", "hidden", "subscription");
       List<YamlValue> methods = fields.required("method").items();
       if (methods.isEmpty()) {
         throw rule.problem("no method", "a name, or a list of names");
@@ -74,12 +74,15 @@ record MethodRule(
           default -> throw fields.required("hidden").wrong("true, false or grpc");
         },
         RouteFields.timeout(fields, "idle_timeout", service.idleTimeout()),
-        service.heartbeat());
+        service.heartbeat(),
+        fields.flag("subscription", false));
   }
 
   /** Returns a human-readable description of the rule. */
   String line() {
-    String access = guard.describe(calls.timeout(), policy.isPresent());
+    String access =
+        guard.describe(calls.timeout(), policy.isPresent())
+            + (calls.isSubscription() ? ", subscription" : "");
     return "  rule "
         + method
         + ": "

@@ -101,7 +101,8 @@ final class ServiceFields {
         false,
         CallRules.Visibility.ALL,
         RouteFields.timeout(fields, "idle_timeout", Optional.empty()),
-        fields.parse("heartbeat", RouteFields::duration).orElse(CallRules.DEFAULTS.heartbeat()));
+        fields.parse("heartbeat", RouteFields::duration).orElse(CallRules.DEFAULTS.heartbeat()),
+        false);
   }
 
   private static String descriptors(YamlValue value) {

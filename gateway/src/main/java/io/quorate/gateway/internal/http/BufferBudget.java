@@ -46,6 +46,7 @@ public final class BufferBudget {
   private final LogThrottle refusals = new LogThrottle();
   private final Map<EventLoop, BudgetQueue> streams = new ConcurrentHashMap<>();
   private final Map<EventLoop, BudgetQueue> unaryCalls = new ConcurrentHashMap<>();
+  private volatile boolean hasSubscriptions;
 
   /** Creates an unused budget. */
   public BufferBudget(long limitBytes) {
@@ -78,6 +79,16 @@ public final class BufferBudget {
   /** Returns whether a level's restriction applies. */
   public boolean exceeds(Level level) {
     return !fits(0, level);
+  }
+
+  /** Records that some calls charge no more than the bytes of their frames, from now on. */
+  public void noteSubscription() {
+    hasSubscriptions = true;
+  }
+
+  /** Returns whether a frame must not keep its read buffer allocated; see {@link FrameCopies}. */
+  boolean needsFrameCopies() {
+    return hasSubscriptions || exceeds(Level.BACK_PRESSURE);
   }
 
   boolean fits(long moreBytes, Level level) {

@@ -9,9 +9,10 @@ import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 
 /**
- * Copies a gRPC service's DATA frames into buffers of their own size, under back-pressure. A busy
- * service interleaves its responses, so each frame that gRPC holds would keep a larger read buffer
- * allocated, even after the other calls in that buffer have ended and returned their charge.
+ * Copies a gRPC service's DATA frames into buffers of their own size, under back-pressure and after
+ * the first subscription. A busy service interleaves its responses, so each frame that gRPC holds
+ * would keep a larger read buffer allocated, even after the other calls in that buffer have ended
+ * and returned their charge.
  */
 final class FrameCopies extends Http2FrameListenerDecorator {
   private final BufferBudget budget;
@@ -40,7 +41,7 @@ final class FrameCopies extends Http2FrameListenerDecorator {
   public int onDataRead(
       ChannelHandlerContext context, int stream, ByteBuf data, int padding, boolean isEnd)
       throws Http2Exception {
-    if (!budget.exceeds(BufferBudget.Level.BACK_PRESSURE)) {
+    if (!budget.needsFrameCopies()) {
       return super.onDataRead(context, stream, data, padding, isEnd);
     }
     int bytes = data.readableBytes();

@@ -11,7 +11,7 @@ import io.netty.handler.codec.http2.Http2ConnectionHandlerBuilder;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FrameCopiesTest {
   private static final class Holder extends Http2FrameAdapter {
@@ -26,11 +26,14 @@ class FrameCopiesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void a_held_frame_frees_its_read_buffer_under_back_pressure(boolean hasPressure)
-      throws Http2Exception {
+  @CsvSource({"false, false", "true, false", "false, true"})
+  void a_held_frame_frees_its_read_buffer_under_back_pressure_or_with_subscriptions(
+      boolean hasPressure, boolean hasSubscriptions) throws Http2Exception {
     BufferBudget budget = new BufferBudget(1 << 20);
     budget.new Share().set(hasPressure ? 1 << 19 : 0);
+    if (hasSubscriptions) {
+      budget.noteSubscription();
+    }
     Holder holder = new Holder();
     var http2 = new Http2ConnectionHandlerBuilder().server(false).frameListener(holder).build();
     EmbeddedChannel channel = new EmbeddedChannel(FrameCopies.installer(budget));
@@ -45,7 +48,7 @@ class FrameCopiesTest {
             .onDataRead(channel.pipeline().context(http2), 3, read.slice(4, 3), 7, false);
 
     assertThat(consumed).isEqualTo(7);
-    assertThat(read.release()).isEqualTo(hasPressure);
+    assertThat(read.release()).isEqualTo(hasPressure || hasSubscriptions);
     assertThat(holder.frame.toString(US_ASCII)).isEqualTo("two");
     assertThat(holder.frame.release()).isTrue();
     channel.finishAndReleaseAll();
