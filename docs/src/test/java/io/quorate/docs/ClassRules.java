@@ -94,7 +94,7 @@ final class ClassRules {
                     .matches(
                         "io\\.quorate\\.core\\.internal\\."
                             + "(Internal|DetachedThreads|Minimum|ClassPath|Passwords|DataSources"
-                            + "|Require|YamlErrors|FileTrees|(cli|concurrent|tx)\\..*)"),
+                            + "|Require|YamlErrors|FileTrees|(cli|concurrent|grpc|tx)\\..*)"),
         "internal to another module");
   }
 

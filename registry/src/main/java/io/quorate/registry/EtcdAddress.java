@@ -11,6 +11,7 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.TlsChannelCredentials;
 import io.quorate.core.internal.Minimum;
 import io.quorate.core.internal.Passwords;
+import io.quorate.core.internal.grpc.GrpcProviders;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,7 +142,12 @@ public final class EtcdAddress {
   List<ManagedChannel> connect() {
     List<ManagedChannel> opened = new ArrayList<>();
     try {
+      // For the application's own channels to registry:/// targets.
+      GrpcProviders.restore(
+          "io.quorate.registry.grpc.RegistryNameResolverProvider",
+          "io.quorate.registry.grpc.LeastLoadedLoadBalancerProvider");
       for (MemberUrl member : members) {
+        GrpcProviders.require(member.target(), "pick_first");
         opened.add(transport.builder(member).disableRetry().build());
       }
       return List.copyOf(opened);

@@ -14,6 +14,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.quorate.core.internal.Passwords;
+import io.quorate.core.internal.grpc.GrpcProviders;
 import io.quorate.core.time.Timers;
 import io.quorate.gateway.internal.balance.EndpointBalancer;
 import io.quorate.gateway.internal.balance.ServiceConnection;
@@ -171,6 +172,8 @@ final class Upstreams implements AutoCloseable {
       @Nullable BufferBudget budget) {
     boolean isList = AddressList.isTarget(key.target());
     String target = isList ? AddressList.URI_FOR_GRPC : withoutUnusedPassword(key.target());
+    GrpcProviders.require(
+        isList ? null : target, registry == null ? "round_robin" : "registry_least_loaded");
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget(target)
             .intercept(new ClientDeadline.Restoring(), calls)

@@ -15,6 +15,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.core.internal.grpc.GrpcProviders;
 import io.quorate.core.time.Ticker;
 import io.quorate.raft.transport.TransportException;
 import java.io.IOException;
@@ -189,7 +190,7 @@ final class Net {
    */
   ManagedChannel open(long node, PeerAddress address, EventLoop loop) throws IOException {
     NettyChannelBuilder builder =
-        NettyChannelBuilder.forAddress(address.host(), address.port())
+        channelTo(address)
             .eventLoopGroup(loop)
             .channelType(sockets.client(), InetSocketAddress.class)
             .directExecutor()
@@ -218,6 +219,15 @@ final class Net {
       throw new IllegalStateException("transport: closed");
     }
     return channel;
+  }
+
+  static NettyChannelBuilder channelTo(PeerAddress address) {
+    requireProviders();
+    return NettyChannelBuilder.forAddress(address.host(), address.port());
+  }
+
+  static void requireProviders() {
+    GrpcProviders.require("dns:", "pick_first");
   }
 
   /** Closes a connection and all its streams. */

@@ -42,9 +42,7 @@ public final class OperatorCalls {
   public static byte[] call(
       PeerAddress address, @Nullable GrpcTls tls, byte[] request, Duration timeout) {
     NettyChannelBuilder builder =
-        NettyChannelBuilder.forAddress(address.host(), address.port())
-            .proxyDetector(Net.NO_PROXY)
-            .disableServiceConfigLookUp();
+        Net.channelTo(address).proxyDetector(Net.NO_PROXY).disableServiceConfigLookUp();
     ManagedChannel channel =
         (tls == null ? builder.usePlaintext() : builder.sslContext(context(tls))).build();
     try {
