@@ -104,10 +104,18 @@ final class QuickStartTest {
 
   // #endregion
 
+  // #region shutdown-hook
+  static void serve(RaftServer server) throws InterruptedException {
+    Runtime.getRuntime().addShutdownHook(new Thread(server::close));
+    Thread.currentThread().join();
+  }
+
+  // #endregion
+
   private static CompletableFuture<byte[]> addOnce(RaftNode node, Timers timers, long number) {
     // #region once
     return SessionClient.open(node, timers, Duration.ofMillis(100))
-        .thenCompose(session -> session.call(Counter.bytes(number)));
+        .thenCompose(session -> session.submit(Counter.bytes(number)));
     // #endregion
   }
 

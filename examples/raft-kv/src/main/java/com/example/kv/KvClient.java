@@ -97,7 +97,7 @@ public final class KvClient implements AutoCloseable {
       throw new IllegalArgumentException(
           "command: %d bytes (expected: <= %d)".formatted(bytes.length, REQUEST_BYTES_MAX));
     }
-    byte[] reply = await(session.thenCompose(open -> open.call(bytes)), timeout);
+    byte[] reply = await(await(session.copy(), timeout).submit(bytes), timeout);
     try {
       Result result = Result.parseFrom(reply);
       if (result.hasError()) {

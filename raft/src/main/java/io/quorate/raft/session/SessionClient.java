@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * limits the attempts.
  *
  * <p><b>Limits.</b> At most {@link SessionMachine#ANSWERS_MAX} calls may be open, counted from the
- * oldest one without a result. Further calls throw {@link IllegalStateException}.
+ * oldest one without a result. Beyond that window, {@link #submit} queues a command, and {@link
+ * #call(byte[]) call} throws {@link IllegalStateException}.
  *
  * <p><b>Threads.</b> Thread-safe; no method blocks.
  */
@@ -45,6 +46,7 @@ public final class SessionClient {
   /** The sequence numbers of the outstanding calls. */
   private final TreeSet<Long> open = new TreeSet<>();
 
+  private final CallQueue queue = new CallQueue(() -> reserve(() -> true));
   private long last;
 
   private SessionClient(
@@ -105,6 +107,21 @@ public final class SessionClient {
   }
 
   /**
+   * Proposes a copy of a command like {@link #call(byte[])}, but queues it while too many calls are
+   * open. Use this method if many threads share the session.
+   *
+   * <p>A command whose future is cancelled or times out while it is queued is never sent.
+   * Cancelling does not stop one that has been sent, so the outcome of a cancelled call is unknown.
+   *
+   * @return a future with the result of the wrapped state machine. It fails with {@link
+   *     IllegalStateException}, and the command is never sent, if the queue would exceed 10,000
+   *     calls or 64 MiB, or if this client is closed first
+   */
+  public CompletableFuture<byte[]> submit(byte[] command) {
+    return queue.submit(requireNonNull(command, "command"));
+  }
+
+  /**
    * Proposes a command and retries it until the outcome is known. The command is applied at most
    * once.
    *
@@ -128,29 +145,45 @@ public final class SessionClient {
    */
   public CompletableFuture<byte[]> call(byte[] command, BooleanSupplier goOn) {
     requireNonNull(goOn, "goOn");
-    long number;
-    long known;
+    CallQueue.Slot slot = reserve(goOn);
+    if (slot == null) {
+      throw new IllegalStateException(
+          "calls: %1$d after the oldest open one (expected: < %1$d); wait for its result, or use submit()"
+              .formatted(SessionMachine.ANSWERS_MAX));
+    }
+    return slot.send(command);
+  }
+
+  /** Numbers the next call, or returns null if the window is full. */
+  private CallQueue.@Nullable Slot reserve(BooleanSupplier goOn) {
     lock.lock();
     try {
       // The group retains all results from the oldest outstanding call on, so the window is
       // measured from that call.
       long oldest = open.isEmpty() ? last + 1 : open.first();
       if (last + 1 - oldest >= SessionMachine.ANSWERS_MAX) {
-        throw new IllegalStateException(
-            "calls: %d after the oldest open one (expected: < %d); wait for its result"
-                .formatted(last + 1 - oldest, SessionMachine.ANSWERS_MAX));
+        return null;
       }
-      number = ++last;
+      long number = ++last;
       open.add(number);
-      known = open.first() - 1;
+      return command -> send(number, oldest - 1, command, goOn);
     } finally {
       lock.unlock();
     }
-    SessionCommand.Call call =
-        new SessionCommand.Call(session, number, known, ByteBuffer.wrap(command));
-    return proposeWithRetries(SessionCommand.encode(call), goOn)
-        .whenComplete((reply, failure) -> markCompleted(number))
-        .thenApply(this::result);
+  }
+
+  private CompletableFuture<byte[]> send(
+      long number, long known, byte[] command, BooleanSupplier goOn) {
+    try {
+      SessionCommand.Call call =
+          new SessionCommand.Call(session, number, known, ByteBuffer.wrap(command));
+      return proposeWithRetries(SessionCommand.encode(call), goOn)
+          .whenComplete((reply, failure) -> markCompleted(number))
+          .thenApply(this::result);
+    } catch (RuntimeException | Error e) {
+      markCompleted(number); // Otherwise the window could never move past this call.
+      throw e;
+    }
   }
 
   private void markCompleted(long number) {
@@ -160,6 +193,7 @@ public final class SessionClient {
     } finally {
       lock.unlock();
     }
+    queue.drain();
   }
 
   private byte[] result(Outcome known) {
@@ -174,8 +208,9 @@ public final class SessionClient {
     };
   }
 
-  /** Closes the session, so that the group can discard its stored results. */
+  /** Closes the session, so that the group can discard its stored results. Queued calls fail. */
   public CompletableFuture<Void> close() {
+    queue.close();
     return proposeWithRetries(SessionCommand.encode(new SessionCommand.Close(session)), () -> true)
         .thenApply(known -> null);
   }

@@ -15,8 +15,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests the outcomes that a session client reports after lost responses, rejections and session
@@ -28,9 +31,11 @@ final class SessionClientTest {
   /** Counts the applied commands. */
   private static final class Counter implements StateMachine {
     int count;
+    ByteBuffer latest;
 
     @Override
     public byte[] apply(long index, ByteBuffer command) {
+      latest = command;
       return new byte[] {(byte) ++count};
     }
 
@@ -97,6 +102,92 @@ final class SessionClientTest {
   /** Returns the exception with which a call failed. */
   private static Throwable failure(CompletableFuture<byte[]> call) {
     return call.handle((done, why) -> requireNonNull(why.getCause())).join();
+  }
+
+  /** Fills the window behind one call, which fails once the returned future is completed. */
+  private CompletableFuture<Void> fillWindow(SessionClient client) {
+    CompletableFuture<Void> gate = new CompletableFuture<>();
+    faults.add(command -> gate.thenCompose(opened -> CompletableFuture.failedFuture(stopped())));
+    for (int i = 0; i < SessionMachine.ANSWERS_MAX; i++) {
+      var unused = client.submit(new byte[1]);
+    }
+    counter.count = 0;
+    return gate;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10000, 0", "64, 1048576"})
+  void submitted_calls_wait_in_order_up_to_the_limits(int calls, int bytes) {
+    SessionClient client = open();
+    CompletableFuture<Void> gate = fillWindow(client);
+    byte[] command = new byte[bytes];
+    client.submit(command).cancel(false);
+    var queued = Stream.generate(() -> client.submit(command)).limit(calls).toList();
+
+    assertThat(client.submit(new byte[1]).exceptionNow())
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContaining("queue is full");
+    assertThatThrownBy(() -> client.call(new byte[1])).isInstanceOf(IllegalStateException.class);
+    gate.complete(null);
+
+    for (int i = 0; i < calls; i++) {
+      assertThat(queued.get(i).resultNow()).containsExactly((byte) (i + 1));
+    }
+    assertThat(counter.count).isEqualTo(calls);
+  }
+
+  @Test
+  void a_queued_command_is_a_copy() {
+    SessionClient client = open();
+    CompletableFuture<Void> gate = fillWindow(client);
+    byte[] command = {7};
+    var queued = client.submit(command);
+    command[0] = 8;
+    gate.complete(null);
+
+    assertThat(queued).isCompleted();
+    assertThat(counter.latest).isEqualTo(ByteBuffer.wrap(new byte[] {7}));
+  }
+
+  @Test
+  void a_cancelled_call_is_not_sent_even_if_the_window_moves_during_its_callbacks() {
+    SessionClient client = open();
+    CompletableFuture<Void> gate = fillWindow(client);
+    var queued = client.submit(new byte[1]);
+    var unused = queued.whenComplete((reply, failure) -> gate.complete(null));
+
+    queued.cancel(false);
+
+    assertThat(client.submit(new byte[1]).resultNow()).containsExactly(1);
+  }
+
+  @Test
+  void a_closed_client_sends_no_queued_or_later_call() {
+    SessionClient client = open();
+    CompletableFuture<Void> gate = fillWindow(client);
+    var queued = client.submit(new byte[1]);
+    client.close().join();
+    long proposals = index;
+    gate.complete(null);
+
+    assertThat(queued.exceptionNow()).hasMessageContaining("not sent");
+    assertThat(client.submit(new byte[1]).exceptionNow()).hasMessageContaining("not sent");
+    assertThat(index).isEqualTo(proposals);
+  }
+
+  @Test
+  void a_proposer_that_throws_blocks_neither_the_window_nor_the_queue() {
+    SessionClient client = open();
+    CompletableFuture<Void> gate = fillWindow(client);
+    var queued = Stream.generate(() -> client.submit(new byte[1])).limit(200).toList();
+    faults.add(
+        command -> {
+          throw new AssertionError("broken");
+        });
+    gate.complete(null);
+
+    assertThat(queued.getFirst().exceptionNow()).hasMessage("broken");
+    assertThat(counter.count).isEqualTo(199);
   }
 
   @Test
