@@ -7,6 +7,7 @@ import io.quorate.core.wal.Disk;
 import io.quorate.core.wal.FileSystemDisk;
 import io.quorate.core.wal.WalRuntime;
 import io.quorate.raft.core.Role;
+import io.quorate.raft.core.RoleChange;
 import io.quorate.raft.internal.DurableStore;
 import io.quorate.raft.internal.EventLoop;
 import io.quorate.raft.internal.GroupRunner;
@@ -44,6 +45,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -300,6 +302,8 @@ public final class RaftServer implements AutoCloseable {
       @Nullable GroupTelemetry metrics,
       CompletableFuture<Replica> started) {
     try {
+      Consumer<RoleChange> roles =
+          new RoleLog(config.node(), replicaConfig.group()).andThen(runner::roleChanged);
       Replica replica =
           new Replica(
               replicaConfig,
@@ -311,8 +315,13 @@ public final class RaftServer implements AutoCloseable {
               lanes,
               ticker,
               new SplittableRandom(new SecureRandom().nextLong()),
-              metrics == null ? runner::roleChanged : metrics.roles(runner::roleChanged),
+              metrics == null ? roles : metrics.roles(roles),
               why -> stopped(replicaConfig.group(), why));
+      LOG.info(
+          "raft.group.joined node={} group={} {}",
+          Long.toUnsignedString(config.node()),
+          replicaConfig.group(),
+          replica.status().membership());
       runner.start(replica);
       if (metrics != null) {
         metrics.begin(replica);

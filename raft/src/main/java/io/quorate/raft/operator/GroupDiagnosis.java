@@ -144,7 +144,7 @@ record GroupDiagnosis(
   private static String waiting(String node, String peer) {
     return ("node %s is empty, and founds no group beside that of node %s: start that group's other"
             + " voters, and add this node if it is no member. Only if that group's data is"
-            + " obsolete, empty its nodes")
+            + " obsolete, start afresh: stop all nodes, empty all, then start them")
         .formatted(node, peer);
   }
 

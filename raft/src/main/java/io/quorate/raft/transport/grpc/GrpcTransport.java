@@ -69,6 +69,9 @@ public final class GrpcTransport implements Transport {
   private final ConcurrentMap<Long, Peer> peers = new ConcurrentHashMap<>();
   private final Set<UnknownPeer> unknownPeers = ConcurrentHashMap.newKeySet();
 
+  /** The nodes whose missing address has been logged. */
+  private final Set<Long> withoutAddress = ConcurrentHashMap.newKeySet();
+
   /** Guards changes of the peers, the start and the close. */
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -91,6 +94,9 @@ public final class GrpcTransport implements Transport {
   /** For tests: a transport with other versions of the wire format. */
   GrpcTransport(GrpcTransportConfig config, int versionMin, int versionMax) {
     Minimum.require(GrpcTransport.class, Minimum.GRPC);
+    if (!config.peers().isEmpty()) {
+      Net.requireProviders(); // Connections open in the background, where a failure is only logged.
+    }
     GrpcTls tls = config.tls();
     this.config = config;
     this.configured = config.peers();
@@ -268,6 +274,24 @@ public final class GrpcTransport implements Transport {
                     new Peer(
                         new PeerContext(config, net, handshake, to, id, address, net.loop()))));
     unknownPeers.clear();
+    withoutAddress.removeAll(addresses.keySet());
+  }
+
+  /** Returns the receiver of a message, and warns once if that node has no address. */
+  private @Nullable Peer peer(long node) {
+    Peer peer = peers.get(node);
+    if (peer == null
+        && !closed
+        && !addresses.containsKey(node)
+        && withoutAddress.size() < UNKNOWN_PEERS_MAX
+        && withoutAddress.add(node)) {
+      log.warn(
+          "raft.peer.no-address node={} peer={}: messages to it are dropped; add its address to"
+              + " peers()",
+          Long.toUnsignedString(config.node()),
+          Long.toUnsignedString(node));
+    }
+    return peer;
   }
 
   /**
@@ -285,7 +309,7 @@ public final class GrpcTransport implements Transport {
     requireNonNull(message, "message");
     Require.within("group", group, 0, GROUP_MAX);
     Receiver current = requireStarted();
-    Peer peer = peers.get(to);
+    Peer peer = peer(to);
     if (peer != null) {
       peer.send(group, message, stamp);
     } else if (!closed
@@ -304,7 +328,7 @@ public final class GrpcTransport implements Transport {
   public boolean sendStart(int group, long to, StartMessage message, long stamp) {
     Require.within("group", group, 0, GROUP_MAX);
     requireStarted();
-    Peer peer = peers.get(to);
+    Peer peer = peer(to);
     if (peer != null) {
       peer.sendStart(group, message, stamp);
     }
