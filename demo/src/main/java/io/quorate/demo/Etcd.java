@@ -48,6 +48,7 @@ final class Etcd {
                   "--listen-client-urls=" + etcd.urls.getLast(),
                   "--listen-peer-urls=" + peerUrl,
                   "--initial-advertise-peer-urls=" + peerUrl,
+                  "--auto-compaction-retention=1h",
                   "--initial-cluster=" + cluster);
           etcd.nodes.add(
               new Node(

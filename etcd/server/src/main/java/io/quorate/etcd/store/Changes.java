@@ -53,6 +53,7 @@ public final class Changes {
     KeyTree.visit(
         keys,
         range,
+        /* needsDeleted= */ false,
         newest -> {
           if (newest.isLive()) {
             found.add(newest);

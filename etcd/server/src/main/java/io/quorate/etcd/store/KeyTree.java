@@ -133,19 +133,22 @@ final class KeyTree {
   }
 
   /**
-   * Visits the newest version of each key in a range, in key order and including tombstones. Stops
-   * and returns false as soon as the visitor does.
+   * Visits the newest version of each key in a range, in key order. Stops and returns false as soon
+   * as the visitor does.
+   *
+   * @param needsDeleted if false, subtrees that contain only tombstones are skipped
    */
-  static boolean visit(@Nullable Node tree, KeyRange range, Predicate<Version> visitor) {
-    if (tree == null) {
+  static boolean visit(
+      @Nullable Node tree, KeyRange range, boolean needsDeleted, Predicate<Version> visitor) {
+    if (tree == null || (tree.live == 0 && !needsDeleted)) {
       return true;
     }
     byte[] key = tree.newest.key();
     boolean isAfterStart = Arrays.compareUnsigned(key, range.from()) >= 0;
     boolean isBeforeEnd = range.isBeforeEnd(key);
-    return (!isAfterStart || visit(tree.left, range, visitor))
+    return (!isAfterStart || visit(tree.left, range, needsDeleted, visitor))
         && (!isAfterStart || !isBeforeEnd || visitor.test(tree.newest))
-        && (!isBeforeEnd || visit(tree.right, range, visitor));
+        && (!isBeforeEnd || visit(tree.right, range, needsDeleted, visitor));
   }
 
   /** Returns the number of live keys less than {@code key}, or of all live keys if it is null. */

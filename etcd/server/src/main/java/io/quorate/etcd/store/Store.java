@@ -65,6 +65,7 @@ public final class Store {
     KeyTree.visit(
         keys,
         range,
+        /* needsDeleted= */ at < revision,
         newest -> {
           Version then = newest.at(at);
           return then == null || !then.isLive() || visitor.test(then);
