@@ -114,8 +114,8 @@ final class QuickStartTest {
 
   private static CompletableFuture<byte[]> addOnce(RaftNode node, Timers timers, long number) {
     // #region once
-    return SessionClient.open(node, timers, Duration.ofMillis(100))
-        .thenCompose(session -> session.submit(Counter.bytes(number)));
+    SessionClient session = SessionClient.open(node, timers, Duration.ofMillis(100)).join();
+    return session.submit(Counter.bytes(number));
     // #endregion
   }
 

@@ -108,7 +108,7 @@ public final class SessionClient {
 
   /**
    * Proposes a copy of a command like {@link #call(byte[])}, but queues it while too many calls are
-   * open. Use this method if many threads share the session.
+   * open. Use this method if many threads share the session. Overlapping calls may be applied in any order.
    *
    * <p>A command whose future is cancelled or times out while it is queued is never sent.
    * Cancelling does not stop one that has been sent, so the outcome of a cancelled call is unknown.

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,9 @@ public final class GrpcTransport implements Transport {
    */
   private static final int UNKNOWN_PEERS_MAX = 1024;
 
+  /** Long enough for the operator service to learn the address of a new node. */
+  private static final int ADDRESS_WAIT_SECONDS = 3;
+
   private record UnknownPeer(int group, long node) {}
 
   private GrpcTransportConfig config;
@@ -69,7 +73,7 @@ public final class GrpcTransport implements Transport {
   private final ConcurrentMap<Long, Peer> peers = new ConcurrentHashMap<>();
   private final Set<UnknownPeer> unknownPeers = ConcurrentHashMap.newKeySet();
 
-  /** The nodes whose missing address has been logged. */
+  /** The nodes whose missing address has been noticed. */
   private final Set<Long> withoutAddress = ConcurrentHashMap.newKeySet();
 
   /** Guards changes of the peers, the start and the close. */
@@ -285,13 +289,19 @@ public final class GrpcTransport implements Transport {
         && !addresses.containsKey(node)
         && withoutAddress.size() < UNKNOWN_PEERS_MAX
         && withoutAddress.add(node)) {
+      var unused = net.loop().schedule(() -> warnIfWithoutAddress(node), ADDRESS_WAIT_SECONDS, TimeUnit.SECONDS);
+    }
+    return peer;
+  }
+
+  private void warnIfWithoutAddress(long node) {
+    if (!closed && withoutAddress.contains(node)) {
       log.warn(
           "raft.peer.no-address node={} peer={}: messages to it are dropped; add its address to"
               + " peers()",
           Long.toUnsignedString(config.node()),
           Long.toUnsignedString(node));
     }
-    return peer;
   }
 
   /**
