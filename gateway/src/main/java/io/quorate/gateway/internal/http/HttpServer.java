@@ -162,6 +162,8 @@ public final class HttpServer implements AutoCloseable {
     }
     broadcast(
         Drain.ANNOUNCE, Math.min(nanos / 2, TimeUnit.MILLISECONDS.toNanos(IN_TRANSIT_MILLIS)));
+    // TLS handshakes that have begun get a tenth of the drain to complete.
+    broadcast(Drain.CLOSE, Math.min(nanos / 10, endNanos - nanos / 10 - Ticker.system().nanos()));
     broadcast(Drain.CLOSE, endNanos - nanos / 10 - Ticker.system().nanos());
     // Some streams have begun during the drain.
     broadcast(

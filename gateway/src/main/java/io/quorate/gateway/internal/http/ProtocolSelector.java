@@ -21,6 +21,9 @@ final class ProtocolSelector extends ByteToMessageDecoder {
   private boolean isDraining;
   private boolean hasRead;
 
+  /** Whether a handshake has outlived one {@link Drain#CLOSE}. The next one closes it. */
+  private boolean wasSpared;
+
   ProtocolSelector(ServerContext server) {
     this.server = server;
   }
@@ -81,7 +84,8 @@ final class ProtocolSelector extends ByteToMessageDecoder {
     isDraining |= event == Drain.ANNOUNCE;
     if (event == Drain.CLOSE) {
       SslHandler tls = context.pipeline().get(SslHandler.class);
-      if (tls != null && hasRead) {
+      if (tls != null && hasRead && !wasSpared) {
+        wasSpared = true;
         // A client that has begun its handshake sends its request right after it.
         tls.handshakeFuture()
             .addListener(done -> closeAfter(context, HttpServer.IN_TRANSIT_MILLIS));
