@@ -1,5 +1,6 @@
 package io.quorate.saga;
 
+import io.quorate.core.internal.tx.call.HeldCalls;
 import io.quorate.core.time.Timers;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
@@ -12,11 +13,13 @@ import java.util.Comparator;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,12 +34,16 @@ final class ManualPort implements RuntimePort {
 
   private record Deadline(Instant at, long order) {}
 
+  /** See {@link HeldCalls}. */
+  private record Held(TxId tx, Runnable call) {}
+
   private final ConcurrentSkipListMap<Deadline, Runnable> timers =
       new ConcurrentSkipListMap<>(
           Comparator.comparing(Deadline::at).thenComparingLong(Deadline::order));
   private final AtomicLong scheduled = new AtomicLong();
   private final ReentrantLock jobLock = new ReentrantLock();
   private final Queue<Runnable> calls = new ConcurrentLinkedQueue<>();
+  private final Queue<Held> held = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isCalling = new AtomicBoolean();
   private volatile Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
@@ -68,8 +75,12 @@ final class ManualPort implements RuntimePort {
 
   @Override
   public void execute(RuntimePort.Context context, Runnable task) {
-    calls.add(task);
-    runCalls();
+    if (HeldCalls.isHolding()) {
+      Thread.startVirtualThread(task); // It completes a future, for which this thread may wait.
+    } else {
+      calls.add(task);
+      runCalls();
+    }
   }
 
   @Override
@@ -79,8 +90,23 @@ final class ManualPort implements RuntimePort {
       Call call,
       RuntimePort.Context context,
       ReplyHandler handler) {
-    calls.add(() -> handler.accept(callInline(protocol, state, call), true));
+    Runnable making = () -> handler.accept(callInline(protocol, state, call), true);
+    if (HeldCalls.isHolding()) {
+      held.add(new Held(call.ref().tx(), making));
+    } else {
+      calls.add(making);
+    }
     return () -> {};
+  }
+
+  /** Makes the held calls of some sagas, on a thread that is outside the caller's transaction. */
+  void release(Predicate<TxId> sagas) {
+    for (Held each : held) {
+      if (sagas.test(each.tx) && held.remove(each)) {
+        calls.add(each.call);
+        CompletableFuture.runAsync(this::runCalls, Thread::startVirtualThread).join();
+      }
+    }
   }
 
   @Override
@@ -93,6 +119,7 @@ final class ManualPort implements RuntimePort {
 
   private void runCalls() {
     while (!jobLock.isHeldByCurrentThread()
+        && !HeldCalls.isHolding()
         && !calls.isEmpty()
         && isCalling.compareAndSet(false, true)) {
       try {

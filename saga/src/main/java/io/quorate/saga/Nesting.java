@@ -45,6 +45,16 @@ record Nesting<P, I>(String prefix, BiFunction<StepContext, P, I> mapper) {
       }
 
       @Override
+      public boolean isRepeat() {
+        return outer.isRepeat();
+      }
+
+      @Override
+      public void markAlreadyUndone() {
+        outer.markAlreadyUndone();
+      }
+
+      @Override
       public byte @Nullable [] stored(String name) {
         return results.stored(prefix + SEPARATOR + name);
       }

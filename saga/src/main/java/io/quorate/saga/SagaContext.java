@@ -1,5 +1,6 @@
 package io.quorate.saga;
 
+import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.internal.tx.call.Check;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
@@ -8,7 +9,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The context that a saga in this state passes to application code. */
-record SagaContext(SagaState<?> state, BranchRef branch, Check check)
+record SagaContext(SagaState<?> state, BranchRef branch, Check check, boolean isRepeat)
     implements Nesting.NamedResults {
   @Override
   public String key() {
@@ -28,6 +29,11 @@ record SagaContext(SagaState<?> state, BranchRef branch, Check check)
   @Override
   public Optional<String> undoReason() {
     return Optional.ofNullable(state.ledger().undoing());
+  }
+
+  @Override
+  public void markAlreadyUndone() {
+    Attempt.markAlreadyUndone(branch);
   }
 
   @Override

@@ -543,7 +543,7 @@ final class SagaProtocol<I>
     if (step.role() == StepRole.AWAIT) {
       return requireNonNull(signals).closeSlot(state.tx(), state.ledger(), step.name());
     }
-    StepContext context = new SagaContext(state, ref, state.check(step));
+    StepContext context = state.contextOf(step, ref);
     return switch (ref.phase()) {
       case TRY -> checked(step, step.act(context, state.requireInput()));
       case CANCEL -> {

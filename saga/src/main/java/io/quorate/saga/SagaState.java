@@ -78,8 +78,22 @@ record SagaState<I>(
 
   /** Returns the context for the functions that compute a step's condition, items or end time. */
   StepContext contextOf(String step) {
-    return new SagaContext(
-        this, forParticipant(nextCall(step, Phase.TRY)), check(definitionOf(step)));
+    return contextOf(definitionOf(step), forParticipant(nextCall(step, Phase.TRY)));
+  }
+
+  /** Returns the context for a call, whose reference may have a former name of the step. */
+  StepContext contextOf(Step<I, ?> step, BranchRef ref) {
+    StepState known = step(step.name());
+    // Recovery marks neither the items of a lost list, nor a step that a migration has postponed.
+    boolean isMigrated = !ledger.flow(step.name()).names().former().isEmpty();
+    boolean isRepeat =
+        ref.phase() == Phase.CANCEL
+            || ledger.resumed()
+            || (isMigrated && known.mayHaveRun())
+            || known.attempts() > 0
+            || known.wasCalled()
+            || known.deferral().wasSent();
+    return new SagaContext(this, ref, check(step), isRepeat);
   }
 
   I requireInput() {

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * The context of one call to an action or compensation: identifiers, idempotency keys and the
- * results of earlier steps. Immutable, and remains valid after the call.
+ * results of earlier steps. Thread-safe, and remains valid after the call.
  */
 public interface StepContext {
 
@@ -43,6 +43,29 @@ public interface StepContext {
   default int attempt() {
     return branch().attempt();
   }
+
+  /**
+   * Returns whether an earlier request of this step may have reached the participant: after a failed
+   * attempt, a poll or a crash, while the action is being settled, and in every compensation. After
+   * a crash it can be true for a first call.
+   *
+   * <p>Only if this is false does an error such as HTTP 400 prove that the action had no effect, so
+   * that the step may refuse. {@link #attempt} is no substitute, because its count can restart. The
+   * saga cannot see a client's own retries, so turn them off.
+   */
+  default boolean isRepeat() {
+    return true;
+  }
+
+  /**
+   * Reports that this compensation has found nothing left to undo, for example because the payment
+   * was refunded by hand. Call it only after checking the API's own record.
+   *
+   * <p>The compensation of a successful {@linkplain Step#external external} action that calls this
+   * and returns normally is done, even if its request was rejected or refused, or if it sent none.
+   * Anywhere else, and after the attempt has ended, this method has no effect.
+   */
+  default void markAlreadyUndone() {}
 
   /**
    * Returns whether the call should stop. CPU-bound code, which never receives an {@link

@@ -147,6 +147,7 @@ public final class TestSagas implements AutoCloseable {
   /** Advances the clock, and fires each timer on the way at its exact time. */
   public void advance(Duration duration) {
     Require.notNegative("duration", duration);
+    port.release(any -> true);
     port.advanceTo(port.now().plus(duration));
   }
 
@@ -161,6 +162,7 @@ public final class TestSagas implements AutoCloseable {
    * @throws IllegalArgumentException if no saga has this id
    */
   public Outcome<SagaResults> outcome(TxId id) {
+    port.release(id::equals);
     return coordinator
         .outcome(id)
         .orElseThrow(

@@ -1,7 +1,10 @@
 package io.quorate.spring;
 
+import static io.quorate.testsupport.Await.await;
+
 import io.quorate.core.internal.Require;
 import io.quorate.core.internal.tx.UncommittedChange;
+import io.quorate.core.internal.tx.call.HeldCalls;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogUnavailableException;
@@ -17,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -29,7 +33,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /**
  * Implements {@link Sagas} for tests, on {@link TestSagas}. A start or signal is validated
  * immediately and applied when the caller's transaction commits. By the time the commit returns,
- * the saga has ended or is waiting.
+ * the saga has ended or is waiting. A cancellation is recorded immediately, as in production, and only its calls wait for the end of the transaction.
  */
 final class InMemorySagas extends DelegatingSagas {
   private final Supplier<TestSagas> sagas;
@@ -83,7 +87,18 @@ final class InMemorySagas extends DelegatingSagas {
 
   @Override
   public Outcome.Direction cancel(String id, String reason) {
-    return detached(() -> super.cancel(id, reason));
+    if (!sources.isInTransaction()) {
+      return detached(() -> super.cancel(id, reason));
+    }
+    Outcome.Direction direction = detached(() -> HeldCalls.during(() -> super.cancel(id, reason)));
+    sources.register(new AfterTransaction(() -> outcome(id)));
+    return direction;
+  }
+
+  /** Makes the calls that a cancellation has held back, and then returns the outcome. */
+  @Override
+  public Optional<Outcome<SagaResults>> outcome(String id) {
+    return super.outcome(id).map(known -> sagas.get().outcome(new TxId(id)));
   }
 
   /**
@@ -126,6 +141,24 @@ final class InMemorySagas extends DelegatingSagas {
    */
   static <T> T detached(Supplier<T> operation) {
     return await(CompletableFuture.supplyAsync(operation, Thread::startVirtualThread));
+  }
+
+  /** Runs an idempotent task after a commit or rollback, before the application's callbacks. */
+  private record AfterTransaction(Runnable task) implements TransactionSynchronization {
+    @Override
+    public void afterCommit() {
+      task.run();
+    }
+
+    @Override
+    public void afterCompletion(int status) {
+      task.run();
+    }
+
+    @Override
+    public int getOrder() {
+      return HIGHEST_PRECEDENCE;
+    }
   }
 
   /**

@@ -247,6 +247,14 @@ public final class Attempt implements AutoCloseable {
     }
   }
 
+  /** Notes that the open attempt with this very reference has found nothing left to undo. */
+  public static void markAlreadyUndone(BranchRef ref) {
+    Attempt attempt = OPEN.get(new Identity(ref));
+    if (attempt != null) {
+      attempt.log.isAlreadyUndone = true;
+    }
+  }
+
   /**
    * Returns whether a successful attempt has taken effect at a barrier, and none has refused it.
    * Without recorded changes, it must at least have passed its reference on.

@@ -45,6 +45,13 @@ public final class CallRules {
     } catch (Throwable thrown) {
       ending = new Ending.Threw(thrown, isRefusal.test(thrown));
     }
+    // An action in doubt is excluded, because it may take effect after the code has looked.
+    if (attempt.log().isAlreadyUndone
+        && situation.undoesSuccess()
+        && situation.check() instanceof Check.External
+        && ending instanceof Ending.Returned(Verdict.Ok done)) {
+      return done;
+    }
     List<Exchange> exchanges = attempt.exchanges();
     Verdict verdict =
         requireNonNullElse(attempt.log().changedKey, decide(situation, ending, exchanges));

@@ -26,6 +26,9 @@ public final class ExchangeLog {
   /** See {@link Attempt#onHandled}. */
   volatile boolean wasHandled;
 
+  /** See {@link Attempt#markAlreadyUndone}. */
+  volatile boolean isAlreadyUndone;
+
   /** The verdict of an attempt whose request was withheld because its key had changed. */
   volatile @Nullable Verdict changedKey;
 
