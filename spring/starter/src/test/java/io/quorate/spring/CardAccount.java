@@ -26,7 +26,8 @@ final class CardAccount {
     GOOD,
     DECLINED,
     DECLINED_IN_A_200,
-    INVALID
+    INVALID,
+    UNKNOWN_TOKEN
   }
 
   enum Fault {
@@ -60,7 +61,9 @@ final class CardAccount {
   final List<Integer> ledger = new ArrayList<>();
 
   final Set<Fault> suffered = EnumSet.noneOf(Fault.class);
+  volatile boolean wasRefundedByHand;
   private final RandomGenerator random;
+  private final boolean supportRefundsFirst;
   private final int keyInUse;
   private final Map<String, Response> stored = new HashMap<>();
   private final Queue<Event> events = new PriorityQueue<>(Comparator.comparing(Event::at));
@@ -70,9 +73,15 @@ final class CardAccount {
 
   CardAccount(RandomGenerator random) {
     this.random = random;
-    card = random.nextInt(3) > 0 ? Card.GOOD : List.of(Card.values()).get(random.nextInt(4));
+    card = random.nextInt(3) > 0 ? Card.GOOD : List.of(Card.values()).get(random.nextInt(5));
+    supportRefundsFirst = random.nextInt(3) == 0;
     keyInUse = random.nextBoolean() ? 409 : 422;
     faultsLeft = random.nextInt(5);
+  }
+
+  /** Returns whether a request has arrived that was not turned away with 401 or 429. */
+  boolean mayHaveActed() {
+    return !Set.of(Fault.RATE_LIMITED, Fault.TOKEN_EXPIRED).containsAll(suffered);
   }
 
   Instant now() {
@@ -157,7 +166,8 @@ final class CardAccount {
         return Response.of(404);
       }
       ledger.add(-1);
-      return new Response(200, "re_1");
+      wasRefundedByHand = supportRefundsFirst;
+      return wasRefundedByHand ? Response.of(400) : new Response(200, "re_1");
     }
     return switch (card) {
       case GOOD -> {
@@ -167,6 +177,7 @@ final class CardAccount {
       case DECLINED -> new Response(402, DECLINED);
       case DECLINED_IN_A_200 -> new Response(200, DECLINED);
       case INVALID -> Response.of(422);
+      case UNKNOWN_TOKEN -> Response.of(400);
     };
   }
 }

@@ -38,6 +38,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -171,6 +172,8 @@ final class ProviderFaultsTest {
     private int lastAttempt;
     private boolean isStockHeld;
     private boolean wasDownForADay;
+    private boolean missedARepeat;
+    private boolean wasCancelled;
 
     Payment(long seed) {
       path = "/" + seed;
@@ -192,7 +195,7 @@ final class ProviderFaultsTest {
                       "charge",
                       String.class,
                       this::charge,
-                      (call, order, id) -> id.ifPresent(known -> post(call, known)))
+                      (call, order, id) -> id.ifPresent(known -> refund(call, known)))
                   .retry(RETRY.attempts(2))
                   .undoRetry(RETRY.attempts(ATTEMPTS));
       if (random.nextBoolean() && isPivot) {
@@ -219,15 +222,29 @@ final class ProviderFaultsTest {
                   }
                 }));
       }
-      return judge(drive(saga.build().protocol()));
+      Outcome<?> outcome = drive(saga.build().protocol());
+      return missedARepeat ? Result.WRONG : judge(outcome);
     }
 
     private String charge(StepContext call, String order) {
+      missedARepeat |= account.mayHaveActed() && !call.isRepeat();
       String id = post(call, "charge");
       if (id.equals(CardAccount.DECLINED)) {
         throw new Refusal("declined");
       }
       return id;
+    }
+
+    private void refund(StepContext call, String id) {
+      missedARepeat |= !call.isRepeat();
+      try {
+        post(call, id);
+      } catch (RuntimeException rejected) {
+        if (!account.wasRefundedByHand) {
+          throw rejected;
+        }
+        call.markAlreadyUndone();
+      }
     }
 
     private String post(StepContext call, String body) {
@@ -236,6 +253,9 @@ final class ProviderFaultsTest {
             client, URI.create("http://127.0.0.1:" + server.getAddress().getPort() + path), body);
       }
       var response = account.handle(call.key(), body);
+      if (response.status() == 400 && !call.isRepeat()) {
+        throw new Refusal("invalid request");
+      }
       if (response.status() != 200 && response.status() != 402) {
         throw new IllegalStateException("HTTP " + response.status());
       }
@@ -264,6 +284,7 @@ final class ProviderFaultsTest {
           verdict = isCancelled && random.nextBoolean() ? verdict : actual;
         }
         if (isCancelled) {
+          wasCancelled = true;
           state =
               apply(
                   protocol.step(
@@ -318,13 +339,15 @@ final class ProviderFaultsTest {
       };
     }
 
-    /** After a doubt, the 422 of an invalid card cannot be told from that of a key in use. */
+    /** After a doubt, the 400 or 422 of an invalid card cannot be told from an error of its key. */
     private Result excuse(String why) {
+      boolean hadDoubt = epoch > 1 || wasCancelled || !account.suffered.equals(Set.of(Fault.NONE));
       if (why.contains("idempotency key") && wasDownForADay) {
         return Result.PARKED_FOR_AN_EXPIRED_KEY;
       } else if (account.suffered.contains(Fault.STORED_ERROR) && why.contains("500")) {
         return Result.PARKED_FOR_A_STORED_ERROR;
       } else if ((account.suffered.contains(Fault.KEY_ERROR) && why.contains("400"))
+          || (account.card == CardAccount.Card.UNKNOWN_TOKEN && hadDoubt && why.contains("400"))
           || (account.card == CardAccount.Card.INVALID && why.contains("422"))) {
         return Result.PARKED_FOR_A_KEY_ERROR;
       }
