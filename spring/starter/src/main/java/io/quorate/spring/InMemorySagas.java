@@ -1,7 +1,5 @@
 package io.quorate.spring;
 
-import static io.quorate.testsupport.Await.await;
-
 import io.quorate.core.internal.Require;
 import io.quorate.core.internal.tx.UncommittedChange;
 import io.quorate.core.internal.tx.call.HeldCalls;
