@@ -1,76 +1,32 @@
 package cards;
 
-import com.stripe.StripeClient;
-import com.stripe.exception.CardException;
-import com.stripe.exception.InvalidRequestException;
-import com.stripe.exception.StripeException;
-import com.stripe.net.RequestOptions;
-import com.stripe.param.PaymentIntentCreateParams;
-import com.stripe.service.PaymentIntentService;
 import io.quorate.core.tx.ExternalApi;
-import io.quorate.core.tx.Refusal;
 import io.quorate.saga.StepContext;
-import java.time.Duration;
-import java.util.Optional;
-import org.springframework.stereotype.Service;
 
-/** Calls the payment provider, which represents each payment as a payment intent. */
-@Service
-class Provider {
-  static final ExternalApi API =
-      ExternalApi.defaults()
-          .withOwnClient(true)
-          .withKeyLifetime(Duration.ofHours(24))
-          .withKeyLengthMax(64)
-          .withSettling(true);
+/**
+ * The steps that call the payment provider, which represents each payment as a payment intent. An
+ * application needs only one of the two implementations.
+ */
+interface Provider {
+  /** Returns the declaration of the provider's API that suits this client. */
+  ExternalApi api();
 
-  private final PaymentIntentService intents;
+  /** Holds the order's amount on its card, and returns the ID of the payment intent. */
+  String authorize(StepContext call, Order order) throws Exception;
 
-  Provider(StripeClient stripe) {
-    intents = stripe.v1().paymentIntents();
-  }
+  /** Releases the hold, unless the customer already has the money back. */
+  void release(StepContext call, String intent) throws Exception;
 
-  String authorize(StepContext call, Payment payment) throws StripeException {
-    var request =
-        PaymentIntentCreateParams.builder()
-            .setAmount(payment.cents())
-            .setCurrency("eur")
-            .addPaymentMethodType("card")
-            .setPaymentMethod(payment.card())
-            .setCaptureMethod(PaymentIntentCreateParams.CaptureMethod.MANUAL)
-            .setConfirm(true)
-            .putMetadata("saga", call.tx().value())
-            .build();
-    try {
-      return intents.create(request, keyOf(call)).getId();
-    } catch (CardException declined) {
-      throw new Refusal("card declined");
+  /** Takes the money that is held. */
+  void capture(StepContext call, String intent) throws Exception;
+
+  /** Refunds whatever part of the captured money has not been refunded yet. */
+  void refund(StepContext call, String intent) throws Exception;
+
+  /** Fails the attempt if a response with status 200 reports a pending or failed operation. */
+  static void requireSucceeded(String status) {
+    if (!status.equals("succeeded")) {
+      throw new IllegalStateException("status: " + status + " (expected: succeeded)");
     }
-  }
-
-  void release(StepContext call, Payment payment, Optional<String> result) throws StripeException {
-    String intent = result.orElseThrow();
-    try {
-      intents.cancel(intent, keyOf(call));
-    } catch (InvalidRequestException rejected) {
-      if (!intents.retrieve(intent).getStatus().equals("canceled")) {
-        throw rejected;
-      }
-    }
-  }
-
-  void capture(StepContext call, String intent) throws StripeException {
-    try {
-      String status = intents.capture(intent, keyOf(call)).getStatus();
-      if (!status.equals("succeeded")) {
-        throw new IllegalStateException("capture: " + status + " (expected: succeeded)");
-      }
-    } catch (CardException declined) {
-      throw new Refusal("card declined");
-    }
-  }
-
-  private static RequestOptions keyOf(StepContext call) {
-    return RequestOptions.builder().setIdempotencyKey(call.key()).build();
   }
 }

@@ -40,14 +40,15 @@ class Webhooks {
     if (!(subject instanceof PaymentIntent intent)) {
       return;
     }
+    // The account can have other payments, and a saga is not retained forever.
     String id = intent.getMetadata().get("saga");
     if (id == null || sagas.outcome(id).isEmpty()) {
-      return; // The account can have other payments, and a saga is not retained forever.
+      return;
     }
     try {
       switch (event.getType()) {
         case "payment_intent.amount_capturable_updated" ->
-            sagas.signal(id, CardSagas.AUTHORIZED, intent.getId());
+            sagas.signal(id, CheckoutSaga.AUTHORIZED, intent.getId());
         case "payment_intent.payment_failed" -> sagas.cancel(id, "card declined");
         default -> {}
       }

@@ -1,6 +1,8 @@
 /**
- * A card payment as a saga. {@code CardSagas} defines its steps, {@code Provider} calls the payment
- * provider, and {@code Webhooks} passes the provider's events to the waiting saga.
+ * A shop's checkout as a saga. {@code CheckoutSaga} defines its steps: {@code Warehouse} changes
+ * the shop's database, and a {@code Provider} calls the payment provider as {@code
+ * ProviderSettings} declares. {@code OrderController} starts and cancels orders, and {@code
+ * Webhooks} passes the provider's events to the waiting saga.
  */
 @NullMarked
 package cards;

@@ -1,8 +1,11 @@
 package cards;
 
 import cards.MockProvider.Response;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The mock provider's payments, which can be addressed only by the IDs that it assigns. */
 final class MockLedger {
@@ -16,15 +19,28 @@ final class MockLedger {
     THREE_D_SECURE,
     CAPTURE_DECLINED,
     /** Its capture gets status 200, but has not succeeded. */
-    CAPTURE_PENDING
+    CAPTURE_PENDING,
+    /** Its refunds get status 200, but succeed only with {@link #completeRefunds}. */
+    REFUND_PENDING
   }
 
   private record Intent(String id, String saga, Card card, long cents, String status) {
     String json() {
       return """
-      {"object": "payment_intent", "id": "%s", "status": "%s", "metadata": {"saga": "%s"}}
+      {"object": "payment_intent", "id": "%s", "status": "%s", "amount": %s,
+       "metadata": {"saga": "%s"}}
       """
-          .formatted(id, status, saga);
+          .formatted(id, status, cents, saga);
+    }
+  }
+
+  /** A refund, which leaves the status of its payment at {@code succeeded}. */
+  private record Refund(String intent, long cents, String status) {
+    String json() {
+      return """
+      {"object": "refund", "status": "%s", "amount": %s}
+      """
+          .formatted(status, cents);
     }
   }
 
@@ -33,6 +49,7 @@ final class MockLedger {
       Response.error(400, "invalid_request_error", "payment_intent_unexpected_state");
 
   private final Map<String, Intent> intents = new LinkedHashMap<>();
+  private final List<Refund> refunds = new ArrayList<>();
   private final MockWebhooks webhooks;
 
   MockLedger(MockWebhooks webhooks) {
@@ -40,7 +57,11 @@ final class MockLedger {
   }
 
   synchronized Response create(Map<String, String> form) {
-    Card card = Card.valueOf(form.get("payment_method"));
+    String token = form.get("payment_method");
+    if (Stream.of(Card.values()).noneMatch(known -> known.name().equals(token))) {
+      return Response.error(400, "invalid_request_error", "resource_missing");
+    }
+    Card card = Card.valueOf(token);
     long cents = Long.parseLong(form.get("amount"));
     var intent =
         new Intent(
@@ -56,7 +77,7 @@ final class MockLedger {
         switch (card) {
           case DECLINED, DECLINED_IN_BODY -> "requires_payment_method";
           case THREE_D_SECURE -> "requires_action";
-          case GOOD, CAPTURE_DECLINED, CAPTURE_PENDING ->
+          case GOOD, CAPTURE_DECLINED, CAPTURE_PENDING, REFUND_PENDING ->
               "manual".equals(form.get("capture_method")) ? "requires_capture" : "succeeded";
         };
     Response created = move(intent, status);
@@ -73,6 +94,12 @@ final class MockLedger {
       case "cancel" ->
           intent.status().startsWith("requires_") ? move(intent, "canceled") : WRONG_STATE;
       case "capture" -> intent.status().equals("requires_capture") ? capture(intent) : WRONG_STATE;
+      case "refund" ->
+          refund(intent, intent.cents() - refundsOf(id).mapToLong(Refund::cents).sum());
+      case "refunds" ->
+          new Response(
+              200,
+              "{\"object\": \"list\", \"data\": " + refundsOf(id).map(Refund::json).toList() + "}");
       default -> throw new IllegalArgumentException("operation: " + operation);
     };
   }
@@ -82,9 +109,23 @@ final class MockLedger {
     move(intents.get(firstId()), "requires_capture");
   }
 
-  /** Cancels the payment, as an operator does in the provider's dashboard. */
+  /**
+   * Cancels the payment, as an operator does in the dashboard, or the provider when a hold lapses.
+   */
   synchronized void cancelByHand() {
     apply("cancel", firstId());
+  }
+
+  synchronized void captureByHand() {
+    apply("capture", firstId());
+  }
+
+  synchronized void refundByHand(long cents) {
+    refund(intents.get(firstId()), cents);
+  }
+
+  synchronized void completeRefunds() {
+    refunds.replaceAll(refund -> new Refund(refund.intent(), refund.cents(), "succeeded"));
   }
 
   /** Returns the cents that the customer cannot spend, although they have not been captured. */
@@ -92,8 +133,13 @@ final class MockLedger {
     return total("requires_capture") + total("processing");
   }
 
+  /** Returns the cents that have been captured and not refunded. */
   synchronized long paid() {
-    return total("succeeded");
+    return total("succeeded")
+        - refunds.stream()
+            .filter(refund -> refund.status().equals("succeeded"))
+            .mapToLong(Refund::cents)
+            .sum();
   }
 
   private String firstId() {
@@ -112,6 +158,24 @@ final class MockLedger {
       return DECLINE;
     }
     return move(intent, intent.card() == Card.CAPTURE_PENDING ? "processing" : "succeeded");
+  }
+
+  private Stream<Refund> refundsOf(String intent) {
+    return refunds.stream().filter(refund -> refund.intent().equals(intent));
+  }
+
+  private Response refund(Intent intent, long cents) {
+    if (!intent.status().equals("succeeded")) {
+      return WRONG_STATE;
+    }
+    if (cents == 0) {
+      return Response.error(400, "invalid_request_error", "charge_already_refunded");
+    }
+    String status = intent.card() == Card.REFUND_PENDING ? "pending" : "succeeded";
+    var refund = new Refund(intent.id(), cents, status);
+    refunds.add(refund);
+    webhooks.add("refund.created", refund.json());
+    return new Response(200, refund.json());
   }
 
   private Response move(Intent before, String status) {

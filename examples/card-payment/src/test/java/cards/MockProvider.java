@@ -21,6 +21,8 @@ import java.util.Map;
  * provider.
  */
 final class MockProvider implements AutoCloseable {
+  static final String API_KEY = "mock-key";
+
   private static final Duration KEY_LIFETIME = Duration.ofHours(24);
   private static final int KEY_LENGTH_MAX = 64;
 
@@ -40,7 +42,9 @@ final class MockProvider implements AutoCloseable {
     /** A proxy responds with 504 while the provider is still working; the key is in use. */
     STILL_RUNNING,
     /** The provider stores a 500 under the key, and the request takes effect later anyway. */
-    STORED_ERROR
+    STORED_ERROR,
+    /** The API key is rejected with 401, for reads too, as during a rotation. */
+    UNAUTHORIZED
   }
 
   record Response(int status, String body) {
@@ -68,7 +72,7 @@ final class MockProvider implements AutoCloseable {
   private Runnable beforeResponse;
 
   MockProvider() throws IOException {
-    server.createContext("/v1/payment_intents", this::handle);
+    server.createContext("/v1/", this::handle);
     server.start();
   }
 
@@ -91,7 +95,7 @@ final class MockProvider implements AutoCloseable {
     this.fault = fault;
   }
 
-  /** Runs {@code event} once, while the next request's sender is waiting for its response. */
+  /** Runs {@code event} once, while the next change's sender is waiting for its response. */
   synchronized void beforeNextResponse(Runnable event) {
     beforeResponse = event;
   }
@@ -103,7 +107,7 @@ final class MockProvider implements AutoCloseable {
     unfinished.clear();
   }
 
-  /** Returns the operation and status of each request, such as {@code create 402}. */
+  /** Returns the operation and status of each change, such as {@code create 402}. */
   synchronized List<String> requests() {
     return List.copyOf(requests);
   }
@@ -111,23 +115,37 @@ final class MockProvider implements AutoCloseable {
   private synchronized void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       Request request = parse(exchange);
-      Response response =
-          request.operation().equals("retrieve") ? execute(request) : proxy(request);
-      requests.add(request.operation() + " " + response.status());
-      Runnable event = beforeResponse;
-      beforeResponse = () -> {};
-      event.run();
+      boolean isRead = exchange.getRequestMethod().equals("GET");
+      String credentials = exchange.getRequestHeaders().getFirst("Authorization");
+      Response response;
+      if (fault == Fault.UNAUTHORIZED || !("Bearer " + API_KEY).equals(credentials)) {
+        response = Response.error(401, "invalid_request_error", "api_key_expired");
+      } else {
+        response = isRead ? execute(request) : proxy(request);
+      }
+      if (!isRead) {
+        requests.add(request.operation() + " " + response.status());
+        Runnable event = beforeResponse;
+        beforeResponse = () -> {};
+        event.run();
+      }
       byte[] body = response.body().getBytes(UTF_8);
       exchange.getResponseHeaders().set("Connection", "close");
+      exchange
+          .getResponseHeaders()
+          .set("Content-Type", response.equals(TIMEOUT) ? "text/html" : "application/json");
       exchange.sendResponseHeaders(response.status(), body.length);
       exchange.getResponseBody().write(body);
     }
   }
 
-  /** Parses a request for {@code /v1/payment_intents[/ID[/OPERATION]]}. */
+  /** Parses a request for {@code /v1/payment_intents[/ID[/OPERATION]]} or {@code /v1/refunds}. */
   private static Request parse(HttpExchange exchange) throws IOException {
     Map<String, String> form = new HashMap<>();
-    for (String field : new String(exchange.getRequestBody().readAllBytes(), UTF_8).split("&")) {
+    String query = exchange.getRequestURI().getRawQuery();
+    String fields =
+        query != null ? query : new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+    for (String field : fields.split("&")) {
       String[] pair = field.split("=", 2);
       if (pair.length == 2) {
         form.put(URLDecoder.decode(pair[0], UTF_8), URLDecoder.decode(pair[1], UTF_8));
@@ -135,6 +153,10 @@ final class MockProvider implements AutoCloseable {
     }
     String key = exchange.getRequestHeaders().getFirst("Idempotency-Key");
     String[] path = exchange.getRequestURI().getPath().split("/");
+    if (path[2].equals("refunds")) {
+      return new Request(
+          key, query == null ? "refund" : "refunds", form.get("payment_intent"), form);
+    }
     return switch (path.length) {
       case 3 -> new Request(key, "create", "", form);
       case 4 -> new Request(key, "retrieve", path[3], form);

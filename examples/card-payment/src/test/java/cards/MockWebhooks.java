@@ -27,12 +27,12 @@ final class MockWebhooks {
     endpoint = URI.create("http://127.0.0.1:" + port + "/webhooks");
   }
 
-  void add(String type, String intent) {
+  void add(String type, String subject) {
     events.add(
         """
         {"object": "event", "api_version": "%s", "type": "%s", "data": {"object": %s}}
         """
-            .formatted(Stripe.API_VERSION, type, intent));
+            .formatted(Stripe.API_VERSION, type, subject));
   }
 
   /** Sends all events, including those that were sent before, and returns the response statuses. */

@@ -1,0 +1,69 @@
+package cards;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.core.tx.Outcome.Done;
+import io.quorate.core.tx.Outcome.Undone;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Runs on the real coordinator and its log, because the in-memory one makes one call at a time. */
+class ConcurrentBuyersTest extends ShopFixture {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  @Test
+  void fifty_simultaneous_buyers_get_the_last_fifty_items() throws Exception {
+    List<String> ids = IntStream.range(0, STOCK).mapToObj(buyer -> "buyer-" + buyer).toList();
+    var start = new CyclicBarrier(ids.size());
+    try (var buyers = Executors.newCachedThreadPool()) {
+      for (var placed : buyers.invokeAll(ids.stream().map(id -> buyer(id, start)).toList())) {
+        placed.get();
+      }
+    }
+    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(ledger.held()).isEqualTo(40 * STOCK));
+    deliverWebhooks();
+    ids.forEach(id -> assertThat(post(id + "/parcel", "parcel-" + id)).isEqualTo(202));
+    place("latecomer", "GOOD");
+
+    ids.forEach(id -> awaitEnd(id, Done.class, "shipped"));
+    awaitEnd("latecomer", Undone.class, "cancelled");
+    assertThat(stock()).isZero();
+    assertThat(ledger.held()).isZero();
+    assertThat(ledger.paid()).isEqualTo(40 * STOCK);
+  }
+
+  @Test
+  void cancellations_that_race_with_their_orders_return_all_stock_and_money() {
+    List<String> ids = IntStream.range(0, 10).mapToObj(buyer -> "undecided-" + buyer).toList();
+    for (String id : ids) {
+      place(id, "GOOD");
+      assertThat(post(id + "/cancellation", "")).isEqualTo(202);
+    }
+
+    ids.forEach(id -> awaitEnd(id, Undone.class, "cancelled"));
+    assertThat(stock()).isEqualTo(STOCK);
+    assertThat(ledger.held()).isZero();
+  }
+
+  private Callable<String> buyer(String id, CyclicBarrier start) {
+    return () -> {
+      start.await();
+      place(id, "GOOD");
+      return id;
+    };
+  }
+
+  private void awaitEnd(String id, Class<?> outcome, String status) {
+    await()
+        .pollDelay(Duration.ZERO)
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> assertThat(sagas.outcome(id)).containsInstanceOf(outcome));
+    assertThat(status(id)).isEqualTo(status);
+  }
+}
