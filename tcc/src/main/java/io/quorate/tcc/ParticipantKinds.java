@@ -85,7 +85,8 @@ public final class ParticipantKinds<I, R> {
   /**
    * Creates a remote participant that follows the HTTP contract of {@code
    * io.quorate.core.tx.remote}. The input is posted in every phase, and the response body of the
-   * try is the reservation's response.
+   * try is the reservation's response. A call ends at the shorter of two timeouts: that of {@code
+   * participant}, and that of the {@linkplain Participant#on terms}.
    */
   public Participant<I, R> http(HttpParticipant participant) {
     requireNonNull(participant, "participant");

@@ -4,10 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.Require;
 import io.quorate.core.internal.tx.call.Attempt;
+import io.quorate.core.internal.tx.call.Check;
 import io.quorate.core.internal.tx.call.Exchange;
 import io.quorate.core.internal.tx.call.ExchangeLog;
 import io.quorate.core.internal.tx.call.HttpVerdicts;
+import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.ExternalApi;
+import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Receipt;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.remote.ForeignText;
@@ -28,7 +32,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls a participant over HTTP. Each call is one POST with the headers of {@link TxHeaders}, and
+ * Calls a participant over HTTP. Each call is a POST with the headers of {@link TxHeaders}, and
  * the response is mapped to a verdict as follows:
  *
  * <ul>
@@ -48,11 +52,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Within a step, the response and its {@link Receipt} are recorded for the step's verdict.
  *
- * <p>This class never retries, because the protocol counts the attempts. {@link #call} is blocking
- * and thread-safe. An interrupt ends the call as {@code Unknown}, and the interrupt status is
- * preserved. Each call buffers at most {@link HttpParticipantBuilder#responseBytesMax} bytes.
+ * <p>This class repeats only a request whose {@linkplain HttpParticipantBuilder#contentType default
+ * content type} is rejected, and leaves retries to the protocol, which counts the attempts. {@link
+ * #call} is blocking and thread-safe. An interrupt ends the call as {@code Unknown}, and the
+ * interrupt status is preserved. Each call buffers at most {@link
+ * HttpParticipantBuilder#responseBytesMax} bytes.
  */
 public final class HttpParticipant implements AutoCloseable {
+  private static final int UNSUPPORTED_MEDIA_TYPE = 415;
 
   private final HttpParticipantConfig config;
   private final HttpClient client;
@@ -107,7 +114,7 @@ public final class HttpParticipant implements AutoCloseable {
     } catch (IllegalStateException withheld) {
       return new Verdict.Unknown(ForeignText.reason(withheld));
     }
-    Result result = send(ref, body, timeout);
+    Result result = negotiate(ref, body, timeout);
     entry.end(result.status(), result.receipt(), result.verdict());
     return result.verdict();
   }
@@ -118,10 +125,44 @@ public final class HttpParticipant implements AutoCloseable {
     }
   }
 
-  private Result send(BranchRef ref, byte[] body, Duration timeout) {
+  /**
+   * Sends the request, and repeats it as JSON if the default type is rejected. A rejected request
+   * has no effect, so the two share one timeout and one entry in the attempt's record.
+   */
+  private Result negotiate(BranchRef ref, byte[] body, Duration timeout) {
+    String configured = config.contentType();
+    if (configured != null) {
+      return send(ref, body, configured, timeout);
+    }
+    long beganNanos = Ticker.system().nanos();
+    Result first = send(ref, body, "application/octet-stream", timeout);
+    if (first.status() != UNSUPPORTED_MEDIA_TYPE
+        || first.receipt() != null
+        || isDeclared(ref, first.status())) {
+      return first;
+    }
+    Duration remaining = timeout.minusNanos(Ticker.system().nanos() - beganNanos);
+    Result second = remaining.isPositive() ? send(ref, body, "application/json", remaining) : first;
+    // The first request has arrived, so the call must not count as unsent.
+    return second.status() == Exchange.NOT_CONNECTED ? first : second;
+  }
+
+  /** Returns whether the builder or an external step has given a meaning to this status. */
+  private boolean isDeclared(BranchRef ref, int status) {
+    Attempt step = Attempt.covering(ref).orElse(Attempt.current());
+    return config.refusals().contains(status)
+        || (step != null
+            && step.check() instanceof Check.External(ExternalApi api)
+            && (api.refusals().contains(status)
+                || (step.ref().phase() == Phase.CANCEL && api.nothingToUndo().contains(status))));
+  }
+
+  private Result send(BranchRef ref, byte[] body, String contentType, Duration timeout) {
     CompletableFuture<HttpResponse<byte[]>> response;
     try {
-      response = client.sendAsync(request(ref, body), BoundedBody.of(config.responseBytesMax()));
+      response =
+          client.sendAsync(
+              request(ref, body, contentType), BoundedBody.of(config.responseBytesMax()));
     } catch (Throwable notSent) {
       return new Result(
           Exchange.NOT_CONNECTED, null, Verdict.Unknown.notSent(ForeignText.reason(notSent)));
@@ -145,10 +186,10 @@ public final class HttpParticipant implements AutoCloseable {
     }
   }
 
-  private HttpRequest request(BranchRef ref, byte[] body) {
+  private HttpRequest request(BranchRef ref, byte[] body, String contentType) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(config.target(ref.phase()))
-            .header("Content-Type", config.contentType())
+            .header("Content-Type", contentType)
             .POST(BodyPublishers.ofByteArray(body));
     config.headers().forEach((name, value) -> request.setHeader(name, value.get()));
     config.trace().of(ref).forEach(request::setHeader);

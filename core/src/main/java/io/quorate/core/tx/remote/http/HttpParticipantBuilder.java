@@ -30,7 +30,7 @@ public final class HttpParticipantBuilder {
   private Duration connectTimeout = Duration.ofSeconds(2);
   private Duration timeout = Duration.ofSeconds(10);
   private int responseBytesMax = 1 << 20;
-  private String contentType = "application/octet-stream";
+  private @Nullable String contentType;
   private TraceHeaders trace = TraceHeaders.current();
   private @Nullable HttpClient client;
   private Set<Integer> refusals = Set.of();
@@ -78,7 +78,10 @@ public final class HttpParticipantBuilder {
     return this;
   }
 
-  /** Sets the timeout for calls that do not specify one. It must be positive. Default: 10 s. */
+  /**
+   * Sets the timeout for calls that do not specify one. It must be positive. Default: 10 s. A TCC
+   * participant also has the timeout of its {@code Terms}, and the shorter of the two applies.
+   */
   public HttpParticipantBuilder timeout(Duration timeout) {
     this.timeout = Require.positive("timeout", timeout);
     return this;
@@ -94,7 +97,11 @@ public final class HttpParticipantBuilder {
     return this;
   }
 
-  /** Sets the {@code Content-Type} of requests. Default: {@code application/octet-stream}. */
+  /**
+   * Sets the {@code Content-Type} of requests. By default, each call is sent as {@code
+   * application/octet-stream}, and after status 415 once more as {@code application/json}, unless
+   * that response has a receipt, or {@link #refusedBy} or an external step declares 415.
+   */
   public HttpParticipantBuilder contentType(String contentType) {
     HttpRequest.newBuilder().header("Content-Type", contentType);
     this.contentType = contentType;

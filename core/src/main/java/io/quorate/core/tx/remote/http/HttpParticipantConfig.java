@@ -7,13 +7,14 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The validated settings of an {@link HttpParticipantBuilder}. */
 record HttpParticipantConfig(
     Map<Phase, URI> targets,
     Duration timeout,
     int responseBytesMax,
-    String contentType,
+    @Nullable String contentType,
     Map<String, Supplier<String>> headers,
     TraceHeaders trace,
     Set<Integer> refusals,
