@@ -1,6 +1,7 @@
 package io.quorate.tcc;
 
 import io.quorate.core.internal.concurrent.Scheduler;
+import io.quorate.core.internal.tx.host.Platform;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.commitment.Ask;
@@ -20,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class Interaction {
   private final TransactionRuntime runtime;
+  private final Platform platform;
   private final Scheduler scheduler;
   private final ParticipantTable registry;
   private final PendingReservations pendingReservations;
@@ -30,11 +32,13 @@ final class Interaction {
 
   Interaction(
       TransactionRuntime runtime,
+      Platform platform,
       Scheduler scheduler,
       ParticipantTable registry,
       PendingReservations pendingReservations,
       TxId tx) {
     this.runtime = runtime;
+    this.platform = platform;
     this.scheduler = scheduler;
     this.registry = registry;
     this.pendingReservations = pendingReservations;
@@ -65,6 +69,7 @@ final class Interaction {
   List<CompletableFuture<byte[]>> reserve(String scope, Reservation<?>... reservations) {
     List<BranchPlan> plans = registry.plans(scope, reservations);
     plans.forEach(plan -> claimName(plan.name()));
+    platform.beforeWait(tx);
     List<CompletableFuture<byte[]>> responses = new ArrayList<>(plans.size());
     for (BranchPlan plan : plans) {
       responses.add(
@@ -85,6 +90,7 @@ final class Interaction {
   void cancelScope(String scope, Throwable cause) {
     String why = cause instanceof Refusal refusal ? refusal.reason() : cause.toString();
     pendingReservations.cancelScope(tx, scope, why);
+    platform.beforeWait(tx);
     // Request the cancellation of the scope's branches. The protocol rejects this if the whole
     // transaction is already being cancelled, which is harmless because that includes this scope.
     try {

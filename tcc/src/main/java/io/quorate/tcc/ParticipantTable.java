@@ -2,6 +2,7 @@ package io.quorate.tcc;
 
 import io.quorate.core.internal.tx.call.Check;
 import io.quorate.core.internal.tx.call.CheckedCalls;
+import io.quorate.core.internal.tx.host.Platform;
 import io.quorate.core.internal.tx.protocol.CommitRules;
 import io.quorate.core.internal.tx.stored.StoredInputs;
 import io.quorate.core.tx.BranchRef;
@@ -35,8 +36,10 @@ final class ParticipantTable implements Participants, CheckedCalls, CommitRules 
   static final int VALUE_BYTES_MAX = 1 << 20;
 
   private final Map<String, Participant<?, ?>> byName = new TreeMap<>();
+  private final Platform platform;
 
-  ParticipantTable(Participant<?, ?>... participants) {
+  ParticipantTable(TccConfig config, Participant<?, ?>... participants) {
+    platform = Platform.of(config.runtime());
     if (participants.length == 0) {
       throw new IllegalArgumentException("participants: none (expected: at least one)");
     }
@@ -54,7 +57,8 @@ final class ParticipantTable implements Participants, CheckedCalls, CommitRules 
     for (Reservation<?> reservation : reservations) {
       each.put(reservation.participant().name(), reservation.participant());
     }
-    return new ParticipantTable(each.values().toArray(new Participant<?, ?>[0]));
+    return new ParticipantTable(
+        TccConfig.defaults(), each.values().toArray(new Participant<?, ?>[0]));
   }
 
   Collection<Participant<?, ?>> all() {
@@ -111,6 +115,8 @@ final class ParticipantTable implements Participants, CheckedCalls, CommitRules 
   @Override
   public Verdict perform(BranchRef ref, BranchPlan branch, byte @Nullable [] held)
       throws Exception {
+    // With runHere this is the caller's thread, where the previous call may have left a connection.
+    platform.beforeWait(ref.tx());
     return get(branch.participant()).backend().perform(ref, branch.input(), held);
   }
 

@@ -60,6 +60,7 @@ public final class TccCoordinator implements AutoCloseable {
   private final RuntimeHandle runtime;
   private final ParticipantTable registry;
   private final TccConfig config;
+  private final Platform platform;
   private final Scheduler scheduler;
   private final PendingReservations pendingReservations;
   private final @Nullable HeldSweeper sweeper;
@@ -72,7 +73,8 @@ public final class TccCoordinator implements AutoCloseable {
     this.runtime = runtime;
     this.registry = registry;
     this.config = config;
-    this.scheduler = Platform.of(config.runtime()).scheduler();
+    this.platform = Platform.of(config.runtime());
+    this.scheduler = platform.scheduler();
     this.pendingReservations = pendingReservations;
     this.sweeper =
         config.lease() == null
@@ -100,7 +102,7 @@ public final class TccCoordinator implements AutoCloseable {
   public static TccCoordinator open(
       TransactionLog log, TccConfig config, Participant<?, ?>... participants)
       throws EpochHeldException {
-    ParticipantTable registry = new ParticipantTable(participants);
+    ParticipantTable registry = new ParticipantTable(config, participants);
     PendingReservations pendingReservations = new PendingReservations();
     RuntimeConfig observed = config.runtime().withObserver(pendingReservations);
     TransactionRuntime runtime =
@@ -132,7 +134,7 @@ public final class TccCoordinator implements AutoCloseable {
    */
   public static TccCoordinator share(
       JoinableLog log, TccConfig config, Participant<?, ?>... participants) {
-    ParticipantTable registry = new ParticipantTable(participants);
+    ParticipantTable registry = new ParticipantTable(config, participants);
     requireOutcomeQueries(config, registry);
     PendingReservations pendingReservations = new PendingReservations();
     // Disable eviction from memory. Another replica could resume an evicted transaction, but the
@@ -153,7 +155,7 @@ public final class TccCoordinator implements AutoCloseable {
    */
   public static TransactionProtocol<?> protocol(
       TccConfig config, Participant<?, ?>... participants) {
-    return protocol(config, new ParticipantTable(participants));
+    return protocol(config, new ParticipantTable(config, participants));
   }
 
   private static TransactionProtocol<?> protocol(TccConfig config, ParticipantTable registry) {
@@ -237,7 +239,8 @@ public final class TccCoordinator implements AutoCloseable {
 
   private CompletableFuture<Outcome<byte[]>> begin(
       TxId id, Duration timeout, Reservation<?>... reservations) {
-    return runtime.get().start(PROTOCOL, requireNonNull(id, "id"), opening(timeout, reservations));
+    platform.beforeWait(requireNonNull(id, "id"));
+    return runtime.get().start(PROTOCOL, id, opening(timeout, reservations));
   }
 
   private byte[] opening(Duration timeout, Reservation<?>... reservations) {
@@ -253,9 +256,9 @@ public final class TccCoordinator implements AutoCloseable {
   public Outcome<TccResults> runHere(TxId id, Duration timeout, Reservation<?>... reservations)
       throws LogFullException {
     byte[] opening = opening(timeout, reservations);
+    platform.beforeWait(requireNonNull(id, "id"));
     return OutcomeFutures.mapValue(
-        await(id, runtime.get().startHere(PROTOCOL, requireNonNull(id, "id"), opening), timeout),
-        TccResults::decode);
+        await(id, runtime.get().startHere(PROTOCOL, id, opening), timeout), TccResults::decode);
   }
 
   /**
@@ -278,6 +281,7 @@ public final class TccCoordinator implements AutoCloseable {
     requireNonNull(returned, "returned");
     requireNonNull(work, "work");
     byte[] opening = new Opening(config.requireTimeout(timeout), List.of(), false).encode();
+    platform.beforeWait(id);
     CompletableFuture<Boolean> begunByThisCall = new CompletableFuture<>();
     CompletableFuture<Outcome<byte[]>> result =
         runtime.get().start(PROTOCOL, id, opening, () -> begunByThisCall.complete(true));
@@ -305,12 +309,9 @@ public final class TccCoordinator implements AutoCloseable {
   private <T> void runWork(TxId id, Codec<T> returned, TccWork<T> work) {
     byte[] value;
     try {
-      value =
-          returned.encode(
-              work.run(
-                  new TccScope(
-                      new Interaction(runtime.get(), scheduler, registry, pendingReservations, id),
-                      "")));
+      var interaction =
+          new Interaction(runtime.get(), platform, scheduler, registry, pendingReservations, id);
+      value = returned.encode(work.run(new TccScope(interaction, "")));
       Require.atMost("value", value.length, ParticipantTable.VALUE_BYTES_MAX, "bytes");
     } catch (Refusal refusal) {
       requestCancel(id, refusal.reason());
@@ -349,6 +350,7 @@ public final class TccCoordinator implements AutoCloseable {
   private Outcome<byte[]> await(
       TxId id, CompletableFuture<Outcome<byte[]>> result, Duration timeout)
       throws LogFullException {
+    platform.beforeWait(id);
     return new OutcomeWait(scheduler, id, result)
         .outcome(
             timeout.plus(config.outcomeWait()),

@@ -1,23 +1,33 @@
 package io.quorate.spring;
 
 import io.quorate.core.internal.tx.host.Platform;
+import io.quorate.core.tx.TxId;
+import io.quorate.spring.internal.OpenInView;
+import io.quorate.spring.internal.SpringTransactions;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 
 /**
  * Starts the coordinators once all beans are initialized, before the web server and message
- * listeners, and closes them after those have stopped and before any bean is destroyed.
+ * listeners, and closes them after those have stopped and before any bean is destroyed. Also
+ * prepares the threads of TCC callers for their waits.
  */
 final class CoordinatorLifecycle implements SmartLifecycle, Platform {
+  private static final Logger LOG = LoggerFactory.getLogger(CoordinatorLifecycle.class);
+
   /** Spring Boot starts the web server at {@code DEFAULT_PHASE - 2048}. */
   private static final int PHASE = DEFAULT_PHASE - 4096;
 
   private final Thread refreshing = Thread.currentThread();
   private final Queue<Runnable> starts = new ConcurrentLinkedQueue<>();
   private final List<Runnable> stops = new CopyOnWriteArrayList<>();
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
   private volatile boolean hasStarted;
   private volatile boolean hasStopped;
 
@@ -26,6 +36,22 @@ final class CoordinatorLifecycle implements SmartLifecycle, Platform {
     starts.add(start);
     if (hasStarted) {
       runStarts();
+    }
+  }
+
+  @Override
+  public void beforeWait(TxId tx) {
+    try {
+      OpenInView.releaseConnection();
+      if (!hasWarned.get() && SpringTransactions.isOpen() && !hasWarned.getAndSet(true)) {
+        LOG.warn(
+            "TCC used inside a Spring transaction tx={}: either can commit while the other rolls"
+                + " back. Run TCC outside the transaction, and make the local change a participant",
+            tx);
+      }
+    } catch (RuntimeException failed) {
+      // A broken connection, or a transaction in an unknown state, must not hide the outcome.
+      LOG.debug("wait not prepared tx={}", tx, failed);
     }
   }
 

@@ -6,6 +6,7 @@ import io.quorate.core.internal.tx.engine.ThreadedPort;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.time.Timers;
 import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.runtime.CoordinatorListener;
 import io.quorate.core.tx.runtime.CoordinatorState;
 import io.quorate.core.tx.runtime.RuntimeConfig;
@@ -37,6 +38,13 @@ public interface Platform {
   default void whenReady(Runnable join) {
     join.run();
   }
+
+  /**
+   * Runs on a thread that is about to wait for a TCC transaction or one of its participants, or to
+   * receive a future of either, so that a container can release resources which the participants
+   * need. It must not throw, because the transaction may have begun.
+   */
+  default void beforeWait(TxId tx) {}
 
   /** Returns the age below which no barrier has deleted the rows of a transaction. */
   default Duration barrierRetentionLeast() {

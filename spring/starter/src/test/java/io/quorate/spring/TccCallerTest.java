@@ -1,0 +1,187 @@
+package io.quorate.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.codec.Codec;
+import io.quorate.core.tx.log.LogFullException;
+import io.quorate.tcc.Participant;
+import io.quorate.tcc.Reservation;
+import io.quorate.tcc.TccCoordinator;
+import io.quorate.tcc.TccWork;
+import jakarta.persistence.EntityManagerFactory;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.web.context.request.ServletWebRequest;
+
+/** TCC callers that hold the only connection of the pool, or are inside a transaction. */
+@Tag("integration")
+@Timeout(300)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ExtendWith(OutputCaptureExtension.class)
+class TccCallerTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Participant<String, String> REMOTE =
+      Participant.named("remote", Codec.string(), Codec.string())
+          .calls((ref, input) -> new Verdict.Ok(new byte[0]));
+
+  private final Applications applications = new Applications();
+  private final ApplicationContext context =
+      applications.start(
+          Trips.class, Applications.JPA, "spring.datasource.hikari.maximum-pool-size=1");
+  private final TccCoordinator tcc = context.getBean(TccCoordinator.class);
+  private final EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
+  private final Reservation<String> seat = context.getBean(Trips.class).seats.with("1A");
+
+  @Configuration(proxyBeanMethods = false)
+  static class Trips {
+    final AtomicInteger failures = new AtomicInteger();
+    final Participant<String, String> seats;
+
+    /** Each phase needs a free connection, and leaves one in the session of a caller's thread. */
+    Trips(DataSource pool, EntityManagerFactory factory) {
+      seats =
+          Participant.named("seats", Codec.string(), Codec.string())
+              .calls(
+                  (ref, input) -> {
+                    try {
+                      pool.getConnection().close();
+                    } catch (SQLException exhausted) {
+                      failures.incrementAndGet();
+                      throw exhausted;
+                    }
+                    query(factory);
+                    return new Verdict.Ok(new byte[0]);
+                  });
+    }
+
+    @Bean
+    Participant<String, String> seats() {
+      return seats;
+    }
+
+    @Bean
+    Participant<String, String> remote() {
+      return REMOTE;
+    }
+  }
+
+  @AfterAll
+  void close() {
+    applications.close();
+  }
+
+  private static String query(EntityManagerFactory factory) {
+    return SharedEntityManagerCreator.createSharedEntityManager(factory)
+        .createNativeQuery("select 1")
+        .getSingleResult()
+        .toString();
+  }
+
+  enum Wait {
+    RUN,
+    RUN_ASYNC,
+    RUN_HERE,
+    RESERVE,
+    RESERVE_ASYNC,
+    RESERVE_ALL,
+    AFTER_RESERVE_ASYNC
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void a_waiting_caller_releases_the_connection_of_open_in_view(Wait wait) throws Exception {
+    var view = new OpenEntityManagerInViewInterceptor();
+    view.setEntityManagerFactory(factory);
+    var request = new ServletWebRequest(new MockHttpServletRequest());
+    TxId id = new TxId(wait.name());
+    view.preHandle(request);
+    try {
+      query(factory);
+      Outcome<?> outcome =
+          switch (wait) {
+            case RUN -> tcc.run(id, TIMEOUT, seat);
+            case RUN_ASYNC -> tcc.runAsync(id, TIMEOUT, seat).get();
+            case RUN_HERE -> tcc.runHere(id, TIMEOUT, seat);
+            case RESERVE -> betweenQueries(id, tx -> tx.reserve(seat));
+            case RESERVE_ASYNC -> betweenQueries(id, tx -> tx.reserveAsync(seat).get());
+            case RESERVE_ALL -> betweenQueries(id, tx -> tx.reserveAll(seat));
+            case AFTER_RESERVE_ASYNC -> betweenQueries(id, tx -> tx.reserveAsync(seat));
+          };
+
+      assertThat(outcome).isInstanceOf(Outcome.Done.class);
+      assertThat(query(factory)).isEqualTo("1");
+      assertThat(context.getBean(Trips.class).failures).hasValue(0);
+    } finally {
+      view.afterCompletion(request, null);
+    }
+  }
+
+  private Outcome<String> betweenQueries(TxId id, TccWork<?> work) throws LogFullException {
+    return tcc.run(
+        id,
+        TIMEOUT,
+        Codec.string(),
+        tx -> {
+          query(factory);
+          work.run(tx);
+          return query(factory);
+        });
+  }
+
+  @Test
+  void a_run_inside_an_open_transaction_proceeds_and_is_logged_once(CapturedOutput output) {
+    String warning = "TCC used inside a Spring transaction";
+    var transaction = context.getBean(TransactionTemplate.class);
+    // For a manager that is not a bean, a callback cannot tell whether the transaction has ended.
+    var unobserved = new TransactionTemplate(new JpaTransactionManager(factory));
+    book("outside");
+    transaction.executeWithoutResult(status -> bookAfterCommit("committed"));
+    unobserved.executeWithoutResult(status -> bookAfterCommit("unobserved"));
+    assertThat(output).doesNotContain(warning);
+
+    transaction.executeWithoutResult(status -> book("first"));
+    transaction.executeWithoutResult(status -> book("second"));
+
+    assertThat(output).containsOnlyOnce(warning).contains(warning + " tx=first");
+  }
+
+  private void bookAfterCommit(String id) {
+    TransactionSynchronizationManager.registerSynchronization(
+        new TransactionSynchronization() {
+          @Override
+          public void afterCommit() {
+            book(id);
+          }
+        });
+  }
+
+  private void book(String id) {
+    assertThat(tcc.runAsync(new TxId(id), TIMEOUT, REMOTE.with("1A")).join())
+        .isInstanceOf(Outcome.Done.class);
+  }
+}
