@@ -1,0 +1,3 @@
+package orders;
+
+record Booking(String customer, Seats seats) {}

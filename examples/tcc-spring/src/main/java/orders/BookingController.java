@@ -1,0 +1,47 @@
+package orders;
+
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.LogFullException;
+import io.quorate.tcc.Participant;
+import io.quorate.tcc.TccCoordinator;
+import jakarta.persistence.EntityManager;
+import java.time.Duration;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PutMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RestController;
+
+@RestController
+class BookingController {
+  private final EntityManager entities;
+  private final TccCoordinator tcc;
+  private final Participant<Booking, String> order;
+  private final Participant<Seats, Integer> airline;
+
+  BookingController(
+      EntityManager entities,
+      TccCoordinator tcc,
+      Participant<Booking, String> order,
+      Participant<Seats, Integer> airline) {
+    this.entities = entities;
+    this.tcc = tcc;
+    this.order = order;
+    this.airline = airline;
+  }
+
+  @PutMapping("/bookings/{id}")
+  ResponseEntity<String> book(@PathVariable("id") String id, @RequestBody Booking booking)
+      throws LogFullException {
+    if (entities.find(Customer.class, booking.customer()) == null) {
+      return ResponseEntity.badRequest().body("unknown customer");
+    }
+    var seats = airline.with(booking.seats());
+    return switch (tcc.run(new TxId(id), Duration.ofSeconds(30), order.with(booking), seats)) {
+      case Outcome.Done(var tx, var results) -> ResponseEntity.ok("price " + results.of(seats));
+      case Outcome.Undone(var tx, var why) -> ResponseEntity.status(409).body(why);
+      default -> ResponseEntity.accepted().body("not finished");
+    };
+  }
+}

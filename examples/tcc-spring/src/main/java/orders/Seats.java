@@ -1,0 +1,3 @@
+package orders;
+
+record Seats(String flight, int count) {}
