@@ -11,7 +11,7 @@ import javax.transaction.xa.XAResource;
  * <p>If the resource fails, its branch is looked up and finished through the XA participants that
  * are registered with the coordinator.
  */
-record ApplicationResource(XAResource resource, Branches branches)
+record ApplicationResource(XAResource resource, EnlistedRecovery recovery)
     implements XaBranch.ConnectionOwner {
   @Override
   public void free() {}
@@ -24,15 +24,7 @@ record ApplicationResource(XAResource resource, Branches branches)
 
   @Override
   public boolean holds(BranchId id) throws SQLException {
-    if (!branches.hasXa()) {
-      throw new SQLException("no Participant.xa is registered to recover this branch");
-    }
-    for (Participant each : branches.participants()) {
-      if (each.store() instanceof XaStore store && store.holds(id)) {
-        return true;
-      }
-    }
-    return false;
+    return recovery.holds(id);
   }
 
   @Override
@@ -40,7 +32,7 @@ record ApplicationResource(XAResource resource, Branches branches)
     try {
       return XaErrors.finish(resource, id, commit, attempt);
     } catch (Throwable broken) {
-      return branches.finishAnywhere(id, commit, attempt);
+      return recovery.finish(id, commit, attempt);
     }
   }
 }

@@ -46,6 +46,7 @@ final class Branches implements Participants, PooledCalls, CommitRules {
 
   private final Map<String, Participant> participants = new LinkedHashMap<>();
   private final ConcurrentMap<TxId, TwoPhaseTransaction> live = new ConcurrentHashMap<>();
+  private final EnlistedRecovery enlistedRecovery;
   private final Scheduler scheduler;
   private final Terms twoPhaseTerms;
   private final Terms readBackTerms;
@@ -60,6 +61,7 @@ final class Branches implements Participants, PooledCalls, CommitRules {
                 .formatted(participant.name()));
       }
     }
+    enlistedRecovery = EnlistedRecovery.of(known);
     twoPhaseTerms = new Terms(config.callTimeout(), Retry.never(), Retry.forever());
     readBackTerms = new Terms(config.callTimeout(), Retry.forever(), Retry.forever());
   }
@@ -72,13 +74,12 @@ final class Branches implements Participants, PooledCalls, CommitRules {
     return scheduler;
   }
 
+  EnlistedRecovery enlistedRecovery() {
+    return enlistedRecovery;
+  }
+
   boolean hasXa() {
-    for (Participant each : participants.values()) {
-      if (each.store() instanceof XaStore) {
-        return true;
-      }
-    }
-    return false;
+    return !enlistedRecovery.stores().isEmpty();
   }
 
   boolean isRegistered(Participant participant) {
@@ -238,27 +239,7 @@ final class Branches implements Participants, PooledCalls, CommitRules {
     boolean commit = ref.phase() == Phase.CONFIRM;
     Participant registered = participants.get(participant);
     return registered == null
-        ? finishAnywhere(id, commit, ref.attempt())
+        ? enlistedRecovery.finish(id, commit, ref.attempt())
         : registered.store().finish(id, commit, held, ref.attempt());
-  }
-
-  /**
-   * Commits or rolls back an application-enlisted branch whose connection is gone. The log does not
-   * record its database, so the decision is sent to every XA participant.
-   */
-  Verdict finishAnywhere(BranchId id, boolean commit, int attempt) {
-    int storesCalled = 0;
-    for (Participant participant : participants.values()) {
-      if (participant.store() instanceof XaStore store) {
-        Verdict verdict = store.finish(id, commit, Branch.NOTHING.result(), attempt);
-        if (!(verdict instanceof Verdict.Ok)) {
-          return verdict;
-        }
-        storesCalled++;
-      }
-    }
-    return storesCalled > 0
-        ? Branch.NOTHING
-        : new Verdict.Unknown("no Participant.xa is registered to recover this branch");
   }
 }

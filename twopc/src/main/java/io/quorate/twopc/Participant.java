@@ -4,11 +4,15 @@ import static java.util.Objects.requireNonNull;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
 import javax.sql.DataSource;
 import javax.sql.XADataSource;
+import javax.transaction.xa.XAResource;
 
 /**
- * A database that participates in two-phase commit. Instances are thread-safe.
+ * A database that participates in two-phase commit, or another XA {@link #resource} that is
+ * registered for recovery. Instances are thread-safe.
  *
  * <p>The participant's name is stored in the log and in the IDs of prepared branches, so it must
  * not change while unfinished transactions may exist.
@@ -68,6 +72,32 @@ public final class Participant {
     return new Participant(name, new PostgresStore(requireNonNull(database, "database")), true);
   }
 
+  /**
+   * Registers any XA resource, such as a message broker, for recovery only. The application or its
+   * connection pool still {@linkplain TwoPhaseTransaction#enlist enlists} the resource in each
+   * transaction. After a crash or a lost connection, the coordinator commits or rolls back those
+   * branches through this participant. For JMS:
+   *
+   * <pre>{@code
+   * Participant.resource("broker", factory::createXAContext, XAJMSContext::getXAResource)
+   * }</pre>
+   *
+   * <p>The participant has no JDBC connections: a request for one throws {@link
+   * java.sql.SQLFeatureNotSupportedException}.
+   *
+   * @param name 1 to 48 letters, digits, '.', '-' and '_'
+   * @param connect opens a connection for one recovery call or scan, after which the coordinator
+   *     closes it. It may be called concurrently, and is called again later if it fails. The
+   *     connection needs timeouts of its own, because recovery queries the participants in turn
+   * @param resource returns the XA resource of such a connection
+   */
+  public static <C extends AutoCloseable> Participant resource(
+      String name, Callable<C> connect, Function<C, XAResource> resource) {
+    requireNonNull(connect, "connect");
+    requireNonNull(resource, "resource");
+    return new Participant(name, new RecoveryResource<>(name, connect, resource), false);
+  }
+
   /** Returns the name that identifies this participant in the log and in messages. */
   public String name() {
     return name;
@@ -75,6 +105,8 @@ public final class Participant {
 
   /**
    * Returns a connection that is not part of any distributed transaction. The caller must close it.
+   *
+   * @throws SQLException if no connection can be obtained, or this is a {@link #resource}
    */
   public Connection connection() throws SQLException {
     return store.connection();

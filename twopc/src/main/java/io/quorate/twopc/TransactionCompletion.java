@@ -72,11 +72,10 @@ final class TransactionCompletion {
       var commit = checks.mayBlock(tx) ? executor.commitAsync(tx) : strategies.commitActive(tx);
       return executor.await(
           tx,
-          commit.whenComplete(
-              (outcome, failure) -> {
-                tx.markCommitReturned();
-                branches.handOverIfStranded(tx);
-              }));
+          commit.whenComplete((outcome, failure) -> {
+            tx.markCommitReturned();
+            branches.handOverIfStranded(tx);
+          }));
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();
@@ -106,6 +105,6 @@ final class TransactionCompletion {
 
   /** Returns the connection owner for a resource that the application enlisted itself. */
   XaBranch.ConnectionOwner ownerOf(XAResource resource) {
-    return new ApplicationResource(resource, branches);
+    return new ApplicationResource(resource, branches.enlistedRecovery());
   }
 }

@@ -101,7 +101,7 @@ public final class TwoPhaseTransaction implements AutoCloseable {
    * Returns this transaction's connection to a participant. Repeated calls return the same
    * connection. Closing it has no effect, and committing it directly is rejected.
    *
-   * @throws SQLException if no connection can be obtained
+   * @throws SQLException if no connection can be obtained, as from a {@link Participant#resource}
    * @throws IllegalArgumentException if the coordinator was not opened with this participant
    * @throws IllegalStateException if the transaction has ended
    */
@@ -121,7 +121,9 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   /**
    * Enlists an XA resource that the application has opened itself, so that its subsequent work
    * belongs to this transaction. The resource must stay open until the transaction has ended. For
-   * recovery, the coordinator must be opened with a {@link Participant#xa} for the same database.
+   * recovery, the coordinator must be opened with a {@link Participant#xa} for the same database,
+   * or a {@link Participant#resource} for the same resource. Otherwise a failure can leave the
+   * branch prepared, even in a transaction that is reported as {@code Done}.
    *
    * @throws XAException if the resource rejects the request
    * @throws IllegalStateException if the transaction has ended

@@ -111,8 +111,15 @@ final class XaErrors {
     return find(resource, id) != null;
   }
 
-  private static @Nullable Xid find(XAResource resource, BranchId id) throws XAException {
-    for (Xid xid : resource.recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN)) {
+  /** Lists the prepared branches. Tolerates a resource that returns {@code null} for none. */
+  static Xid[] prepared(XAResource resource) throws XAException {
+    Xid[] listed = resource.recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN);
+    return listed == null ? new Xid[0] : listed;
+  }
+
+  /** Returns the resource's own Xid for a branch, or {@code null} if it is not prepared there. */
+  static @Nullable Xid find(XAResource resource, BranchId id) throws XAException {
+    for (Xid xid : prepared(resource)) {
       if (id.equals(BranchId.of(xid))) {
         return xid;
       }
@@ -127,11 +134,17 @@ final class XaErrors {
    */
   static Verdict finish(XAResource resource, BranchId id, boolean commit, int attempt)
       throws XAException {
+    return finish(resource, id, find(resource, id), commit, attempt);
+  }
+
+  /** Finishes a branch for which {@link #find} has just returned {@code listed}. */
+  static Verdict finish(
+      XAResource resource, BranchId id, @Nullable Xid listed, boolean commit, int attempt)
+      throws XAException {
     String errorText;
     boolean rolledBack;
     // XAER_RMERR indicates a rollback only if the branch was listed before the call. Otherwise an
     // earlier attempt may have committed it.
-    Xid listed = find(resource, id);
     boolean wasListed = commit && listed != null;
     // Prefer the Xid object that the resource has listed. A driver that pins branches to
     // connections would route this library's Xid to the original connection, which may be lost.

@@ -5,16 +5,13 @@ import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.Verdict;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.List;
 import javax.sql.XADataSource;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
-import org.jspecify.annotations.Nullable;
 
 /** A resource manager for a database with an XA driver, whose connections it pools. */
-final class XaStore implements ResourceManager {
+final class XaStore implements XaResourceManager {
   private final XaPool pool;
 
   XaStore(XADataSource source) {
@@ -138,15 +135,8 @@ final class XaStore implements ResourceManager {
     }
   }
 
-  boolean holds(BranchId id) throws SQLException {
-    return withResource(resource -> XaErrors.holds(resource, id));
-  }
-
-  private interface XaCall<T> {
-    T withResource(XAResource resource) throws XAException;
-  }
-
-  private <T> T withResource(XaCall<T> call) throws SQLException {
+  @Override
+  public <T> T withResource(XaCall<T> call) throws SQLException {
     XaPool.Entry physical = pool.borrow();
     try {
       if (physical.isMySql()) {
@@ -168,47 +158,6 @@ final class XaStore implements ResourceManager {
       physical.discard();
       throw failed;
     }
-  }
-
-  @Override
-  public Verdict finish(BranchId id, boolean commit, byte[] held, int attempt) {
-    try {
-      return withResource(resource -> XaErrors.finish(resource, id, commit, attempt));
-    } catch (Throwable unreachable) {
-      return new Verdict.Unknown(String.valueOf(unreachable.getMessage()));
-    }
-  }
-
-  @Override
-  public Verdict recoverVote(BranchId id, byte[] evidence) {
-    return new Verdict.Unknown("an XA resource cannot rule out a late prepare of this branch");
-  }
-
-  @Override
-  public Verdict readBack(byte[] evidence) {
-    return new Verdict.Unknown("an XA resource cannot report the result of a one-phase commit");
-  }
-
-  @Override
-  public List<Prepared> prepared() throws SQLException {
-    return withResource(
-        resource -> {
-          List<Prepared> found = new ArrayList<>();
-          for (Xid xid : resource.recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN)) {
-            @Nullable BranchId id = BranchId.of(xid);
-            found.add(new Prepared(id == null ? text(xid) : id.gid(), id, null));
-          }
-          return found;
-        });
-  }
-
-  private static String text(Xid xid) {
-    var hex = java.util.HexFormat.of();
-    return "%x:%s:%s"
-        .formatted(
-            xid.getFormatId(),
-            hex.formatHex(xid.getGlobalTransactionId()),
-            hex.formatHex(xid.getBranchQualifier()));
   }
 
   @Override

@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Resources that the application enlists itself are recovered through the coordinator's {@link
- * Participant#xa} participants, so there must be one for each such database.
+ * Participant#xa} and {@link Participant#resource} participants, so there must be one for each such
+ * database or broker.
  */
 public final class JtaTransactions
     implements TransactionManager, UserTransaction, TransactionSynchronizationRegistry {
@@ -71,6 +72,7 @@ public final class JtaTransactions
   /**
    * Returns a data source whose connections join the calling thread's transaction, and are ordinary
    * connections if the thread has none. Pass it to code that works with a plain {@code DataSource}.
+   * For a {@link Participant#resource}, every request for a connection fails.
    */
   public DataSource dataSource(Participant participant) {
     return new JtaDataSource(this, requireNonNull(participant, "participant"));

@@ -1,0 +1,166 @@
+package io.quorate.twopc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.log.TransactionLog;
+import io.quorate.core.tx.log.file.FileTransactionLog;
+import io.quorate.testsupport.Thrown;
+import io.quorate.twopc.jta.JtaTransactions;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.transaction.xa.XAResource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the recovery of enlisted branches whose connection is lost after the prepare. */
+@Timeout(300)
+final class EnlistedRecoveryTest {
+  private static final BranchId ID = new BranchId(new TxId("bank.0.1"), "xa-1");
+
+  @RegisterExtension final AutoCloser opened = new AutoCloser();
+  @TempDir Path directory;
+  private final ScriptedXaResource broker = new ScriptedXaResource();
+  private final ScriptedXaResource other = new ScriptedXaResource();
+  private final AtomicInteger connections = new AtomicInteger();
+  private final Participant atBroker = participant("broker", broker);
+  private final Participant atOther = participant("other", other);
+  private final EnlistedRecovery recovery = EnlistedRecovery.of(List.of(atOther, atBroker));
+
+  private Participant participant(String name, XAResource resource) {
+    Callable<AutoCloseable> connect =
+        () -> {
+          connections.incrementAndGet();
+          return connections::decrementAndGet;
+        };
+    return Participant.resource(name, connect, connection -> resource);
+  }
+
+  private TwoPhaseCoordinator open(Participant... participants) throws Exception {
+    TransactionLog log = opened.add(FileTransactionLog.open(directory, Banks.LOG));
+    return opened.add(TwoPhaseCoordinator.open(log, Banks.CONFIG, () -> 0, participants));
+  }
+
+  private Outcome<TxId> commitOnLostConnection(TwoPhaseCoordinator coordinator) throws Exception {
+    ScriptedXaResource lost = new ScriptedXaResource();
+    TwoPhaseTransaction tx = coordinator.begin();
+    tx.enlist(lost);
+    tx.enlist(
+        new ScriptedXaResource()
+            .whilePreparing(() -> {
+              broker.prepared.addAll(lost.prepared);
+              lost.unavailable = true;
+            }));
+    return tx.commit();
+  }
+
+  private static String logOf(Executable action) throws Throwable {
+    ByteArrayOutputStream log = new ByteArrayOutputStream();
+    PrintStream before = System.err;
+    System.setErr(new PrintStream(log, true, UTF_8));
+    try {
+      action.execute();
+    } finally {
+      System.setErr(before);
+    }
+    return log.toString(UTF_8);
+  }
+
+  @Test
+  void a_registered_resource_commits_its_branch_without_a_warning() throws Throwable {
+    TwoPhaseCoordinator coordinator = open(atOther, atBroker);
+
+    String log =
+        logOf(
+            () -> assertThat(commitOnLostConnection(coordinator)).isInstanceOf(Outcome.Done.class));
+
+    assertThat(log).doesNotContain("presumed committed");
+    assertThat(broker.calls).containsExactly("recover", "commit");
+    assertThat(connections).hasValue(0);
+  }
+
+  @Test
+  void an_unregistered_resource_is_reported_and_commits_once_it_is_registered() throws Throwable {
+    try (var log = FileTransactionLog.open(directory, Banks.LOG);
+        var coordinator = TwoPhaseCoordinator.open(log, Banks.CONFIG, () -> 0, atOther)) {
+      assertThat(logOf(() -> commitOnLostConnection(coordinator)))
+          .containsOnlyOnce("enlisted branch presumed committed")
+          .contains(XaResourceManager.text(broker.prepared.getFirst()), "Participant.resource");
+    }
+
+    open(atOther, atBroker).runMaintenance();
+
+    assertThat(broker.calls).endsWith("commit");
+    assertThat(broker.prepared).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void an_unavailable_resource_does_not_block_the_branch_of_another(boolean commit)
+      throws Exception {
+    other.unavailable = true;
+    broker.prepared.add(ID.xid());
+
+    assertThat(recovery.holds(ID)).isTrue();
+    assertThat(recovery.finish(ID, commit, 1)).isInstanceOf(Verdict.Ok.class);
+    assertThat(broker.calls).endsWith(commit ? "commit" : "rollback");
+    assertThat(connections).hasValue(0);
+  }
+
+  @Test
+  void a_branch_is_not_absent_while_a_resource_is_unavailable() {
+    other.unavailable = true;
+
+    assertThat(recovery.finish(ID, true, 2)).isEqualTo(new Verdict.Unknown("other: XAER_RMFAIL"));
+    assertThatThrownBy(() -> recovery.holds(ID)).isInstanceOf(SQLException.class);
+  }
+
+  @Test
+  void a_failure_to_connect_or_close_affects_no_other_result() throws Exception {
+    Callable<AutoCloseable> fails =
+        () -> {
+          throw Thrown.ERROR.raise();
+        };
+    AutoCloseable unclosable = fails::call;
+    broker.prepared.add(ID.xid());
+    TwoPhaseCoordinator coordinator =
+        open(
+            Participant.resource("other", fails, connection -> other),
+            Participant.resource("broker", () -> unclosable, connection -> broker));
+
+    assertThat(coordinator.inDoubt().silent()).containsOnlyKeys("other");
+    coordinator.runMaintenance();
+    assertThat(broker.calls).endsWith("rollback");
+  }
+
+  @Test
+  void a_resource_has_no_jdbc_connections() throws Exception {
+    TwoPhaseCoordinator coordinator = open(atBroker);
+    List<Callable<?>> requests =
+        List.of(
+            atBroker::connection,
+            () -> coordinator.run(tx -> tx.connection(atBroker)),
+            JtaTransactions.of(coordinator).dataSource(atBroker)::getConnection);
+
+    for (Callable<?> request : requests) {
+      assertThatThrownBy(request::call)
+          .isInstanceOf(SQLFeatureNotSupportedException.class)
+          .hasMessageContaining("broker is for recovery only");
+    }
+  }
+}
