@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -34,6 +35,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * the saga has ended or is waiting. A cancellation is recorded immediately, as in production, and only its calls wait for the end of the transaction.
  */
 final class InMemorySagas extends DelegatingSagas {
+  private static final int BLOCKED_AFTER_SECONDS = 5;
+
   private final Supplier<TestSagas> sagas;
 
   private final List<SagaTester.Start> starts = new CopyOnWriteArrayList<>();
@@ -89,8 +92,32 @@ final class InMemorySagas extends DelegatingSagas {
       return detached(() -> super.cancel(id, reason));
     }
     Outcome.Direction direction = detached(() -> HeldCalls.during(() -> super.cancel(id, reason)));
-    sources.register(new AfterTransaction(() -> outcome(id)));
+    if (isTransactionalTest()) {
+      var calls = CompletableFuture.runAsync(() -> outcome(id), Thread::startVirtualThread);
+      sources.register(new AfterTransaction(() -> awaitBriefly(calls)));
+      awaitBriefly(calls);
+    } else {
+      sources.register(new AfterTransaction(() -> outcome(id)));
+    }
     return direction;
+  }
+
+  /**
+   * Returns whether Spring's test framework has begun a transaction on this thread. That one ends
+   * only after the test's assertions, so calls that waited for it could never be checked.
+   */
+  private static boolean isTransactionalTest() {
+    try {
+      return (boolean)
+          Class.forName("org.springframework.test.context.transaction.TestTransaction").getMethod("isActive").invoke(null);
+    } catch (ReflectiveOperationException noTestFramework) {
+      return false;
+    }
+  }
+
+  /** Stops waiting after a while, because the calls may need a lock that the caller holds. */
+  private static void awaitBriefly(CompletableFuture<Void> calls) {
+    await(calls.copy().completeOnTimeout(null, BLOCKED_AFTER_SECONDS, TimeUnit.SECONDS));
   }
 
   /** Makes the calls that a cancellation has held back, and then returns the outcome. */
