@@ -35,6 +35,7 @@ class ProviderSettings {
   @Bean
   StripeClient stripe() {
     Stripe.enableTelemetry = false; // The SDK has no such setting per client.
+    System.setProperty("sun.net.http.retryPost", "false");
     return StripeClient.builder()
         .setApiBase(url)
         .setApiKey(apiKey)

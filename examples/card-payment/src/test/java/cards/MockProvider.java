@@ -26,7 +26,7 @@ final class MockProvider implements AutoCloseable {
   private static final Duration KEY_LIFETIME = Duration.ofHours(24);
   private static final int KEY_LENGTH_MAX = 64;
 
-  /** A proxy's timeout. After a closed connection, the JDK's client would resend by itself. */
+  /** A proxy's timeout. */
   private static final Response TIMEOUT = new Response(504, "<h1>Gateway Timeout</h1>");
 
   private static final Response KEY_IN_USE =
@@ -70,6 +70,7 @@ final class MockProvider implements AutoCloseable {
   private MockLedger ledger;
   private Fault fault;
   private Runnable beforeResponse;
+  private boolean closesConnection;
 
   MockProvider() throws IOException {
     server.createContext("/v1/", this::handle);
@@ -100,6 +101,11 @@ final class MockProvider implements AutoCloseable {
     beforeResponse = event;
   }
 
+  /** Closes the connection of the next request instead of responding. */
+  synchronized void closeNextConnection() {
+    closesConnection = true;
+  }
+
   /** Ends the fault, and processes the requests that are still in flight. */
   synchronized void finishRequests() {
     fault = Fault.NONE;
@@ -128,6 +134,10 @@ final class MockProvider implements AutoCloseable {
         Runnable event = beforeResponse;
         beforeResponse = () -> {};
         event.run();
+      }
+      if (closesConnection) {
+        closesConnection = false;
+        return;
       }
       byte[] body = response.body().getBytes(UTF_8);
       exchange.getResponseHeaders().set("Connection", "close");

@@ -106,6 +106,18 @@ class RepairTest extends OrderFixture {
   }
 
   @Test
+  void the_client_does_not_resend_by_itself_after_a_closed_connection() {
+    place(Card.GOOD);
+    ledger.cancelByHand();
+    provider.closeNextConnection();
+    deliverWebhooks();
+    assertThat(provider.requests()).containsOnlyOnce("capture 400");
+    clock.advance(HOUR);
+
+    expect(Parked.class, 0, 0);
+  }
+
+  @Test
   void a_payment_that_was_captured_by_hand_does_not_count_as_released() {
     place(Card.GOOD);
     ledger.captureByHand();
