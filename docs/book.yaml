@@ -31,6 +31,7 @@ navigation:
       - { page: docs/spring/charging-a-card.md, title: { en: Charging a card, zh: 银行卡扣款 } }
       - { page: docs/spring/going-live.md, title: { en: Going live, zh: 上线 } }
       - { page: docs/spring/batches.md, title: { en: Batches, zh: 批量任务 } }
+      - { page: docs/spring/tcc.md, title: { en: TCC reservation, zh: TCC 预留 } }
       - { page: docs/spring/jta.md, title: { en: JTA with a queue, zh: JTA 与消息队列 } }
   - title: { en: Concepts, zh: 概念 }
     kind: chapter
@@ -205,7 +206,7 @@ bundles:
     - docs/reference/write-ahead-log.md
     - docs/reference/telemetry.md
   saga: [saga/README.md, docs/long-running-sagas.md, docs/reference/saga.md, docs/operations/transactions.md, docs/operations/replicas.md]
-  tcc: [tcc/README.md, docs/reference/tcc.md, docs/operations/transactions.md]
+  tcc: [tcc/README.md, docs/spring/tcc.md, docs/reference/tcc.md, docs/operations/transactions.md]
   twopc: [twopc/README.md, docs/spring/jta.md, docs/reference/two-phase-commit.md, docs/operations/two-phase-commit.md]
   raft: [raft/README.md, docs/raft-safety.md, docs/reference/raft.md, docs/reference/raft-log.md, docs/operations/raft.md]
   etcd: [etcd/README.md, etcd/api/README.md, docs/operations/etcd.md]
@@ -944,6 +945,7 @@ tasks:
   docs/spring/changing-a-definition.md#add-a-step-and-migrate-running-sagas: [insert extra step, upgrade in-flight sagas, 新增一个步骤, 在途流程迁到新版]
   docs/spring/replicas.md: [run multiple application instances, make coordinator highly available, 多实例部署, 避免协调者单点]
   docs/spring/batches.md: [start thousands of sagas, monthly billing run, 批量启动 saga, 月度批量出账]
+  docs/spring/tcc.md: [reserve seats in another service, replace Seata TCC, 跨服务预留座位, 替换 Seata TCC]
   docs/spring/jta.md: [replace Atomikos or Narayana, commit JPA and JMS together, 替换 Atomikos 或 Narayana, JPA 与 JMS 一起提交]
   docs/spring/retention.md: [purge finished sagas, delete old transactions, 清理历史数据, 数据保留多久]
   docs/spring/retention.md#choose-the-retention-periods: [keep saga history longer, set cleanup age, 延长保存时间, 设置保留天数]
