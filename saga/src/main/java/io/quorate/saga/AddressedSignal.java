@@ -209,8 +209,8 @@ record AddressedSignal(
       return true;
     }
     throw new IndeterminateException(
-        "saga %s: signal %s may already be stored as one of %s (expected: sent again by a release that can run version %d)"
-            .formatted(tx, signal.step(), steps, ledger.version()),
+        "saga %s: signal %s may already be stored as one of %s; send it again from an instance that can run version %d"
+              .formatted(tx, signal.step(), steps, ledger.version()),
         SagaRequests.refused(tx, signal, "no step has this name"));
   }
 

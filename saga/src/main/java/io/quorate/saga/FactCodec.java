@@ -165,7 +165,7 @@ final class FactCodec {
     try (DataOutputStream out = new DataOutputStream(bytes)) {
       fields.writeTo(out);
     } catch (IOException impossible) {
-      throw new UncheckedIOException("writing to memory", impossible);
+      throw new UncheckedIOException("could not encode the saga record in memory", impossible);
     }
     return bytes.toByteArray();
   }
@@ -311,7 +311,7 @@ final class FactCodec {
         }
       }
       if (in.available() > 0) {
-        throw new UnreadableHistoryException(in.available() + " bytes behind the last fact");
+        throw new UnreadableHistoryException("saga record is corrupt: " + in.available() + " unexpected bytes at its end");
       }
       return facts;
     } catch (IOException | IllegalArgumentException | DateTimeException broken) {

@@ -160,7 +160,7 @@ public final class Migration<I> {
     forgotten.removeAll(added);
     if (!forgotten.isEmpty()) {
       throw new InvalidSagaException(
-          "saga %s: migration from version %d says nothing of %s (expected: keep, rename or add)"
+          "saga %s: migration from version %d does not cover the steps %s; declare each with keep(), rename() or add()"
               .formatted(id, from, forgotten));
     }
     Set<String> unknown = new LinkedHashSet<>(names.values());

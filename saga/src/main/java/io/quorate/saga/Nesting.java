@@ -78,8 +78,8 @@ record Nesting<P, I>(String prefix, BiFunction<StepContext, P, I> mapper) {
       byte[] result = stored(step.name());
       if (result == null) {
         throw new IllegalStateException(
-            "step %s has no result (expected: a step done before %s)"
-                .formatted(step.name(), branch().branch()));
+            "step %s has no result; only the results of steps that completed before %s can be read"
+              .formatted(step.name(), branch().branch()));
       }
       return step.codec().decode(result);
     }

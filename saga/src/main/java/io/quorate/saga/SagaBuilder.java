@@ -106,7 +106,7 @@ public final class SagaBuilder<I> {
     StepNames.requireValid("nested saga", name);
     if (saga.shape().hasLists() || saga.shape().onEnd() != null) {
       throw new InvalidSagaException(
-          "saga %s: nested saga \"%s\" has a forEach or onEnd (expected: these in the outer saga)"
+          "saga %s: nested saga \"%s\" has a forEach or onEnd, which only the outer saga can have; move it there"
               .formatted(id, name));
     }
     Nesting<I, N> nesting = new Nesting<>(name, requireNonNull(mapper, "mapper"));
@@ -246,7 +246,7 @@ public final class SagaBuilder<I> {
     }
     if (step.parallelism() > 1) {
       throw new InvalidSagaException(
-          "saga %s: step \"%s\" has a parallelism (expected: only on the step of a forEach; atMost limits calls across sagas)"
+          "saga %s: step \"%s\" has a parallelism, which applies only to the step of a forEach(); use atMost() to limit calls across sagas"
               .formatted(id, step.name()));
     }
     steps.add(step);

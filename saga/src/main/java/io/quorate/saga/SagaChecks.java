@@ -42,7 +42,7 @@ record SagaChecks(@Nullable Check fallback, boolean trustsMocks) {
     }
     if (work.role() != StepRole.CALL) {
       throw new InvalidSagaException(
-          "saga %s: request step \"%s\" is external (expected: guarded or unchecked)"
+          "saga %s: request step \"%s\" is external, which request steps do not support; use guarded() or unchecked()"
               .formatted(saga, step.name()));
     }
     if (durability != Durability.EVERY_STEP) {

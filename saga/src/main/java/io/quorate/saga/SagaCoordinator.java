@@ -317,8 +317,8 @@ public final class SagaCoordinator implements AutoCloseable {
 
   static UnsupportedOperationException notJoinable(TransactionLog log) {
     return new UnsupportedOperationException(
-        "%s cannot join a local transaction (expected: a log in the caller's database)"
-            .formatted(log.getClass().getSimpleName()));
+        "%s cannot join a local transaction; use a JdbcTransactionLog in the caller's database"
+              .formatted(log.getClass().getSimpleName()));
   }
 
   /**

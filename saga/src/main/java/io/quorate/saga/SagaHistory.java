@@ -260,8 +260,8 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
           };
       if (mayFail) {
         throw new UnreadableHistoryException(
-            "saga %s has passed its point of no return, or may have, and %s would still run %s, which could fail (expected: version %d kept registered until its sagas have ended)"
-                .formatted(tx, state.definition().id(), step, ledger.version()));
+            "saga %s has passed its point of no return, or may have, and %s would still run %s, which could fail; keep version %d registered until its sagas have ended"
+              .formatted(tx, state.definition().id(), step, ledger.version()));
       }
     }
   }
@@ -291,7 +291,7 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
     unknown.removeIf(name -> ledger.outline(name) == null && retired(definition).containsKey(name));
     if (!unknown.isEmpty()) {
       throw new UnreadableHistoryException(
-          "saga %s: the migration of \"%s\" from version %d to %d says nothing of %s (it knows %s)"
+          "saga %s: the migration of \"%s\" from version %d to %d does not cover the steps %s (it covers %s)"
               .formatted(tx, id.name(), ledger.version(), to, unknown, names.keySet()));
     }
     byte[] input;
@@ -342,7 +342,7 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
     before.keySet().forEach(step -> differences.add(step + " is gone"));
     if (!differences.isEmpty()) {
       throw new UnreadableHistoryException(
-          "saga %s began with steps that differ from those of %s: %s (expected: the original steps under this version, and the changed steps under a higher version)"
+          "saga %s began with steps that differ from those of %s: %s; restore the original steps under this version, and give the changed steps a higher version"
               .formatted(tx, definition.id(), String.join("; ", differences)));
     }
   }

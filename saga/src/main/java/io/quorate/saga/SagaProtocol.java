@@ -421,7 +421,7 @@ final class SagaProtocol<I>
     TxId tx = history.getFirst().tx();
     if (!readsEnded(ProtocolId.of(history.getFirst()))) {
       throw new ResolutionRefusedException(
-          "transaction %s: %s (expected: a saga)".formatted(tx, ProtocolId.of(history.getFirst())));
+          "transaction %s: %s is not a saga, and only sagas can be abandoned".formatted(tx, ProtocolId.of(history.getFirst())));
     }
     try {
       return new LogRecord(
@@ -434,7 +434,7 @@ final class SagaProtocol<I>
           FactCodec.encode(new byte[0], List.of(new SagaFact.Abandoned(by, why, now))));
     } catch (UnreadableHistoryException unreadable) {
       throw new ResolutionRefusedException(
-          "transaction %s: %s (expected: abandoned by a release that can read its records)"
+          "transaction %s: %s; abandon it from a release that can read its records"
               .formatted(tx, unreadable.getMessage()));
     }
   }

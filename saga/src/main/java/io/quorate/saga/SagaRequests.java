@@ -178,10 +178,10 @@ final class SagaRequests<I> {
       String list = step.substring(0, Math.max(0, step.lastIndexOf(Nesting.SEPARATOR)));
       if (ledger.forward() && ledger.isGated(list) && ledger.flow(list).items() == null) {
         return "the items of "
-            + list
-            + " do not exist yet (expected: sent after the list is computed)";
+              + list
+              + " do not exist yet; send the signal after the list has been computed";
       }
-      return "no step awaits it (expected: one of " + awaits + ")";
+      return "no step awaits it; the steps that await a signal are " + awaits;
     }
     if (!isOpen && ledger.flow(step).timeouts() > 0) {
       return SignalPort.TIMED_OUT;
@@ -216,7 +216,7 @@ final class SagaRequests<I> {
     boolean exists = state.definition().shape().has(name) || state.retired().containsKey(name);
     if (!exists || state.definitionOf(name).role() != StepRole.REQUEST) {
       throw new RequestRefusedException(
-          "saga %s: reply to %s (expected: the key of a request step)".formatted(state.tx(), name));
+          "saga %s: reply to %s, which is not a request step; reply with the key of the request".formatted(state.tx(), name));
     }
     Step<I, ?> step = state.definitionOf(name);
     Verdict verdict =

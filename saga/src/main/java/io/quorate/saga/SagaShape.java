@@ -202,8 +202,8 @@ final class SagaShape<I> {
       for (String needed : entry.getValue()) {
         if (!byName.containsKey(needed)) {
           throw new InvalidSagaException(
-              "saga %s: step \"%s\" comes after \"%s\", which is not a step of it %s"
-                  .formatted(saga, entry.getKey(), needed, byName.keySet()));
+              "saga %s: step \"%s\" comes after \"%s\", which is not among the saga's steps %s"
+              .formatted(saga, entry.getKey(), needed, byName.keySet()));
         }
       }
     }
@@ -221,8 +221,8 @@ final class SagaShape<I> {
               });
       if (!moved) {
         throw new InvalidSagaException(
-            "saga %s: the steps %s wait for each other (expected: no cycle)"
-                .formatted(saga, left.stream().map(Step::name).toList()));
+            "saga %s: the steps %s wait for each other; remove the dependency cycle"
+              .formatted(saga, left.stream().map(Step::name).toList()));
       }
     }
     return sorted;
@@ -243,17 +243,16 @@ final class SagaShape<I> {
       for (String retriable : retriables) {
         if (!ancestors(retriable).contains(pivot)) {
           throw new InvalidSagaException(
-              "saga %s: retriable step \"%s\" does not come after the pivot \"%s\" (expected: after"
-                      .formatted(saga, retriable, pivot)
-                  + " it; a retriable step cannot be undone)");
+              "saga %s: retriable step \"%s\" does not come after the pivot \"%s\" and cannot be undone; move it after the pivot"
+              .formatted(saga, retriable, pivot));
         }
       }
     }
     for (String retriable : retriables) {
       if (step(retriable).locks()) {
         throw new InvalidSagaException(
-            "saga %s: retriable step \"%s\" has a lock (expected: the lock on an earlier step, where the saga can still be undone if the wait times out; locks are held until the saga ends)"
-                .formatted(saga, retriable));
+            "saga %s: retriable step \"%s\" has a lock; move the lock to an earlier step, where the saga can still be undone if the wait times out (locks are held until the saga ends)"
+              .formatted(saga, retriable));
       }
       requireBefore(
           saga,

@@ -32,7 +32,7 @@ record SagaTags<I>(Map<String, Function<? super I, ? extends @Nullable Object>> 
       } catch (Throwable raw) {
         Throwable failed = CallbackFailures.printable(raw);
         throw new IllegalArgumentException(
-            "tag %s: %s (expected: a value or null)".formatted(tag.getKey(), failed), failed);
+            "tag %s: its function threw %s".formatted(tag.getKey(), failed), failed);
       }
       if (!text.isEmpty()) {
         tags.put(tag.getKey(), StoredTags.requireValue(tag.getKey(), text));

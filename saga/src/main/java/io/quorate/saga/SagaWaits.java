@@ -105,7 +105,7 @@ final class SagaWaits<I> {
     if (until == null
         || (state.definitionOf(name).role() == StepRole.AWAIT && !until.isAfter(builder.now()))) {
       throw new RequestRefusedException(
-          "saga %s: step %.80s is not waiting (expected: a wait that has begun and not expired)"
+          "saga %s: step %.80s is not waiting; a timer can be moved only after its wait has begun and before it expires"
               .formatted(builder.tx(), name));
     }
     if (until.equals(request.until())) {

@@ -119,7 +119,8 @@ final class Signals implements SignalPort {
     }
     if (connection.getAutoCommit()) {
       throw new IllegalArgumentException(
-          "callersTransaction: autocommit is on (expected: off, there is nothing to join)");
+          "callersTransaction: autocommit is on, so there is no transaction to join;"
+              + " call setAutoCommit(false) first");
     }
     List<LogRecord> history = joinable.readWithin(connection, requireNonNull(tx, "id"));
     if (history.isEmpty() && awaitStart(tx)) {

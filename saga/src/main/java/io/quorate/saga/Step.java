@@ -326,7 +326,7 @@ public final class Step<I, R> {
    */
   public Step<I, R> when(BiPredicate<StepContext, I> condition) {
     requireNonNull(condition, "condition");
-    require(list().isEmpty(), "when", "the step of the items");
+    require(list().isEmpty(), "when", "the step that forEach() repeats");
     BiPredicate<StepContext, I> earlier = policy.condition;
     return with(copy -> copy.condition = earlier == null ? condition : earlier.and(condition));
   }
@@ -383,7 +383,7 @@ public final class Step<I, R> {
   private void require(boolean applies, String option, String expected) {
     if (!applies) {
       throw new IllegalArgumentException(
-          "step %s: %s does not apply (expected: %s)".formatted(name, option, expected));
+          "step %s: %s does not apply; use it on %s".formatted(name, option, expected));
     }
   }
 
@@ -473,7 +473,7 @@ public final class Step<I, R> {
     Function<I, String> lock = policy.lock;
     if (lock != null) {
       throw new IllegalArgumentException(
-          "step %s: a lock in a nested saga (expected: the lock on a step of the outer saga)"
+          "step %s: a lock in a nested saga is not supported; move the lock to a step of the outer saga"
               .formatted(adaptedName));
     }
     return mapped(adaptedName, nesting::inside, nesting::input, null);

@@ -96,7 +96,7 @@ class FactCodecTest {
     assertThatThrownBy(() -> FactCodec.decode(new byte[] {1, 0, 1, 99}, 0))
         .hasMessageContaining("tag 99");
     assertThatThrownBy(() -> FactCodec.decode(new byte[] {1, 0, 0, 1}, 0))
-        .hasMessageContaining("1 bytes behind");
+        .hasMessageContaining("1 unexpected bytes at its end");
   }
 
   @Test

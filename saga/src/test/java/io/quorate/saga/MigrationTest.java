@@ -171,7 +171,7 @@ class MigrationTest {
     assertThatThrownBy(() -> during.crash(/* keepLazy= */ true, v2))
         .hasMessageContaining("has passed its point of no return, or may have")
         .hasMessageContaining("authorize (compensatable)")
-        .hasMessageContaining("version 1 kept registered");
+        .hasMessageContaining("keep version 1 registered");
 
     SagaDefinition<Shop.Order> otherPivot =
         v2().then(shop.hold)
@@ -206,7 +206,7 @@ class MigrationTest {
         v2().then(shop.authorize).migrate(Migration.<Shop.Order>from(1).keep("authorize")).build();
     SagaDriver<Shop.Order> saga = SagaDriver.begin(v1, ORDER).perform("hold");
     assertThatThrownBy(() -> saga.crash(/* keepLazy= */ true, v2))
-        .hasMessageContaining("from version 1 to 2 says nothing of [hold]");
+        .hasMessageContaining("from version 1 to 2 does not cover the steps [hold]");
   }
 
   @Test
@@ -233,7 +233,7 @@ class MigrationTest {
                     .migrate(Migration.<Shop.Order>from(1).keep("hold"))
                     .build())
         .isInstanceOf(InvalidSagaException.class)
-        .hasMessageContaining("says nothing of [reserve-money]");
+        .hasMessageContaining("does not cover the steps [reserve-money]");
     assertThatThrownBy(
             () ->
                 v2().then(shop.hold)

@@ -286,9 +286,9 @@ class OperatorHttpTest {
     assertReply(get("/bare/transactions/order/5"), 200, "order/5");
     assertReply(get("/barex/transactions"), 404, "no such path");
     HttpResponse<String> wrongWay = get("/ops/resolve/order/5");
-    assertReply(wrongWay, 405, "GET (expected: POST)");
+    assertReply(wrongWay, 405, "method GET is not allowed; use POST");
     assertThat(wrongWay.headers().firstValue("Allow")).contains("POST");
-    assertReply(post("/ops/transactions", "{}"), 405, "POST (expected: GET)");
+    assertReply(post("/ops/transactions", "{}"), 405, "method POST is not allowed; use GET");
   }
 
   @Test

@@ -118,6 +118,6 @@ class ParallelListTest extends LongRunning {
                     .build())
         .isInstanceOf(InvalidSagaException.class);
     assertThatThrownBy(() -> saga(1, hold.parallelism(2)))
-        .hasMessageContaining("only on the step of a forEach");
+        .hasMessageContaining("only to the step of a forEach");
   }
 }

@@ -175,7 +175,7 @@ class SignalTest extends LongRunning {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("other");
     assertThatThrownBy(() -> sender().signal(ID, approval.at("pay"), "yes"))
-        .hasMessageContaining("expected: one of [approval]");
+        .hasMessageContaining("the steps that await a signal are [approval]");
     assertThatThrownBy(() -> sender().signal(ID, approval, "x".repeat(2 << 20)))
         .hasMessageContaining("1048576");
     assertThatThrownBy(

@@ -61,7 +61,7 @@ final class Interaction {
     }
     if (!names.add(name)) {
       throw new IllegalArgumentException(
-          "branch: %s twice (expected: once; see Reservation.as)".formatted(name));
+          "branch: %s twice; give each reservation its own name with Reservation.as()".formatted(name));
     }
   }
 

@@ -211,7 +211,7 @@ public final class Participant<I, R> {
   public Participant<I, R> external(ExternalApi api) {
     if (backend instanceof JdbcBackend) {
       throw new IllegalArgumentException(
-          "participant %s: external with a barrier (expected: guarded or unchecked, or a participant from local, http or calls)"
+          "participant %s: external() does not apply to a participant with a barrier; use guarded() or unchecked(), or create the participant with local(), http() or calls()"
               .formatted(name));
     }
     if (requireNonNull(api, "api").isSettling()) {

@@ -69,7 +69,7 @@ final class ParticipantTable implements Participants, CheckedCalls, CommitRules 
     Participant<?, ?> participant = byName.get(name);
     if (participant == null) {
       throw new IllegalArgumentException(
-          "participant %s is not registered with this coordinator (expected: one of %s)"
+          "participant %s is not registered with this coordinator; the registered participants are %s"
               .formatted(name, byName.keySet()));
     }
     return participant;

@@ -64,7 +64,7 @@ public final class TccCall<R> {
   public Connection connection() {
     if (connection == null) {
       throw new IllegalStateException(
-          "branch %s has no connection (expected: a participant in a database, %s)"
+          "branch %s has no connection; only a database participant in the mode %s has one"
               .formatted(branch.branch(), TryMode.TRANSACTIONAL));
     }
     return connection;

@@ -169,8 +169,8 @@ public final class TccCoordinator implements AutoCloseable {
       for (Participant<?, ?> participant : registry.all()) {
         if (!participant.queriesOutcomes()) {
           throw new IllegalArgumentException(
-              ("participant %s: does not ask for outcomes (expected: one that does, see"
-                      + " Participant.asking, for a lease of %s)")
+              ("participant %s: does not ask for outcomes, which a lease of %s requires; see"
+              + " Participant.asking()")
                   .formatted(participant.name(), config.lease()));
         }
       }

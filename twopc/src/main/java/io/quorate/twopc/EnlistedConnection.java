@@ -337,7 +337,10 @@ final class EnlistedConnection implements InvocationHandler {
     requireOpen();
     if (guard.hasBegun()) {
       throw new SQLException(
-          setter.getName() + ": " + value + " (expected: before the first statement)", "25001");
+          setter.getName()
+              + ": "
+              + value
+              + " must be set before the first statement of the transaction", "25001");
     }
     try {
       mysql.restart(() -> delegate(setter, value, new Object[] {requireNonNull(value)}));
@@ -360,7 +363,9 @@ final class EnlistedConnection implements InvocationHandler {
     if (guard.hasBegun()) {
       if (level != connection.getTransactionIsolation()) {
         throw new SQLException(
-            "isolation level: " + level + " (expected: set before the first statement)", "25001");
+            "isolation level: "
+              + level
+              + " must be set before the first statement of the transaction", "25001");
       }
       return true;
     }

@@ -156,7 +156,7 @@ public final class InDoubtTool {
       return (XADataSource) source;
     } catch (ReflectiveOperationException failure) {
       throw new IllegalArgumentException(
-          "URL: rejected by " + className + " (expected: a URL of that driver)", failure);
+          "URL: rejected by " + className + "; check the syntax of the JDBC URL", failure);
     }
   }
 

@@ -64,7 +64,7 @@ final class MySqlBranch {
         throw refused;
       }
       throw new SQLException(
-          "user: %s cannot list prepared branches (expected: GRANT XA_RECOVER_ADMIN ON *.* to that user)"
+          "user: %s cannot list prepared branches; run GRANT XA_RECOVER_ADMIN ON *.* for that user"
               .formatted(Statements.value(connection, "select current_user()")),
           "42000",
           refused);
@@ -120,7 +120,7 @@ final class MySqlBranch {
     }
     if (!(argument instanceof SqlSavepoint savepoint)) {
       throw new SQLException(
-          "savepoint: " + argument + " (expected: one of this connection)", "3B001");
+          "savepoint: " + argument + " does not belong to this connection", "3B001");
     }
     Statements.execute(
         view,

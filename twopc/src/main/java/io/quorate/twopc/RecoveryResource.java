@@ -30,8 +30,8 @@ record RecoveryResource<C extends AutoCloseable>(
 
   private SQLException notADatabase() {
     return new SQLFeatureNotSupportedException(
-        "participant: %s is for recovery only (expected: a database; enlist its XAResource instead)"
-            .formatted(name));
+        "participant: %s is for recovery only and has no JDBC connection; enlist its XAResource instead"
+              .formatted(name));
   }
 
   @Override

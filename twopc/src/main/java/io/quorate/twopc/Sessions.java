@@ -66,8 +66,8 @@ final class Sessions {
       // previous coordinator of this epoch is not fenced.
       handle.close();
       throw new IllegalStateException(
-          "log: a two-phase coordinator already used this epoch (expected: close the other"
-              + " coordinators on it before this one is opened again)");
+          "log: a two-phase coordinator already used this epoch; close the other"
+              + " coordinators on this log before you reopen this one");
     }
     LastResourceCommit last =
         LastResourceCommit.of(protocol(branches), log, runtime.epoch(), branches.participants());

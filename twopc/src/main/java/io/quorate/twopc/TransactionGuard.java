@@ -58,7 +58,9 @@ final class TransactionGuard {
 
   static SQLException refusal(String what) {
     return new SQLException(
-        what + ": not on this connection (expected: the coordinator ends it)", "2D000");
+        what
+              + ": not allowed on this connection, because only the coordinator may commit or"
+              + " roll back", "2D000");
   }
 
   boolean hasBegun() {

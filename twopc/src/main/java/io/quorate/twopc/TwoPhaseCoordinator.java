@@ -125,8 +125,8 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
     for (Participant participant : participants) {
       if (participant.isLastResource() && !(log instanceof JoinableLog)) {
         throw new IllegalArgumentException(
-            "participant: %s with a %s (expected: a log in its database)"
-                .formatted(participant, log.getClass().getSimpleName()));
+            "participant: %s is a last resource, which does not work with a %s; use a JdbcTransactionLog in its database"
+              .formatted(participant, log.getClass().getSimpleName()));
       }
     }
     RuntimeConfig observed = config.runtime().withObserver(event -> onEvent(branches, event));

@@ -202,7 +202,7 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   private void requireActive() {
     if (stage.get() != Stage.ACTIVE) {
       throw new IllegalStateException(
-          "transaction %s: %s (expected: active)"
+          "transaction %s is no longer active: %s"
               .formatted(id, stage.get() == Stage.EXPIRED ? "out of time" : "ended"));
     }
   }

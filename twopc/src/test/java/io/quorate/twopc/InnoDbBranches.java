@@ -117,7 +117,7 @@ abstract class InnoDbBranches {
     TwoPhaseTransaction tx = coordinator.begin();
     insert(tx, 1);
     assertThatThrownBy(() -> Sql.execute(tx.connection(atMaria), sql))
-        .hasMessageContaining("the coordinator ends it");
+        .hasMessageContaining("only the coordinator may commit or roll back");
     assertThat(tx.commit()).isInstanceOf(Outcome.Undone.class);
     assertThat(Sql.number(maria, "select count(*) from entry")).isZero();
   }

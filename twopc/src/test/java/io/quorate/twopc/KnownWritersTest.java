@@ -146,7 +146,7 @@ class KnownWritersTest {
             .hasSize(2)
             .contains(statement);
         assertThatThrownBy(() -> statement.getConnection().commit())
-            .hasMessageContaining("the coordinator ends it");
+            .hasMessageContaining("only the coordinator may commit or roll back");
       }
     }
   }

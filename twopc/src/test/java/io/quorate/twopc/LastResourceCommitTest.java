@@ -348,7 +348,7 @@ class LastResourceCommitTest {
     try (var files = FileTransactionLog.open(directory)) {
       assertThatThrownBy(() -> TwoPhaseCoordinator.open(files, "bank", atLedger))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("a log in its database");
+          .hasMessageContaining("use a JdbcTransactionLog in its database");
     }
   }
 }

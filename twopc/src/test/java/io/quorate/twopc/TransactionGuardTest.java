@@ -65,7 +65,7 @@ class TransactionGuardTest {
       try (TwoPhaseTransaction tx = banks.coordinator.begin()) {
         banks.work(tx, 10);
         assertThatThrownBy(() -> way.of(tx.connection(banks.atA)))
-            .hasMessageContaining("the coordinator ends it");
+            .hasMessageContaining("only the coordinator may commit or roll back");
       }
       assertThat(banks.cents(banks.a)).isEqualTo(100);
     }
@@ -179,7 +179,7 @@ class TransactionGuardTest {
               () -> tx.connection(at).setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE))
           .hasMessageContaining("before the first");
       assertThatThrownBy(() -> Sql.execute(tx.connection(at), "create index on entry (id)"))
-          .hasMessageContaining("the coordinator ends it");
+          .hasMessageContaining("only the coordinator may commit or roll back");
     }
     assertThat(Sql.number(h2, "select count(*) from entry")).isZero();
     TwoPhaseTransaction lost = banks.coordinator.begin();

@@ -73,7 +73,7 @@ final class SegmentHeader {
     final int version;
 
     NewerVersion(int version) {
-      super("version " + version, null, false, false);
+      super("unsupported segment format version " + version, null, false, false);
       this.version = version;
     }
   }

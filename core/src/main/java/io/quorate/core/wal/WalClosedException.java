@@ -5,6 +5,6 @@ public final class WalClosedException extends WalException {
   private static final long serialVersionUID = 1;
 
   WalClosedException(String directory) {
-    super(directory + ": closed (expected: open); open the log again", null);
+    super(directory + ": the log is closed; open it again", null);
   }
 }

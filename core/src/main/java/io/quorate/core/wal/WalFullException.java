@@ -13,8 +13,8 @@ public final class WalFullException extends WalException {
 
   WalFullException(String directory, String reason, @Nullable Throwable cause) {
     super(
-        "%s: %s (expected: room for one more segment); free space or truncate the log"
-            .formatted(directory, reason),
+        "%s: %s; free space or truncate the log"
+              .formatted(directory, reason),
         cause);
   }
 }

@@ -11,8 +11,8 @@ public final class WalOwnedException extends WalException {
 
   WalOwnedException(String directory, String owner, Throwable cause) {
     super(
-        "%s: owned by %s (expected: not open elsewhere); close it or stop that process"
-            .formatted(directory, owner),
+        "%s: owned by %s; close the log there, or stop that process"
+              .formatted(directory, owner),
         cause);
     this.owner = owner;
   }

@@ -13,9 +13,9 @@ public final class WalPoisonedException extends WalException {
 
   WalPoisonedException(String directory, long durablePosition, Throwable cause) {
     super(
-        "%s: a write failed: %s (expected: none); durable up to %d, unknown after that;"
-                .formatted(directory, cause, durablePosition)
-            + " close it, check the disk, open and replay",
+        "%s: a write failed: %s; the log is durable up to %d, and later records may be lost;"
+              .formatted(directory, cause, durablePosition)
+              + " close it, check the disk, then reopen and replay it",
         cause);
     this.durablePosition = durablePosition;
   }

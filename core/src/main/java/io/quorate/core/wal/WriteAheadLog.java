@@ -153,8 +153,8 @@ public final class WriteAheadLog implements AutoCloseable {
       return known;
     }
     return new WalUnavailableException(
-        "%s: %s (expected: a directory that can be read and written); put it right and open again"
-            .formatted(opening.disk.describe(), e),
+        "%s: cannot open the log: %s; check that the directory can be read and written, and open again"
+              .formatted(opening.disk.describe(), e),
         e);
   }
 
@@ -418,7 +418,7 @@ public final class WriteAheadLog implements AutoCloseable {
       return new Replay(disk, recovery.lost(), limit).run(segments, from, visitor);
     } catch (IOException e) {
       throw new WalUnavailableException(
-          "%s: cannot replay from %d: %s (expected: readable segments)"
+          "%s: cannot replay from %d: %s; check that the segment files can be read"
               .formatted(disk.describe(), from, e),
           e);
     }
@@ -451,7 +451,7 @@ public final class WriteAheadLog implements AutoCloseable {
       throw e;
     } catch (Exception e) {
       throw new WalUnavailableException(
-          "%s: cannot truncate: %s (expected: segments can be deleted)"
+          "%s: cannot truncate: %s; check that the segment files can be deleted"
               .formatted(disk.describe(), e),
           e);
     } finally {
@@ -469,7 +469,7 @@ public final class WriteAheadLog implements AutoCloseable {
    */
   public void pump() {
     if (!inline) {
-      throw new IllegalStateException("runtime: threads (expected: inline)");
+      throw new IllegalStateException("pump() needs an inline runtime, but this log has its own writer thread");
     }
     writer.pump();
   }

@@ -121,7 +121,7 @@ class OpeningTest {
     assertThatThrownBy(() -> WriteAheadLog.open(file, config))
         .isInstanceOf(WalUnavailableException.class)
         .hasMessageContaining(file.toString())
-        .hasMessageContaining("expected: a directory that can be read and written");
+        .hasMessageContaining("check that the directory can be read and written");
     assertThat(file).hasContent("mine");
   }
 
@@ -145,8 +145,8 @@ class OpeningTest {
       assertThatThrownBy(() -> WriteAheadLog.open(path, config))
           .isInstanceOf(WalUnavailableException.class)
           .hasMessageContaining(path.toString())
-          .hasMessageContaining("expected: a directory that can be read and written")
-          .hasMessageContaining("put it right and open again");
+          .hasMessageContaining("check that the directory can be read and written")
+          .hasMessageContaining("read and written, and open again");
     }
   }
 
@@ -164,7 +164,7 @@ class OpeningTest {
           .isInstanceOf(WalUnavailableException.class)
           .hasMessageContaining(dir.toString())
           .hasMessageContaining("AccessDenied")
-          .hasMessageContaining("put it right and open again");
+          .hasMessageContaining("read and written, and open again");
     } finally {
       Files.setPosixFilePermissions(dir, before);
     }

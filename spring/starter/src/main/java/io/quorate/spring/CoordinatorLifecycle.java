@@ -68,7 +68,8 @@ final class CoordinatorLifecycle implements SmartLifecycle, Platform {
   public void start() {
     if (hasStopped && !stops.isEmpty()) {
       throw new IllegalStateException(
-          "the coordinators were closed with the context (expected: a new context)");
+          "the coordinators were closed with the context and cannot be restarted;"
+              + " create a new application context");
     }
     hasStopped = false;
     hasStarted = true;

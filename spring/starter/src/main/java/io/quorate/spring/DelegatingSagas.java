@@ -68,14 +68,15 @@ abstract class DelegatingSagas implements Sagas {
   void prepareToWait(String id) {
     if (sources.isInTransaction()) {
       throw new IllegalStateException(
-          ("saga %s: run within a transaction (expected: start, which joins the transaction, or run"
-                  + " outside it); the saga could not see the transaction's changes, would"
-                  + " wait for its locks, and would not be rolled back with it")
+          ("saga %s: run() was called within a transaction; call start(), which joins"
+              + " the transaction, or call run() outside it. The saga could not see the"
+              + " transaction's changes, would wait for its locks, and would not be rolled"
+              + " back with it")
               .formatted(id));
     }
     if (lifecycle != null && lifecycle.isWaitingForThisThread()) {
       throw new IllegalStateException(
-          "saga %s: run before the context is ready (expected: start, or run in an ApplicationRunner)"
+          "saga %s: run() was called before the context is ready; call start() instead, or call run() from an ApplicationRunner"
               .formatted(id));
     }
     OpenInView.releaseConnection();

@@ -310,7 +310,7 @@ class BranchTest {
 
   @Test
   void a_second_change_for_one_step_fails_instead_of_being_skipped() {
-    assertThat(call("/twice", Phase.TRY).body()).contains("expected: a step for each call");
+    assertThat(call("/twice", Phase.TRY).body()).contains("make each call in a step of its own");
   }
 
   @Test
@@ -324,7 +324,7 @@ class BranchTest {
 
     assertThat(accounts.debitFor(ref(Phase.TRY), id)).isEqualTo(90);
     assertThat(accounts.debitFor(ref(Phase.TRY), id)).isEqualTo(90);
-    assertThatThrownBy(() -> accounts.debit(id)).hasMessageContaining("for no transaction");
+    assertThatThrownBy(() -> accounts.debit(id)).hasMessageContaining("outside a distributed transaction");
     assertThatThrownBy(
             () ->
                 bean(TransactionTemplate.class)

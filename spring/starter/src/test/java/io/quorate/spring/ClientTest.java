@@ -244,7 +244,7 @@ class ClientTest {
 
     assertThat(sagas.outcome(new TxId("different")))
         .asString()
-        .contains("Undone", "a step for each call");
+        .contains("Undone", "make each call in a step of its own");
   }
 
   @Test

@@ -126,7 +126,7 @@ class SagasTest {
           sagas.start(order(context), "committed", "large");
           assertThat(sagas.outcome("committed")).isEmpty();
           assertThatThrownBy(() -> sagas.run(order(context), "waited", "small", ofMinutes(1)))
-              .hasMessageContaining("run within a transaction (expected: start");
+              .hasMessageContaining("run() was called within a transaction; call start()");
         });
     transaction.executeWithoutResult(
         status -> {
@@ -195,7 +195,7 @@ class SagasTest {
   void no_saga_runs_before_the_context_is_ready() throws Exception {
     assertThatThrownBy(() -> applications.start(FailsToStart.class))
         .rootCause()
-        .hasMessageContaining("run before the context is ready");
+        .hasMessageContaining("run() was called before the context is ready");
 
     var next = applications.start(Shop.class, "spring.main.lazy-initialization=true");
 

@@ -88,7 +88,7 @@ class SetupTest {
           policies.a.backoff=3s policies.a.pause-max=1s | backoffMax: 1s (expected: 3s..
           policies.a.pause-first=3s policies.a.backoff-max=1s | backoffMax: 1s (expected: 3s..
           policies.a.retry-share=2                   | retryBudget: 2 (expected: 0..1)
-          policies.a.retry-share=1 policies.a.retry-budget=1 | quorate.policies.a: retry-share: 1.0 (expected: only retry-budget,
+          policies.a.retry-share=1 policies.a.retry-budget=1 | quorate.policies.a: retry-share: 1.0 is set together with retry-budget,
           """)
   void a_wrong_property_is_explained(String properties, String explanation) {
     String[] prefixed =

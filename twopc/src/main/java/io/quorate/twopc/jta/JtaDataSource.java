@@ -28,7 +28,7 @@ final class JtaDataSource implements DataSource {
   @Override
   public Connection getConnection(String user, String password) throws SQLException {
     throw new SQLFeatureNotSupportedException(
-        "user: not supported (expected: credentials on the participant's data source)");
+        "user: not supported; set the credentials on the participant's data source");
   }
 
   @Override
@@ -44,7 +44,8 @@ final class JtaDataSource implements DataSource {
   @Override
   public void setLoginTimeout(int seconds) throws SQLException {
     throw new SQLFeatureNotSupportedException(
-        "seconds: not supported (expected: a login timeout on the participant's data source)");
+        "setLoginTimeout() is not supported; set the timeout on the participant's"
+              + " data source");
   }
 
   @Override

@@ -87,7 +87,7 @@ public final class JtaTransactions
   private JtaTransaction require() {
     JtaTransaction tx = threadState.get().tx;
     if (tx == null) {
-      throw new IllegalStateException("this thread has no transaction (expected: begin first)");
+      throw new IllegalStateException("this thread has no transaction; call begin() first");
     }
     return tx;
   }
@@ -96,7 +96,8 @@ public final class JtaTransactions
   public void begin() throws NotSupportedException, SystemException {
     if (open() != null) {
       throw new NotSupportedException(
-          "this thread has a transaction already (expected: none; nesting is not supported)");
+          "this thread has a transaction already, and nesting is not supported; commit,"
+              + " roll back or suspend it first");
     }
     ThreadState state = threadState.get();
     TwoPhaseTransaction tx;
@@ -180,10 +181,11 @@ public final class JtaTransactions
   public void resume(Transaction suspended) throws InvalidTransactionException {
     if (!(suspended instanceof JtaTransaction tx) || (tx.isOver() && !tx.isCompleting())) {
       throw new InvalidTransactionException(
-          suspended + " (expected: one of this manager's that has not ended)");
+          suspended + " cannot be resumed: it has ended, or belongs to another transaction manager");
     }
     if (open() != null) {
-      throw new IllegalStateException("this thread has a transaction already (expected: none)");
+      throw new IllegalStateException("this thread has a transaction already; commit, roll back or suspend it"
+              + " before calling resume()");
     }
     threadState.get().tx = tx;
   }

@@ -199,7 +199,8 @@ public final class Barrier {
     requireNonNull(ref, "ref");
     if (connection.getAutoCommit()) {
       throw new IllegalArgumentException(
-          "connection: autocommit is on (expected: off, work and barrier commit together)");
+          "connection: autocommit is on; call setAutoCommit(false), so that the work"
+              + " and the barrier's row commit together");
     }
     ServerSession session = dialect.session(connection);
     Savepoint before;

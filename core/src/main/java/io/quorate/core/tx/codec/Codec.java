@@ -190,11 +190,11 @@ public final class Codec<T extends @Nullable Object> {
       return new byte[0];
     }
     if (value == null) {
-      throw new PayloadException(name, "null (expected: a value; Codec.nothing() holds none)");
+      throw new PayloadException(name, "null (expected: a value); use Codec.nothing() if there is no value");
     }
     byte[] bytes = guarded("encoded", () -> encoder.encode(value));
     if (bytes == null) {
-      throw new PayloadException(name, "the encoder gave null (expected: bytes)");
+      throw new PayloadException(name, "the encoder returned null instead of bytes");
     }
     requireLength(bytes);
     return bytes;
@@ -236,7 +236,7 @@ public final class Codec<T extends @Nullable Object> {
 
   private static <T> T required(String name, @Nullable T value) {
     if (value == null) {
-      throw new PayloadException(name, "the decoder gave null (expected: a value)");
+      throw new PayloadException(name, "the decoder returned null instead of a value");
     }
     return value;
   }

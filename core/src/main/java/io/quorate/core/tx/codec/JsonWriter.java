@@ -123,7 +123,7 @@ final class JsonWriter {
   void requireCapacity(int bytes) {
     if (bytes > Codec.BYTES_MAX - size) {
       throw path.error(
-          "the payload exceeds %d bytes (expected: less; %s)"
+          "the payload exceeds %d bytes; %s"
               .formatted(Codec.BYTES_MAX, "store large data elsewhere and keep a reference"));
     }
   }

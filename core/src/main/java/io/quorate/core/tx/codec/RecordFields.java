@@ -54,7 +54,11 @@ public final class RecordFields {
   public static byte[] bytes(DataInputStream in) throws IOException {
     int length = in.readInt();
     if (length < 0 || length > in.available()) {
-      throw new IOException("length " + length + " of " + in.available() + " bytes left");
+      throw new IOException("invalid field length "
+              + length
+              + ": the record has "
+              + in.available()
+              + " bytes left");
     }
     return in.readNBytes(length);
   }
@@ -122,7 +126,7 @@ public final class RecordFields {
         return value;
       }
     }
-    throw new IOException("constant " + read);
+    throw new IOException("the record contains the unknown enum code " + read);
   }
 
   private static int code(Phase phase) {

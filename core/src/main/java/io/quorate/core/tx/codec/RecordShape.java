@@ -124,7 +124,7 @@ final class RecordShape implements Shape {
     try {
       return constructor.invokeExact(parts);
     } catch (Throwable thrown) {
-      throw wrap(type.getSimpleName() + " refused its components", thrown, path);
+      throw wrap("the constructor of " + type.getSimpleName() + " rejected the decoded values", thrown, path);
     }
   }
 

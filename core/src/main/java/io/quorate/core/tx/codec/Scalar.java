@@ -158,7 +158,7 @@ record Scalar<T>(
 
   private static char character(String text) {
     if (text.length() != 1) {
-      throw new IllegalArgumentException(text.length() + " characters");
+      throw new IllegalArgumentException(text.length() + " characters (expected: exactly one)");
     }
     return text.charAt(0);
   }

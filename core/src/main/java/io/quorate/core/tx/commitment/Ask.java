@@ -42,7 +42,7 @@ public sealed interface Ask {
   record LetGo(String scope) implements Ask {
     public LetGo {
       if (scope.isEmpty()) {
-        throw new IllegalArgumentException("scope: empty (expected: the name of a nested one)");
+        throw new IllegalArgumentException("scope: empty (expected: the name of a nested scope)");
       }
     }
   }
@@ -83,7 +83,7 @@ public sealed interface Ask {
             case 1 -> new Add(Opening.branches(in));
             case 2 -> new Close(RecordFields.bytes(in));
             case 3 -> new LetGo(RecordFields.text(in));
-            default -> throw new IOException("tag " + tag + " (expected: 1..3)");
+            default -> throw new IOException("request tag: " + tag + " (expected: 1..3)");
           };
         });
   }

@@ -25,7 +25,7 @@ final class Bodies {
     try (DataOutputStream out = new DataOutputStream(bytes)) {
       encoder.to(out);
     } catch (IOException impossible) {
-      throw new UncheckedIOException("writing to memory", impossible);
+      throw new UncheckedIOException("could not encode the record in memory", impossible);
     }
     return bytes.toByteArray();
   }

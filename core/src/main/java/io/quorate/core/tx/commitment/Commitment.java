@@ -347,7 +347,7 @@ public final class Commitment
       refusal = "it is %s and needs no decision".formatted(branch.status());
     } else if (branch.isFailing() && !rules.allowsManualCompletion()) {
       refusal =
-          "it is %s and may still be prepared (expected: its database back, which ends it)"
+          "it is %s and may still be prepared; make its database available again, and the coordinator will finish the branch"
               .formatted(branch.status());
     } else {
       boolean confirming = branch.phase() == Phase.CONFIRM;

@@ -51,7 +51,7 @@ public record Opening(
     }
     if (!held.isEmpty() && (!closed || held.size() != branches.size())) {
       throw new IllegalArgumentException(
-          "held: %d answers of %d branches, closed %s (expected: all, and no more to come)"
+          "held: %d results for %d branches, with closed=%s (expected: one result for each branch, and closed=true)"
               .formatted(held.size(), branches.size(), closed));
     }
     if (staged
@@ -119,7 +119,7 @@ public record Opening(
           List<BranchPlan> branches = branches(in);
           int mode = in.readUnsignedByte();
           if (mode > STAGED) {
-            throw new IOException("way " + mode + " (expected: 0..2)");
+            throw new IOException("opening mode: " + mode + " (expected: 0..2)");
           }
           byte[][] held = new byte[mode == HELD ? branches.size() : 0][];
           for (int i = 0; i < held.length; i++) {

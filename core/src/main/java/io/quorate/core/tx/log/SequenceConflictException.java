@@ -10,7 +10,7 @@ public final class SequenceConflictException extends TransactionLogException {
   private static final long serialVersionUID = 1;
 
   public SequenceConflictException(TxId tx, int seq, int expected) {
-    this("transaction %s: record %d (expected: %d)".formatted(tx, seq, expected));
+    this("transaction %s: cannot append record %d, because the next record must be %d; read the transaction again".formatted(tx, seq, expected));
   }
 
   private SequenceConflictException(String message) {
@@ -23,7 +23,7 @@ public final class SequenceConflictException extends TransactionLogException {
    */
   public static SequenceConflictException begun(TxId tx) {
     return new SequenceConflictException(
-        "transaction %s: record 0 (expected: a later one, it has begun)".formatted(tx));
+        "transaction %s already exists, so it cannot begin again".formatted(tx));
   }
 
   /**
@@ -32,6 +32,6 @@ public final class SequenceConflictException extends TransactionLogException {
    */
   public static SequenceConflictException ended(TxId tx, int seq) {
     return new SequenceConflictException(
-        "transaction %s: record %d (expected: none, it has ended)".formatted(tx, seq));
+        "transaction %s: cannot append record %d, because the transaction has ended".formatted(tx, seq));
   }
 }

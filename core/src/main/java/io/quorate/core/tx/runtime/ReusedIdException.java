@@ -13,7 +13,7 @@ public final class ReusedIdException extends IllegalArgumentException {
    */
   public ReusedIdException(TxId tx, String what) {
     super(
-        "transaction %s exists with %s (expected: a new id, or the same definition and input)"
-            .formatted(tx, what));
+        "transaction %s exists with %s; use a new id, or repeat the start with the same definition and input"
+              .formatted(tx, what));
   }
 }

@@ -47,7 +47,7 @@ final class ArgumentsTest {
           show x --seed=           | --seed: missing (expected: a value)
           show x --seed 10         | --seed: 10 (expected: a whole number, 0..9)
           show x --seed 1.5        | --seed: 1.5 (expected: a whole number, 0..9)
-          show x --seed 1 --seed 1 | --seed: repeated (expected: once)
+          show x --seed 1 --seed 1 | --seed: repeated; give this option only once
           show x --json=yes        | --json: yes (expected: one of true, false)
           show x --json            | --json: not an option of show
           shew x                   | command: shew (expected: one of show, list)

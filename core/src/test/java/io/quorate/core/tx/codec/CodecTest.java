@@ -52,7 +52,7 @@ class CodecTest {
         .isThrownBy(() -> Codec.string().encode("\udc00"));
     assertThatExceptionOfType(PayloadException.class)
         .isThrownBy(() -> Codec.string().encode(null))
-        .withMessage("string: null (expected: a value; Codec.nothing() holds none)");
+        .withMessage("string: null (expected: a value); use Codec.nothing() if there is no value");
   }
 
   @Test
@@ -126,10 +126,10 @@ class CodecTest {
     Codec<String> nulls = Codec.of("nulls", v -> null, v -> null);
     assertThatExceptionOfType(PayloadException.class)
         .isThrownBy(() -> nulls.encode("a"))
-        .withMessage("nulls: the encoder gave null (expected: bytes)");
+        .withMessage("nulls: the encoder returned null instead of bytes");
     assertThatExceptionOfType(PayloadException.class)
         .isThrownBy(() -> nulls.decode(new byte[0]))
-        .withMessage("nulls: the decoder gave null (expected: a value)");
+        .withMessage("nulls: the decoder returned null instead of a value");
     assertThatIllegalArgumentException().isThrownBy(() -> Codec.of(" ", v -> v, (byte[] v) -> v));
   }
 

@@ -222,7 +222,7 @@ class RecordCodecTest {
     refused(
         Codec.of(Tags.class),
         "{\"tags\":[\"a\",\"a\"]}",
-        "Tags.tags[1]: an element of a set twice");
+        "Tags.tags[1]: a set contains the same element twice");
     record Blobs(Set<List<byte[]>> blobs) {}
     Set<List<byte[]>> twins = Set.of(List.of(new byte[1]), List.of(new byte[1]));
     cannotWrite(Codec.of(Blobs.class), new Blobs(twins), "two elements with the same JSON");

@@ -80,8 +80,8 @@ final class RegistryPropertySource
         .orElseThrow(
             () ->
                 new IllegalStateException(
-                    "quorate.registry.config: %s was not read within %s (expected: a reachable etcd, or a cached copy in quorate.registry.directory)"
-                        .formatted(name, timeout)));
+                    "quorate.registry.config: %s was not read within %s; check that etcd is reachable, or provide a cached copy in quorate.registry.directory"
+              .formatted(name, timeout)));
   }
 
   /**

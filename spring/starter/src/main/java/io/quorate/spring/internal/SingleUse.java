@@ -61,7 +61,7 @@ public final class SingleUse {
     }
     if (!first.is(operation, arguments)) {
       throw new IllegalStateException(
-          "%s: called after %s with the same idempotency key, so %s would skip it (expected: a step for each call)"
+          "%s: called after %s with the same idempotency key, so %s would skip it; make each call in a step of its own"
               .formatted(operation, first.operation(), participant));
     }
     return false;

@@ -64,8 +64,8 @@ class FileLogUnusableTest {
       assertThatThrownBy(() -> FileTransactionLog.open(path, CONFIG))
           .isInstanceOf(WalUnavailableException.class)
           .hasMessageContaining(path.toString())
-          .hasMessageContaining("expected: a directory that can be read and written")
-          .hasMessageContaining("put it right and open again");
+          .hasMessageContaining("check that the directory can be read and written")
+          .hasMessageContaining("read and written, and open again");
     }
   }
 
@@ -80,7 +80,7 @@ class FileLogUnusableTest {
       assertThatThrownBy(() -> FileTransactionLog.open(dir, CONFIG))
           .isInstanceOf(WalUnavailableException.class)
           .hasMessageContaining(dir.toString())
-          .hasMessageContaining("put it right and open again");
+          .hasMessageContaining("read and written, and open again");
     } finally {
       Files.setPosixFilePermissions(dir, before);
     }
@@ -109,7 +109,7 @@ class FileLogUnusableTest {
           .isInstanceOf(WalOwnedException.class)
           .hasMessageContaining(dir.toString())
           .hasMessageContaining("owned by pid " + holder.pid() + " on ")
-          .hasMessageContaining("close it or stop that process");
+          .hasMessageContaining("close the log there, or stop that process");
     } finally {
       holder.getOutputStream().close();
     }

@@ -110,7 +110,7 @@ final class JdbcLogDamageTest {
           log.append(epoch, List.of(step(tx("t"), 1), step(tx("t"), 2)));
           alter("update tx_log set seq = seq + 5");
           assertDamaged(
-              () -> log.read(tx("t")), "transaction t", "column seq holds 5", "expected: 0");
+              () -> log.read(tx("t")), "transaction t", "column seq holds 5", "next record should be 0");
         });
   }
 
@@ -185,7 +185,7 @@ final class JdbcLogDamageTest {
                 }
               },
               "transaction t",
-              "head says seq 0",
+              "head row has seq 0",
               "last record has seq 1");
           for (FutureTask<Void> other : others) {
             other.get(30, SECONDS);

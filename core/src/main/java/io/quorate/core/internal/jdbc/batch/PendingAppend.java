@@ -104,8 +104,8 @@ public final class PendingAppend {
           || next.seq() != previous.seq() + 1
           || previous.kind() == LogRecord.Kind.END) {
         throw new IllegalArgumentException(
-            "records: %s after %s (expected: the next of the same transaction, none after END)"
-                .formatted(next, previous));
+            "records: %s after %s (expected: consecutive records of one transaction, and none after END)"
+              .formatted(next, previous));
       }
       previous = next;
     }

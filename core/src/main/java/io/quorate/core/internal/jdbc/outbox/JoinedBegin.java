@@ -59,8 +59,8 @@ final class JoinedBegin {
       throw new IllegalArgumentException(
           "locks: "
               + begin.locks()
-              + " (expected: none; others would wait for the application's commit. Take them with"
-              + " the first step)");
+              + " (expected: none); other transactions would wait for the application's"
+              + " commit, so take the locks with the first step");
     }
   }
 

@@ -101,7 +101,8 @@ public final class Outbox {
     names.dialect().requireStorable(begin.body());
     if (transaction.getAutoCommit()) {
       throw new IllegalArgumentException(
-          "callersTransaction: autocommit is on (expected: off, there is nothing to join)");
+          "callersTransaction: autocommit is on, so there is no transaction to join;"
+              + " call setAutoCommit(false) first");
     }
   }
 }

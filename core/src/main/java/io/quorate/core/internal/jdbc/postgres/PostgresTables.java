@@ -178,7 +178,7 @@ final class PostgresTables implements LogTables {
 
   private static SQLException readOnly() {
     return new SQLException(
-        "the server is read-only (expected: the primary)", SqlFailures.READ_ONLY);
+        "the server is read-only; connect to the primary", SqlFailures.READ_ONLY);
   }
 
   @Override

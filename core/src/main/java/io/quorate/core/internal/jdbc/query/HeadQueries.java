@@ -122,8 +122,8 @@ public final class HeadQueries {
     if (seq != history.size()) {
       throw RowLocation.transaction(shard, tx.value())
           .damaged(
-              "column seq holds %d (expected: %d, records have no gap)"
-                  .formatted(seq, history.size()));
+              "column seq holds %d, but the next record should be %d; a record is missing"
+              .formatted(seq, history.size()));
     }
     history.add(record(tx, seq, row));
   }
@@ -213,8 +213,8 @@ public final class HeadQueries {
         long headSeq = orNone(row, 1);
         long last = orNone(row, 2);
         String problem =
-            "the tables disagree: its head says seq %d, its last record has seq %d (expected: the same; -1 is none)"
-                .formatted(headSeq, last);
+            "the tables disagree: the head row has seq %d, but the last record has seq %d (-1 means that the row is missing)"
+              .formatted(headSeq, last);
         return headSeq == last
             ? Optional.empty()
             : Optional.of(RowLocation.transaction(shard, tx.value()).damaged(problem));

@@ -36,12 +36,14 @@ public record Command(
     }
     if (value.isPresent() && action != Action.SIGNAL && action != Action.TAKE_AS_DONE) {
       throw new IllegalArgumentException(
-          "result or value: given with " + action + " (expected: TAKE_AS_DONE or SIGNAL)");
+          "result or value: given with "
+              + action
+              + ", but only TAKE_AS_DONE and SIGNAL accept one");
     }
     if (until.isPresent() != (action == Action.MOVE_TIMER)) {
       throw new IllegalArgumentException(
           until.isPresent()
-              ? "until: given with " + action + " (expected: MOVE_TIMER)"
+              ? "until: given with " + action + ", but only MOVE_TIMER accepts it"
               : "until: missing (expected: an ISO 8601 instant)");
     }
   }

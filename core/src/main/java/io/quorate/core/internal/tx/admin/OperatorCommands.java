@@ -291,7 +291,7 @@ public final class OperatorCommands {
     }
     if (canLoad(history)) {
       throw new ResolutionRefusedException(
-          "transaction %s: this coordinator can run %s (expected: a saga whose definition is gone; cancel or resolve it instead)"
+          "transaction %s: this coordinator can run %s, so cancel or resolve the saga instead; only a saga whose definition is gone can be abandoned"
               .formatted(tx, CurrentVersion.of(history)));
     }
   }
@@ -317,6 +317,6 @@ public final class OperatorCommands {
       return saga;
     }
     throw new RequestRefusedException(
-        "transaction %s: %s (expected: a saga)".formatted(tx, protocol.id()));
+        "transaction %s: %s is not a saga, and only sagas support this action".formatted(tx, protocol.id()));
   }
 }

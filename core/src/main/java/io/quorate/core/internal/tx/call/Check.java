@@ -73,7 +73,7 @@ public sealed interface Check {
       byte[] digest = MessageDigest.getInstance("SHA-256").digest(key.getBytes(UTF_8));
       return HexFormat.of().formatHex(digest, 0, DIGEST_LENGTH / 2);
     } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("every JVM has SHA-256", impossible);
+      throw new IllegalStateException("this JVM does not provide SHA-256", impossible);
     }
   }
 

@@ -10,8 +10,8 @@ public final class ForeignConnectionException extends SQLException {
   /** Creates the exception from the descriptions of both databases. */
   public ForeignConnectionException(String actual, String expected) {
     super(
-        "the transaction runs on %s (expected: %s, which holds the log)"
-            .formatted(actual, expected),
+        "the transaction runs on %s; use a connection to %s, which holds the log"
+              .formatted(actual, expected),
         INVALID_CATALOG);
   }
 }

@@ -53,7 +53,7 @@ public final class MySqlServer {
   public static void requireWritable(Connection connection) throws SQLException {
     if (!value(connection, "select " + IS_WRITABLE).equals("1")) {
       throw new SQLException(
-          "the server is read-only (expected: the primary)", SqlFailures.READ_ONLY);
+          "the server is read-only; connect to the primary", SqlFailures.READ_ONLY);
     }
   }
 

@@ -81,7 +81,12 @@ public final class LogWriter {
       }
     }
     throw new IllegalStateException(
-        "transaction " + tx + " was refused locks " + LOCK_REFUSALS_MAX + " times for one input");
+        "transaction "
+              + tx
+              + " could not write its next record: its locks were held by other transactions"
+              + " in "
+              + LOCK_REFUSALS_MAX
+              + " attempts");
   }
 
   /**

@@ -27,8 +27,8 @@ record ExclusiveAcquisition(Duration timeout) implements Acquisition {
       } catch (EpochHeldException held) {
         if (SharedEpoch.isHeldHere(held, setup.config())) {
           throw new EpochHeldException(
-              "the log (expected: one log object for all coordinators of this JVM, or a shard for"
-                  + " each)",
+              "the log (which the coordinators of this JVM must open through one log"
+              + " object, unless each has its own shard)",
               held.holder(),
               held.remaining());
         }

@@ -38,8 +38,8 @@ final class ReplicaAcquisition implements Acquisition {
     } catch (EpochHeldException held) {
       if (SharedEpoch.isHeldByOtherKinds(setup.log(), setup.protocols().families())) {
         throw new IllegalStateException(
-            "log: held by a coordinator of this JVM that does not share it (expected: share for all"
-                + " coordinators on a log, or a shard for each)",
+            "log: held by a coordinator of this JVM that does not share it; open all"
+              + " coordinators on this log with share(), or give each its own shard",
             held);
       }
       throw held;

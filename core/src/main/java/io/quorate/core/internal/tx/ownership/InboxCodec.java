@@ -35,7 +35,8 @@ final class InboxCodec {
       case Input.Resolve(Resolution r, Instant now) ->
           frame('R', seq, utf8(r.branch()), utf8(r.action().name()), utf8(r.by()), utf8(r.why()));
       case Input local ->
-          throw new IllegalArgumentException("input: " + local + " (expected: a request)");
+          throw new IllegalArgumentException(local
+              + " is not a request, so it cannot be forwarded to another replica");
     };
   }
 
@@ -53,7 +54,9 @@ final class InboxCodec {
                   now);
           default ->
               throw new RequestRefusedException(
-                  "request: tag " + tag + " (expected: one known to the owner's release)");
+                  "the replica that runs the transaction does not support request type "
+              + tag
+              + "; upgrade that replica");
         });
   }
 
@@ -78,7 +81,7 @@ final class InboxCodec {
       case 'Q' -> throw new RequestRefusedException(message);
       case '?' ->
           throw new IndeterminateException(
-              message, new IllegalStateException("reported by the owner"));
+              message, new IllegalStateException("reported by the replica that runs the transaction"));
       default -> throw new IllegalStateException(message);
     }
   }

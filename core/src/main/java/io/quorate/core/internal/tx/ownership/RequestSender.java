@@ -93,8 +93,8 @@ final class RequestSender {
                     id,
                     new TimeoutException(
                         "no response within "
-                            + timeout
-                            + " (expected: a running replica that can load it)")));
+              + timeout
+              + "; check that a running replica has this transaction's definition")));
     var unused = result.whenComplete((standing, failure) -> timer.cancel());
     abandonAllIfStopped();
   }

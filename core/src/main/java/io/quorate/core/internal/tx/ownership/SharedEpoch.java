@@ -150,7 +150,7 @@ public final class SharedEpoch {
     }
     if (EpochRegistry.hasDefaultOwner(config)) {
       throw new InUseException(
-          "log: has an open coordinator for %s (expected: one of each kind; register all definitions with it, close it first, or use another log)"
+          "log: has an open coordinator for %s, and allows only one of each kind; register all definitions with that coordinator, close it first, or use another log"
               .formatted(wanted));
     }
     // An explicit owner name requests a takeover, so a new epoch must fence the running

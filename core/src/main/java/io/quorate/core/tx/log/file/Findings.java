@@ -92,7 +92,7 @@ final class Findings implements WalVisitor {
 
   private void collect(WalRecord next, ByteBuffer in) {
     if (AppendCodec.version(in) > AppendCodec.VERSION) {
-      throw new IllegalArgumentException("format version " + AppendCodec.version(in));
+      throw new IllegalArgumentException("unsupported format version " + AppendCodec.version(in));
     }
     AppendCodec.Head head = AppendCodec.head(in);
     Transaction known = transactions.get(head.tx());

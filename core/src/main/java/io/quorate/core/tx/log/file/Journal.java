@@ -171,6 +171,6 @@ final class Journal {
   }
 
   static IllegalStateException closed() {
-    return new IllegalStateException("the transaction log is closed (expected: open)");
+    return new IllegalStateException("the transaction log is closed");
   }
 }

@@ -103,7 +103,7 @@ final class Loader {
       switch (next.type()) {
         case Journal.APPEND, Journal.CARRY -> applyAppends(next);
         case Journal.EPOCH, Journal.TIME, Journal.CLOSE -> applyMark(next);
-        default -> throw new IllegalArgumentException("record type 0");
+        default -> throw new IllegalArgumentException("invalid record type 0");
       }
     } catch (IllegalArgumentException
         | BufferUnderflowException
@@ -139,7 +139,7 @@ final class Loader {
               ? payload
               : Arrays.copyOfRange(payload, from, head.end());
       if (records.isEmpty()) {
-        throw new IllegalArgumentException("records: none");
+        throw new IllegalArgumentException("a stored batch contains no records");
       }
       latest = head.time().isAfter(latest) ? head.time() : latest;
       apply(next, bytes, head, records);
@@ -182,8 +182,8 @@ final class Loader {
             throw new LogCorruptException(
                 directory,
                 "",
-                "transaction %s: record %d is missing, of %d that there were"
-                    .formatted(tx, found.missing(), Math.max(found.missing(), found.highest()) + 1),
+                "transaction %s: record %d is missing; the transaction had %d records"
+              .formatted(tx, found.missing(), Math.max(found.missing(), found.highest()) + 1),
                 null);
           }
         });
@@ -210,7 +210,7 @@ final class Loader {
       throw new LogFormatException(where(position), "format version", version, AppendCodec.VERSION);
     }
     if (version < 1) {
-      throw new IllegalArgumentException("format version " + version);
+      throw new IllegalArgumentException("invalid format version " + version);
     }
   }
 

@@ -154,7 +154,7 @@ public final class TransactionLogTool {
     Findings.Transaction found = findings.transactions().get(wanted);
     if (found == null) {
       throw new IllegalArgumentException(
-          "%s: no transaction %s (expected: one of list %s)"
+          "%s: no transaction %s; to see the transactions, run txlog list %s"
               .formatted(directory, wanted, directory));
     }
     out.println(line(found));

@@ -72,7 +72,7 @@ final class TxMetadata {
   private static Metadata.Key<String> keyOf(String name) {
     Metadata.Key<String> key = KEYS.get(name);
     if (key == null) {
-      throw new IllegalStateException("no key for " + name);
+      throw new IllegalStateException("no gRPC metadata key is defined for the header " + name);
     }
     return key;
   }

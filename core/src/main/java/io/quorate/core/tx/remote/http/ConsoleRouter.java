@@ -68,7 +68,7 @@ record ConsoleRouter(
       return response(
           405,
           Map.of("Content-Type", JSON, "Allow", allowed),
-          JsonBodies.problem(request.method() + " (expected: " + allowed + ")"));
+          JsonBodies.problem("method " + request.method() + " is not allowed; use " + allowed));
     }
     if (path.isEmpty()) {
       // Redirect to the path with a trailing slash, which the page's relative links need. The

@@ -77,7 +77,10 @@ public final class HttpInquiry implements Inquiry, AutoCloseable {
     }
     InquiryHandler.Answer found = InquiryHandler.ANSWERS.decode(response.body());
     if (!found.id().equals(tx.value())) {
-      throw new IOException("an answer about " + found.id() + " (expected: " + tx + ")");
+      throw new IOException("the coordinator was asked about transaction "
+              + tx
+              + ", but responded about "
+              + found.id());
     }
     return new Finding(fate(found.outcome()), Long.parseLong(epoch));
   }
@@ -88,7 +91,9 @@ public final class HttpInquiry implements Inquiry, AutoCloseable {
       case "done" -> Fate.DONE;
       case "undone" -> Fate.UNDONE;
       case "pending", "parked", "hazard" -> Fate.UNFINISHED;
-      default -> throw new IOException("outcome: " + outcome + " (written by a newer version?)");
+      default -> throw new IOException("the coordinator reported the unknown outcome "
+              + outcome
+              + "; it may run a newer version");
     };
   }
 

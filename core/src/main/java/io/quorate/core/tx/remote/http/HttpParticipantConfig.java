@@ -27,7 +27,7 @@ record HttpParticipantConfig(
   URI target(Phase phase) {
     URI target = targets.get(phase);
     if (target == null) {
-      throw new IllegalStateException("no target for " + phase);
+      throw new IllegalStateException("the participant has no URL for the phase " + phase);
     }
     return target;
   }

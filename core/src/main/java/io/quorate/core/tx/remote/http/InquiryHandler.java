@@ -88,7 +88,7 @@ record InquiryHandler(
   private void answer(HttpExchange exchange) throws IOException {
     if (!exchange.getRequestMethod().equals("GET")) {
       exchange.getResponseHeaders().set("Allow", "GET");
-      problem(exchange, 405, exchange.getRequestMethod() + " (expected: GET)");
+      problem(exchange, 405, "method " + exchange.getRequestMethod() + " is not allowed; use GET");
       return;
     }
     TxId id;
@@ -103,7 +103,7 @@ record InquiryHandler(
       outcome = outcomes.apply(id);
     } catch (Throwable failed) {
       LOG.warn("inquiry.failed tx={}", id, failed);
-      problem(exchange, 503, "cannot tell now: ask again");
+      problem(exchange, 503, "the outcome cannot be read at the moment; try again later");
       return;
     }
     if (epoch != null) {

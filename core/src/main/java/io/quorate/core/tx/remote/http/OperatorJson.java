@@ -243,7 +243,7 @@ final class OperatorJson {
     Audit withoutFilters() {
       if (Stream.of(tag, definition, from, before).anyMatch(Optional::isPresent)) {
         throw new IllegalArgumentException(
-            "body: has a filter (expected: filters in the query string)");
+            "body: has a filter; pass filters in the query string instead");
       }
       return new Audit(by, why);
     }

@@ -134,7 +134,8 @@ final class AdviceOrder {
       case null ->
           throw new IllegalStateException(
               ClassUtils.getQualifiedMethodName(call.getMethod())
-                  + ": skipped by an aspect (expected: an aspect that calls the method or throws)");
+              + ": skipped by an aspect; an aspect around a @Branch must call the method or"
+              + " throw");
       default -> result;
     };
   }

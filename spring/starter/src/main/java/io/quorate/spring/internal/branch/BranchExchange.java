@@ -129,8 +129,8 @@ final class BranchExchange {
       overrule(
           response,
           500,
-          "the stored result cannot be restored (expected: a type whose properties Jackson can all"
-              + " set)");
+          "the stored result cannot be restored; return a type whose properties Jackson"
+              + " can all set");
     }
   }
 

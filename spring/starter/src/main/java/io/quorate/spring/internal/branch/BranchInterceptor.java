@@ -96,8 +96,8 @@ record BranchInterceptor(
     if (ref == null) {
       throw new IllegalStateException(
           method.name()
-              + ": called for no transaction (expected: a call from a step or a Spring MVC"
-              + " request, or a BranchRef parameter)");
+              + ": called outside a distributed transaction; call it from a step or a Spring"
+              + " MVC request, or give it a BranchRef parameter");
     }
     return ref;
   }

@@ -137,7 +137,7 @@ record BranchMethod(
   private static void require(boolean holds, String name, String expected) {
     if (!holds) {
       throw new SetupException(
-          "@Branch on %s (expected: %s)".formatted(name, expected), "Change the method.", null);
+          "@Branch on %s requires %s".formatted(name, expected), "Change the method.", null);
     }
   }
 }

@@ -64,8 +64,8 @@ record BranchRunner(
     if (TransactionSynchronizationManager.isActualTransactionActive()) {
       throw new IllegalStateException(
           method.name()
-              + ": called within a transaction (expected: none, because the barrier could not"
-              + " guard the caller's changes; move @Branch to the outermost method)");
+              + ": called within a transaction, whose changes the barrier cannot guard; move"
+              + " @Branch to the outermost method");
     }
     StoredResults.Form form = results.of(method.result());
     Object arguments = invocation.getArguments().clone();

@@ -115,8 +115,8 @@ final class StoredResults {
       Drift drift = compare(bytes);
       if (drift != null && drift.isLossy() && !isResponse) {
         throw new IllegalStateException(
-            "result: a %s that changes when it is stored and read again (expected: one whose properties Jackson can all set, such as a record)"
-                .formatted(value.getClass().getName()));
+            "result: a %s that changes when it is stored and read again; return a type whose properties Jackson can all set, such as a record"
+              .formatted(value.getClass().getName()));
       }
       return bytes;
     }
