@@ -24,6 +24,23 @@ import org.jspecify.annotations.Nullable;
  * the steps that the previous call added; a step added with {@link #step} depends on the steps
  * passed with it. Not thread-safe.
  *
+ * <p>This saga runs two steps in parallel, and then two more in sequence:
+ * <!-- excerpt:saga/src/test/java/io/quorate/saga/PlaceOrderExample.java -->
+ *
+ * <pre>{@code
+ * var placeOrder =
+ *     SagaDefinition.named("place-order", 1, Order.class)
+ *         .allOf(hold, authorize)
+ *         .then(capture)
+ *         .then(ship)
+ *         .deadline(Duration.ofMinutes(10))
+ *         .build();
+ * }</pre>
+ *
+ * <p>Use {@link #then then} for a sequence, {@link #allOf allOf} for parallel steps, and {@link
+ * #step step} for any other dependency graph. {@link #forEach forEach} repeats a step for each item
+ * of a list, and {@link #nested nested} includes the steps of another saga.
+ *
  * @param <I> the saga's input type
  */
 public final class SagaBuilder<I> {

@@ -48,6 +48,36 @@ import org.jspecify.annotations.Nullable;
 /**
  * A saga orchestrator that records the progress of its sagas in a durable log.
  *
+ * <p>This example runs {@code bookTrip}, a {@link SagaDefinition}, on a log in a local directory:
+ * <!-- excerpt:examples/quickstart/src/main/java/BookTrip.java -->
+ *
+ * <pre>{@code
+ * try (var log = FileTransactionLog.open(Path.of("trips"));
+ *     var sagas = SagaCoordinator.open(log, bookTrip)) {
+ *   System.out.println(sagas.run(bookTrip, new TxId("trip/1"), "Lisbon"));
+ * }
+ * }</pre>
+ *
+ * <p>Choose how to open the coordinator by the number of instances that use the log:
+ *
+ * <ul>
+ *   <li>{@link #open open}: a single instance, on any log.
+ *   <li>{@link #share share}: several replicas that all run sagas, on a log in PostgreSQL, MySQL or
+ *       MariaDB.
+ *   <li>{@link #join join}: one active instance that runs the sagas, and standbys that can start
+ *       sagas and take over.
+ * </ul>
+ *
+ * <p>Choose how to start a saga by what the caller waits for:
+ *
+ * <ul>
+ *   <li>{@link #run run} blocks until the saga has an outcome, and {@link #runAsync runAsync}
+ *       returns a future of that outcome.
+ *   <li>{@link #start start} returns once the start is durable, which suits long-running sagas.
+ *   <li>{@link #startWithin startWithin} starts the saga only if the caller's database transaction
+ *       commits. {@link #enlist enlist} does the same, but throws checked exceptions.
+ * </ul>
+ *
  * <p>Opening a coordinator resumes the sagas that its predecessor left unfinished; closing it
  * leaves unfinished sagas to its successor. All methods are thread-safe, and the blocking ones are
  * suitable for virtual threads.
@@ -508,14 +538,14 @@ public final class SagaCoordinator implements AutoCloseable {
   /**
    * Returns whether this coordinator accepts sagas, meaning that it has been neither closed nor
    * replaced. A stopped coordinator cannot be restarted: close it and its log, and open both again.
-   * See {@link TransactionRuntime}.
    */
   public boolean isRunning() {
     return state().status() != CoordinatorState.Status.STOPPED;
   }
 
   /**
-   * Stops the coordinator as described in {@link TransactionRuntime#close()}. Does not close the
+   * Stops accepting work, waits up to {@link RuntimeConfig#closeWait} for in-flight calls,
+   * interrupts the remaining ones and releases the log to the next coordinator. Does not close the
    * log.
    */
   @Override

@@ -26,6 +26,24 @@ import org.jspecify.annotations.Nullable;
  * One step of a saga: an action and, for a compensatable step, a compensation. Create steps with
  * {@link #on(Class)}. Immutable; each method that sets an option returns a modified copy.
  *
+ * <p>This step holds stock, and releases it if the saga is undone. Both calls pass the idempotency
+ * key of the action to the participant:
+ * <!-- excerpt:saga/src/test/java/io/quorate/saga/PlaceOrderExample.java -->
+ *
+ * <pre>{@code
+ * Steps<Order> steps = Step.on(Order.class);
+ * var hold =
+ *     steps.compensatable(
+ *         "hold-stock",
+ *         Hold.class,
+ *         (c, o) -> stock.hold(c.key(), o.sku()),
+ *         (c, o, held) -> stock.release(c.actionKey()));
+ * }</pre>
+ *
+ * <p>{@link Steps} explains which kind of step to choose. Use {@link #timeout(Duration)} and {@link
+ * #retry(Retry)} to limit the attempts, {@link #when when} to make the step conditional, and {@link
+ * #lock(Function) lock} to keep other sagas away from the same resource.
+ *
  * <p>An exception from an action means that its outcome is <em>unknown</em>: the action may have
  * taken effect. It is retried according to {@link #retry()}, and if the outcome remains unknown, a
  * compensatable step is compensated as if it had succeeded. Only {@link io.quorate.core.tx.Refusal}

@@ -17,6 +17,31 @@ import org.jspecify.annotations.Nullable;
  * A factory for the steps of sagas with input type {@code I}, obtained from {@link Step#on(Class)}.
  * A step name has 1..64 letters, digits, '.', '_' or '-', and begins with a letter or digit.
  *
+ * <p>In this example, an authorization can be undone, but its capture cannot:
+ * <!-- excerpt:saga/src/test/java/io/quorate/saga/PlaceOrderExample.java -->
+ *
+ * <pre>{@code
+ * var authorize =
+ *     steps.compensatable(
+ *         "authorize",
+ *         (c, o) -> payment.authorize(c.key(), o.cents()),
+ *         (c, o) -> payment.voidIt(c.actionKey()));
+ * var capture = steps.pivot("capture", (c, o) -> payment.capture(c.key()));
+ * }</pre>
+ *
+ * <p>Choose the method by what the step does:
+ *
+ * <ul>
+ *   <li>{@code compensatable}: an action that a compensation can undo.
+ *   <li>{@code pivot}: the point of no return, an action that may be refused but cannot be undone.
+ *   <li>{@code retriable}: an action that must eventually succeed, because the saga can no longer
+ *       be undone.
+ *   <li>{@code request}, {@code pivotRequest} and {@code retriableRequest}: the same three kinds,
+ *       for a participant that replies with a message.
+ *   <li>{@code await} waits for a signal, {@code sleep} for a timer, and {@code firstOf} for the
+ *       first of several such steps.
+ * </ul>
+ *
  * <p>The methods whose names end in {@code Call} take actions that return a {@link Verdict}, as
  * HTTP and gRPC participants do. An {@code Ok} verdict carries the result, encoded with the step's
  * codec.

@@ -1,3 +1,8 @@
+// Terms of the implementation:
+// - A fact is one event in a saga's log.
+// - The ledger is a saga's durable state, computed by replaying its log.
+// - An outline is the stored description of a saga's steps and their dependencies.
+
 /**
  * Saga orchestration: distributed transactions made of local transactions and their compensations.
  *
@@ -12,13 +17,19 @@
  * <h2>Terminology</h2>
  *
  * <ul>
- *   <li>A <em>fact</em> is one event in a saga's log.
- *   <li>The <em>ledger</em> is a saga's durable state, computed by replaying its log.
- *   <li>An <em>outline</em> is the stored description of a saga's steps and their dependencies.
+ *   <li>A <em>compensatable</em> step has a <em>compensation</em>, which undoes its action if the
+ *       saga fails.
+ *   <li>The <em>pivot</em> is the point of no return: once this step has succeeded, the saga cannot
+ *       be undone. A saga has at most one.
+ *   <li>A <em>retriable</em> step comes after all compensatable steps and the pivot. It has no
+ *       compensation, and must eventually succeed.
+ *   <li>A <em>signal</em> is a value that the application sends to a waiting step.
+ *   <li>A <em>parked</em> saga cannot continue by itself, and waits for an operator.
+ *   <li>A <em>migration</em> moves unfinished sagas to a newer version of their definition.
  *   <li>A <em>retired</em> step is one that a migration has removed from the definition.
  * </ul>
  *
- * <p>For other terms, see {@link io.quorate.core.tx}.
+ * <p>For other terms, see the package {@code io.quorate.core.tx}.
  */
 @NullMarked
 package io.quorate.saga;

@@ -44,6 +44,29 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs Try-Confirm-Cancel (TCC) transactions and records their decisions in a durable log.
  *
+ * <p>This example transfers money between two {@link Participant}s, with which the coordinator
+ * {@code tcc} was opened:
+ * <!-- excerpt:tcc/src/test/java/io/quorate/tcc/TransferExample.java -->
+ *
+ * <pre>{@code
+ * Reservation<String> debit = bankA.with(Move.from("alice", cents));
+ * Reservation<String> credit = bankB.with(Move.to("bob", cents));
+ * Outcome<TccResults> outcome =
+ *     tcc.run(new TxId("transfer/77"), Duration.ofSeconds(20), debit, credit);
+ * }</pre>
+ *
+ * <p>Use {@link #open open} for a single instance, and {@link #share share} for several replicas on
+ * a log in a database. Then choose how to run a transaction:
+ *
+ * <ul>
+ *   <li>{@link #run(TxId, Duration, Reservation[]) run} with reservations makes them concurrently,
+ *       and {@link #runAsync runAsync} does so without blocking.
+ *   <li>{@link #run(TxId, Duration, Codec, TccWork) run} with a {@link TccWork} lets a reservation
+ *       depend on the result of another.
+ *   <li>{@link #runHere runHere} makes the calls on the calling thread, for participants that
+ *       always return quickly.
+ * </ul>
+ *
  * <p>Opening a coordinator recovers the transactions that its predecessor left unfinished: it
  * confirms those with a decision to confirm and cancels the rest. Closing it leaves unfinished
  * transactions to its successor. All methods are thread-safe, and the blocking ones are suitable
@@ -437,14 +460,15 @@ public final class TccCoordinator implements AutoCloseable {
   /**
    * Returns whether this coordinator accepts transactions, meaning that it has been neither closed
    * nor replaced. A stopped coordinator cannot be restarted: close it and its log, and open both
-   * again. See {@link TransactionRuntime}.
+   * again.
    */
   public boolean isRunning() {
     return state().status() != CoordinatorState.Status.STOPPED;
   }
 
   /**
-   * Stops the coordinator as described in {@link TransactionRuntime#close()}. Does not close the
+   * Stops accepting work, waits up to {@link RuntimeConfig#closeWait} for in-flight calls,
+   * interrupts the remaining ones and releases the log to the next coordinator. Does not close the
    * log.
    */
   @Override

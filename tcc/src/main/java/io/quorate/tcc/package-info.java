@@ -11,7 +11,7 @@
  *   Resource ──▶ Participant ──with(input)──▶ Reservation, … ──▶ TccCoordinator ──▶ Outcome
  * </pre>
  *
- * <p>The protocol is {@link io.quorate.core.tx.commitment}.
+ * <p>The protocol is {@code io.quorate.core.tx.commitment}.
  *
  * <p>In the implementation, a parameter named {@code held} is the encoded response of the earlier
  * try, or {@code null} if that is not available.

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * the coordinator's log. Otherwise they use two-phase commit, with sequential or concurrent
  * prepares.
  *
- * <p>Two-phase commit is carried out by the state machine of {@link io.quorate.core.tx.commitment},
+ * <p>Two-phase commit is carried out by the state machine of {@code io.quorate.core.tx.commitment},
  * called "the protocol" below. Its input is an {@link Opening}, which lists the branches and, if
  * they are already prepared, their votes.
  */

@@ -30,6 +30,26 @@ import org.slf4j.LoggerFactory;
  * A transaction manager that commits a transaction atomically across several databases, using
  * two-phase commit and a durable log.
  *
+ * <p>This example moves money between two databases, the {@link Participant}s {@code from} and
+ * {@code to}. Returning commits both changes, and throwing rolls both back:
+ * <!-- excerpt:examples/twopc/src/main/java/MoveMoney.java -->
+ *
+ * <pre>{@code
+ * return coordinator.run(
+ *     tx -> {
+ *       int balance = add(tx.connection(to), cents);
+ *       System.out.println("  " + to + " would have " + balance);
+ *       if (add(tx.connection(from), -cents) < 0) {
+ *         throw new Refusal("not enough in " + from);
+ *       }
+ *       return balance;
+ *     });
+ * }</pre>
+ *
+ * <p>Use {@link #open(TransactionLog, String, Participant...) open} for a single instance, and
+ * {@link #share share} for several replicas on a log in a database. Prefer {@link #run run}, which
+ * always ends the transaction; use {@link #begin() begin} to commit or roll back yourself.
+ *
  * <p>Opening a coordinator resumes the transactions that its predecessor left unfinished, and
  * closing it leaves unfinished transactions to its successor. All methods are thread-safe, and the
  * blocking ones are suitable for virtual threads.
@@ -376,7 +396,8 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
   }
 
   /**
-   * Stops the coordinator as described in {@link TransactionRuntime#close()}. Waits for a running
+   * Stops accepting work, waits up to {@link RuntimeConfig#closeWait} for in-flight calls,
+   * interrupts the remaining ones and releases the log to the next coordinator. Waits for a running
    * recovery scan for up to {@link TwoPhaseConfig#callTimeout}, but no longer than 10 s.
    * Transactions whose application code is still running are rolled back when they finish. The log
    * is not closed.

@@ -10,7 +10,7 @@
  * <p>A branch's <em>evidence</em> is the data, such as a PostgreSQL transaction ID, with which any
  * process can look up its state.
  *
- * <p>For other terms, see {@link io.quorate.core.tx} and {@link io.quorate.core.tx.commitment}.
+ * <p>For other terms, see {@code io.quorate.core.tx} and {@code io.quorate.core.tx.commitment}.
  */
 @NullMarked
 package io.quorate.twopc;

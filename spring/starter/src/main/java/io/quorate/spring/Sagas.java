@@ -15,6 +15,20 @@ import org.jspecify.annotations.Nullable;
  * Starts and queries sagas, in step with Spring's transactions. The bean exists if the context has
  * a {@link SagaDefinition} bean. Thread-safe, and every method works on any replica.
  *
+ * <p>This method commits an order and the start of its saga together, or not at all:
+ * <!-- excerpt:examples/spring-shop/orders/src/main/java/com/example/orders/OrderController.java -->
+ *
+ * <pre>{@code
+ * @Transactional
+ * void place(@Valid @RequestBody Order order) {
+ *   orders.add(order.id(), order.customer(), order.cents());
+ *   sagas.start(placeOrder, order.id(), order);
+ * }
+ * }</pre>
+ *
+ * <p>Use {@link #start start} within a transaction, or when the caller need not wait, and read the
+ * {@link #outcome outcome} later. Use {@link #run run}, outside a transaction, to wait for it.
+ *
  * <p>An id is the saga's idempotency key, and follows the rules of {@link TxId}. Failures are those
  * of {@link SagaCoordinator}.
  */
