@@ -23,6 +23,11 @@ import org.jspecify.annotations.Nullable;
  * of the application, in which the step has different names. This record determines the name and
  * the slot that both agree on.
  *
+ * <p>For example, version 2 renames the step {@code approve} to {@code review}, and a sender that
+ * has only version 2 signals {@code review} to a saga that is still stored as version 1. Then
+ * {@code signal} is addressed to {@code review}, {@code recordedName} is {@code approve}, and the
+ * slot is {@code approve#0}, which a sender with version 1 would also use.
+ *
  * @param ledger the saga's state, after the migration that the sender's release would apply
  * @param signal the signal, addressed to the step's name in that ledger
  * @param recordedName the step's name in the stored records, which every possible owner recognizes

@@ -22,6 +22,11 @@ final class TransactionGuard {
 
   private final Connection connection;
   private final SqlDialect dialect;
+  // hasBegun is set before the first statement or unwrap, so isUnwrapped implies it. isEnded means
+  // that the application has ended the transaction itself. These flags and isConnectionLost are
+  // never cleared. isConnectionLost implies a failure, and recording an aborting error clears the
+  // two H2 flags, so that the rollback by the database is not blamed on the application.
+
   private boolean hasBegun;
 
   /** Whether the application has unwrapped a proxy, and can thus call the driver directly. */

@@ -58,6 +58,10 @@ public final class TwoPhaseTransaction implements AutoCloseable {
   /** The commit or rollback decision, once it is final. */
   private volatile Outcome.Direction direction = Outcome.Direction.UNDECIDED;
 
+  // The flags describe a commit, and are all false while the stage is ACTIVE. Only checking is ever
+  // cleared, which happens before cancellable is set. The caller can stop waiting at any point of
+  // the commit, so callerStoppedWaiting does not imply commitReturned.
+
   /** Whether the protocol has been started, so that a cancel request can be sent to it. */
   private volatile boolean cancellable;
 

@@ -45,6 +45,12 @@ final class XaBranch implements Branch {
   private final @Nullable EnlistedConnection enlisted;
   private final @Nullable PostgresResource postgres;
 
+  // An active branch is associated, suspended or neither, but never both. It stops being active
+  // when it becomes a reader (isReader), is or may be prepared (prepared), or gives up its
+  // connection (isEnded). These three flags are never cleared, and a reader is never prepared.
+  // After isEnded the branch may still be prepared in the database, and is finished through the
+  // owner. isReleased lets only one call of release() or leave() take effect.
+
   /** Whether the driver's {@code autosave} setting was changed and must be restored. */
   private boolean isAutosaveRestricted;
 

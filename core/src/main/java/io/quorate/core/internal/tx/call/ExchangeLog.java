@@ -23,6 +23,10 @@ public final class ExchangeLog {
   private final AtomicReference<@Nullable Node> latest = new AtomicReference<>();
   private volatile Runnable onEnd = () -> {};
 
+  // The flags here and in Entry are independent, and are never cleared. isClosed is set when the
+  // attempt ends. begin() reads it after recording a request, so a late change of a settling step
+  // is either among the exchanges by then, or is not sent.
+
   /** See {@link Attempt#onHandled}. */
   volatile boolean wasHandled;
 

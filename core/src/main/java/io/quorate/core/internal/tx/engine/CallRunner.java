@@ -57,6 +57,9 @@ final class CallRunner {
   private final InFlightCounter inFlight = new InFlightCounter();
   private final FailureLog failures = new FailureLog(Loggers.runtime());
   private final Map<ProtocolId, StepQueues> queues = new ConcurrentHashMap<>();
+  // Shutdown has two stages, and stopped implies isDraining: first no new call is sent, and then
+  // the running calls are interrupted. Neither flag is ever cleared.
+
   private volatile boolean stopped;
   private volatile boolean isDraining;
 
@@ -168,6 +171,11 @@ final class CallRunner {
      * code that runs on the same thread after the call.
      */
     private final ReentrantLock completionLock = new ReentrantLock();
+
+    // No flag is ever cleared. completed, interrupted (by a timeout or shutdown) and cancelled (by
+    // the transaction) are set under completionLock, the last two only before completed. Only the
+    // thread that sets completed delivers a verdict. Until wasSent is set, the participant has not
+    // been called.
 
     private volatile @Nullable Thread thread;
     private boolean completed;
