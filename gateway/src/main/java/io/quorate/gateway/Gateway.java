@@ -132,7 +132,7 @@ public final class Gateway implements AutoCloseable {
    */
   public void reload(Path path) {
     if (file == null) {
-      throw new IllegalStateException("gateway: built by a program (expected: from a file)");
+      throw new IllegalStateException("reload() requires a gateway that was started from a file, not from a builder");
     }
     file.change(path);
   }

@@ -158,8 +158,8 @@ class AccessControlTest {
       assertThat(anonymous.headers().firstValue("www-authenticate")).hasValue("Bearer");
       assertThat(anonymous.body())
           .isEqualTo(
-              "{\"code\":16,\"message\":\"caller: not known"
-                  + " (expected: authorization: Bearer TOKEN)\"}");
+              "{\"code\":16,\"message\":\"the request has no credentials;"
+                + " send authorization: Bearer TOKEN\"}");
     }
   }
 
@@ -268,7 +268,7 @@ class AccessControlTest {
       assertThat(seen(response, "quorate-importance")).isEqualTo("critical");
       assertThat(seen(response, "x-api-key")).isEmpty();
       assertThat(get(gateway, "X-Api-Key", "press").statusCode()).isEqualTo(401);
-      assertThat(get(gateway).body()).contains("(expected: x-api-key)");
+      assertThat(get(gateway).body()).contains("no credentials; send x-api-key");
 
       gateway.reload(write(keys("store", "press"), "public: true"));
       assertThat(get(gateway).statusCode()).isEqualTo(200);
@@ -364,7 +364,7 @@ class AccessControlTest {
         "'callers: {keys: {name: a, sha256: ab}}' | '' | callers.keys.sha256: \"***\" (expected:"
             + " the",
         "'callers: {tokens: {issuer: a, audience: b}}' | '' | callers.tokens: no keys (expected",
-        "'callers: {tokens: {issuer: a, audience: b, keys: c}}' | '' | c: no JSON Web Key Set",
+        "'callers: {tokens: {issuer: a, audience: b, keys: c}}' | '' | c: not a JSON Web Key Set",
         "'proxies: {addresses: a, header: forwarded}' | '' | proxies.addresses: \"a\" (expected",
         "'proxies: {addresses: 10.0.0.0/33, header: forwarded}' | '' | proxies.addresses:"
             + " \"10.0.0.0/33\"",

@@ -142,7 +142,7 @@ class CanaryTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "''                      | canary: no calls for it (expected: percent, header or both)",
+        "''                      | canary: selects no requests (expected: percent, header or both)",
         "', percent: 101'        | canary.percent: \"101\" (expected: a number from 0 to 100",
         "', percent: -1'         | canary.percent: \"-1\" (expected",
         "', percent: ten'        | canary.percent: \"ten\" (expected",

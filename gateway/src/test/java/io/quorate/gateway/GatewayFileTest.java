@@ -135,7 +135,7 @@ class GatewayFileTest {
         "listen: 127            | 'listen:\u00A0127'  | :2:9: a no-break space (expected: a space)",
         "'    to:'              | '    at:'            | :4:5: services[0].at: no such field",
         "listen: 127.0.0.1:0     | listen: 127.0.0.1:x  | :1:9: listen: \"127.0.0.1:x\" (expected",
-        "listen:                 | 'services: []\nlisten:' | services: is there twice",
+        "listen:                 | 'services: []\nlisten:' | services: is defined twice",
         "shop.Shop               | shop.Shops           | descriptor",
       })
   void configuration_error_reports_its_position(String good, String bad, String message)
@@ -161,7 +161,7 @@ class GatewayFileTest {
     try (Gateway gateway = Shop.start(file)) {
       Files.writeString(file.resolveSibling("bad.pb"), "no descriptor");
       Files.writeString(file, plain + "    descriptors: bad.pb\n");
-      assertThatThrownBy(() -> gateway.reload(file)).hasMessageContaining("is no descriptor set");
+      assertThatThrownBy(() -> gateway.reload(file)).hasMessageContaining("is not a descriptor set");
       assertThat(get(gateway, "/v1/items/tea").statusCode()).isEqualTo(200);
     }
   }

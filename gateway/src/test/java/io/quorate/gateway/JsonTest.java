@@ -51,9 +51,9 @@ class JsonTest {
       value = {
         "{\"left\": \"x\"}        | left  | Not an int32 value",
         "{\"lefd\": 1}            | lefd  | is unknown (expected: a field of shop.Item)",
-        "{\"left\": 1} x          |       | text follows",
-        "{left: 1}                |       | no JSON at",
-        "{\"left\": 1, \"left\": 2} | left | is there twice"
+        "{\"left\": 1} x          |       | unexpected text after the JSON value",
+        "{left: 1}                |       | invalid JSON at",
+        "{\"left\": 1, \"left\": 2} | left | is given more than once"
       })
   void error_names_the_invalid_field(String body, String field, String problem) throws Exception {
     HttpResponse<String> refused = shop.post("/v1/items", "application/json", body);
@@ -160,6 +160,6 @@ class JsonTest {
     String large = "{\"note\": \"" + "x".repeat(4 << 20) + "\"}";
     HttpResponse<String> refused = shop.post("/v1/items", "application/json", large);
     assertThat(refused.statusCode()).isEqualTo(413);
-    assertThat(refused.body()).contains("a message has more than 4194304 bytes");
+    assertThat(refused.body()).contains("a message exceeds the limit of 4194304 bytes");
   }
 }

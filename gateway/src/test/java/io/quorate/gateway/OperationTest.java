@@ -133,7 +133,7 @@ class OperationTest {
           .hasMessage(
               file
                   + ": listen, status, tls or limits have changed"
-                  + " (expected: a restart for these)");
+                  + "; restart the gateway to apply them");
       assertThat(get(port, "/docs").statusCode()).isEqualTo(200);
     }
   }

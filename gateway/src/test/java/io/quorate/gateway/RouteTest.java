@@ -343,10 +343,10 @@ class RouteTest {
     assertThat(get(TEA).statusCode()).isEqualTo(200);
 
     assertThatThrownBy(() -> gateway.reload(write("", tls.replace("own.key", "shop.key"))))
-        .hasMessageContaining("shop.key: another key");
+        .hasMessageContaining("shop.key: the private key does not match");
     assertThatThrownBy(
             () -> Gateway.routes(write("tls: {certificates: own.crt, key: shop.key}", tls)))
-        .hasMessageContainingAll("gateway.yaml:2:", "another key");
+        .hasMessageContainingAll("gateway.yaml:2:", "the private key does not match");
     gateway.reload(write("", tls.replace("shop.example", "other.example")));
     assertThat(get(TEA).statusCode()).isEqualTo(503);
     gateway.reload(write("", tls));

@@ -48,7 +48,7 @@ class UpstreamFailureTest {
       "policy: 'timeout=5min, attempts=1, window=10, windowMin=5, openFirst=5min, openMax=5min'";
 
   @ParameterizedTest
-  @CsvSource({"300, lines[299]", "100000, is left out"})
+  @CsvSource({"300, lines[299]", "100000, was omitted"})
   void a_large_error_affects_only_its_own_call(int violations, String expected) throws Exception {
     shop.serve("", "");
     List<CompletableFuture<HttpResponse<String>>> others = new ArrayList<>();

@@ -52,8 +52,8 @@ public abstract sealed class RaftException extends RuntimeException {
 
     private Refused() {
       super(
-          "refused: this node was removed from its group; nothing was done (expected: a call on a"
-              + " current member)",
+          "refused: this node was removed from its group; nothing was done; call a"
+              + " current member instead",
           null);
       this.why = Refusal.NOT_LEADER;
       this.leader = 0;

@@ -228,7 +228,8 @@ public final class RaftServer implements AutoCloseable {
     requireNonNull(machine, "machine");
     if (replica.core().self() != config.node()) {
       throw new IllegalArgumentException(
-          "replica: node %d (expected: %d, the server's)"
+          ("the ReplicaConfig is for node %d, but this server is node %d; use the"
+              + " same id in both")
               .formatted(replica.core().self(), config.node()));
     }
     int largest = storage.wal().recordBytesMax() - ReplicaConfig.COMMAND_OVERHEAD_BYTES;
@@ -249,14 +250,14 @@ public final class RaftServer implements AutoCloseable {
 
   private void requireOpen() {
     if (closed.get()) {
-      throw new IllegalStateException("server: closed (expected: open)");
+      throw new IllegalStateException("the Raft server is closed");
     }
   }
 
   private RaftNode joinNow(ReplicaConfig replica, Membership members, StateMachine machine) {
     int group = replica.group();
     if (groups.containsKey(group)) {
-      throw new IllegalStateException("group: %d is open (expected: not open)".formatted(group));
+      throw new IllegalStateException("group %d is already open on this node".formatted(group));
     }
     StoredReplica stored = stores.take(group, members);
     StateMachine opened;

@@ -95,7 +95,7 @@ public final class RestoreTool {
       }
       return 0;
     } catch (SnapshotDamagedException e) {
-      err.println("the backup is damaged, or is no Raft snapshot: " + e.getMessage());
+      err.println("the backup is damaged, or is not a Raft snapshot: " + e.getMessage());
     } catch (WalException | StorageException | IllegalArgumentException e) {
       err.println(e.getMessage());
     } catch (IOException e) {

@@ -51,7 +51,7 @@ final class StoppedNode {
   /** Makes a change and prints what it was; returns the tool's exit code. */
   static int change(Path directory, int group, Change change, PrintStream out, PrintStream err) {
     if (!Files.isDirectory(directory.resolve("log"))) {
-      err.println(directory + ": holds no group (expected: a server's directory)");
+      err.println(directory + ": holds no group; specify the data directory of a Raft server");
       return 1;
     }
     try (RaftStore store = RaftStore.open(directory.resolve("log"), RaftStoreConfig.defaults())) {

@@ -107,7 +107,7 @@ class BackupTest {
   @Test
   void tool_refuses_bad_input_before_it_changes_anything() throws IOException {
     Path backup = backUp(files);
-    assertThat(restore(backup, "old/node-1", "1")).startsWith("1 group: 0 has data");
+    assertThat(restore(backup, "old/node-1", "1")).startsWith("1 group 0 already has data");
     assertThat(restore(backup, "old/node-1", "2")).startsWith("1 ").contains("belongs to node 1");
     assertThat(restore(backup, "new", "0")).startsWith("2 ").contains("--node: 0");
     assertThat(restore(files, "new", "1")).startsWith("1 FILE: ");

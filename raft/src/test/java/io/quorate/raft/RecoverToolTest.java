@@ -138,7 +138,7 @@ class RecoverToolTest {
               run(directory.resolve("nothing").toString(), "--group", "0", "--force-members", "1"))
           .isEqualTo(1);
       assertThat(err.toString(StandardCharsets.UTF_8))
-          .contains("group: 5 (expected: one of [0])", "holds no group", "0 is no node");
+          .contains("group: 5 (expected: one of [0])", "holds no group", "non-zero node id");
       group.start(1);
       group.put("b");
       assertThat(group.settled(2).get(1L)).containsExactly("a", "b");
@@ -194,7 +194,7 @@ class RecoverToolTest {
       assertThat(run(node, "--group=0", "--force-members=1")).isEqualTo(1);
 
       assertThat(err.toString(StandardCharsets.UTF_8))
-          .contains("log: corrupt or incomplete", "to include 2", "quorate raft restore");
+          .contains("the log is corrupt or incomplete", "do not include this node, 2", "quorate raft restore");
       group.start(2, Membership.NONE);
       group.put("a");
       assertThat(group.settled(1).get(2L)).containsExactly("a");

@@ -83,7 +83,7 @@ public enum ConfigFormat {
         return new String(bytes, ISO_8859_1);
       }
       throw new IllegalArgumentException(
-          "%s: not valid %s (expected: a file saved as UTF-8)".formatted(file, charset), e);
+          "%s: not valid %s; save the file as UTF-8".formatted(file, charset), e);
     }
   }
 
@@ -101,7 +101,7 @@ public enum ConfigFormat {
   Map<String, String> parse(String text, String source) {
     if (text.indexOf(0) >= 0) {
       throw new IllegalArgumentException(
-          source + ": contains NUL characters (expected: text saved as UTF-8)");
+          source + ": contains NUL characters; save it as UTF-8 text");
     }
     String content = text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
     return Collections.unmodifiableMap(
@@ -118,7 +118,8 @@ public enum ConfigFormat {
       properties.load(new StringReader(text));
     } catch (IOException | IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "%s: %s (expected: a literal backslash written as two)".formatted(source, e.getMessage()),
+          "%s: %s; write a literal backslash as two backslashes"
+              .formatted(source, e.getMessage()),
           e);
     }
     Map<String, String> entries = new TreeMap<>();

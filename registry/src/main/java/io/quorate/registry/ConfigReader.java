@@ -25,7 +25,7 @@ public interface ConfigReader<T> {
     return entries -> {
       String text = entries.get(name);
       if (text == null) {
-        throw new IllegalArgumentException("%s: missing (expected: an entry)".formatted(name));
+        throw new IllegalArgumentException("%s: missing; add this entry to the configuration".formatted(name));
       }
       return codec.decode(text.getBytes(StandardCharsets.UTF_8));
     };

@@ -236,7 +236,7 @@ public final class ConfigView<T> implements AutoCloseable {
         () -> {
           mirror.close();
           connected(false);
-          first.completeExceptionally(new IllegalStateException("view: closed"));
+          first.completeExceptionally(new IllegalStateException("the view is closed"));
         });
   }
 }

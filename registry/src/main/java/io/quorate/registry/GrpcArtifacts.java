@@ -58,7 +58,7 @@ enum GrpcArtifacts {
             .flatMap(each -> each.version().map(found -> found + " of " + each.artifact).stream())
             .collect(Collectors.joining(", "));
     return new IllegalStateException(
-        "gRPC: %s (expected: compatible versions of its artifacts); %s".formatted(versions, REMEDY),
+        "gRPC: %s are incompatible; %s".formatted(versions, REMEDY),
         cause);
   }
 

@@ -27,8 +27,8 @@ final class HostAddress {
         .orElseThrow(
             () ->
                 new IllegalStateException(
-                    "host: this machine has no address that others can reach"
-                        + " (expected: a non-loopback address, or a host passed to Instance.of)"));
+                    "this machine has no address that others can reach; give it a"
+                        + " non-loopback address, or pass a host to Instance.of()"));
   }
 
   /** An IPv6 zone such as {@code %eth0} has a meaning only on this machine. */

@@ -61,7 +61,8 @@ public final class JetcdAddress {
     boolean isTls = builder.sslContext() != null;
     if (target.startsWith("https:") && !isTls) {
       throw new IllegalArgumentException(
-          "sslContext: none (expected: one for the target '%s')"
+          ("the target '%s' uses https, but has no SSL context; call"
+              + " ClientBuilder.sslContext()")
               .formatted(Passwords.maskUrl(target)));
     }
     String authority = builder.authority();

@@ -90,7 +90,8 @@ final class JetcdTransport implements EtcdAddress.Transport {
   @Override
   public EtcdAddress.Transport with(ChannelCredentials credentials) {
     throw new IllegalStateException(
-        "credentials: set on an address from jetcd (expected: ClientBuilder.sslContext)");
+        "credentials cannot be set on an address from jetcd; use"
+            + " ClientBuilder.sslContext() instead");
   }
 
   /** Applies interceptors to the call that exchanges the password for a token, and to no other. */

@@ -164,7 +164,7 @@ final class Locks {
   }
 
   private static IllegalStateException closed() {
-    return new IllegalStateException("registry: closed");
+    return new IllegalStateException("the registry is closed");
   }
 
   /** One request for a lock. Apart from its constructor, used on the loop. */
@@ -256,7 +256,8 @@ final class Locks {
       if (contender.isDenied()) {
         contender.leave(
             new RegistryUnavailableException(
-                "lock: '%s' was not acquired: PERMISSION_DENIED (expected: a user who may read and write %s)"
+                ("lock: '%s' was not acquired: PERMISSION_DENIED; the etcd user needs read"
+                    + " and write access to %s")
                     .formatted(name, prefix.toStringUtf8())));
       } else if (client.isUnavailableSince(startNanos)
           || Duration.ofNanos(loop.nanos() - expiredNanos).compareTo(grace) >= 0) {

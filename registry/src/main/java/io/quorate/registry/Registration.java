@@ -118,7 +118,7 @@ public final class Registration implements AutoCloseable {
           Instance after = change.apply(before);
           if (!after.service().equals(before.service()) || !after.id().equals(before.id())) {
             throw new IllegalArgumentException(
-                "instance: %s/%s (expected: %s/%s)"
+                "an update cannot change the service or id: got %s/%s for the registration of %s/%s"
                     .formatted(after.service(), after.id(), before.service(), before.id()));
           }
           return after;
@@ -188,7 +188,7 @@ public final class Registration implements AutoCloseable {
   /** Called on the event loop. */
   CompletableFuture<Void> stop() {
     health.ifPresent(HealthCheck::close);
-    published.completeExceptionally(new IllegalStateException("registration: closed"));
+    published.completeExceptionally(new IllegalStateException("the registration is closed"));
     return publication.close();
   }
 

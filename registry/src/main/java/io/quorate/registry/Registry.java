@@ -249,7 +249,7 @@ public final class Registry implements AutoCloseable {
 
   private void requireOpen() {
     if (isClosed.get()) {
-      throw new IllegalStateException("registry: closed");
+      throw new IllegalStateException("the registry is closed");
     }
   }
 
@@ -323,7 +323,9 @@ public final class Registry implements AutoCloseable {
     if (!layout.isQuorate()) {
       // Clients in other languages would take the marker's value for an address.
       throw new UnsupportedOperationException(
-          "layout: %s (expected: the registry's own, to drain instances)".formatted(layout));
+          ("instances cannot be drained in the layout %s; only the registry's own"
+              + " layout supports draining")
+              .formatted(layout));
     }
     return layout
         .key(Instance.of(service, id).id(id))

@@ -104,7 +104,7 @@ public final class ServiceView implements AutoCloseable {
               }
             });
     AutoCloseable waiting =
-        () -> found.completeExceptionally(new IllegalStateException("view: closed"));
+        () -> found.completeExceptionally(new IllegalStateException("the view is closed"));
     subscriptions.add(waiting);
     Runnable removeCloseHook = shared.onClose(() -> closeUnchecked(waiting));
     var unused =

@@ -316,7 +316,7 @@ final class SharedView {
     closeHooks.forEach(Runnable::run);
     holding.cancel();
     mirror.close();
-    first.completeExceptionally(new IllegalStateException("view: closed"));
+    first.completeExceptionally(new IllegalStateException("the view is closed"));
     return writes;
   }
 }

@@ -169,7 +169,7 @@ class ConfigFormatTest {
     assertThat(read("a.properties", "a: café", ISO_8859_1)).isEqualTo(Map.of("a", "café"));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> read("a.yaml", "a: café", ISO_8859_1))
-        .withMessageEndingWith("a.yaml: not valid UTF-8 (expected: a file saved as UTF-8)");
+        .withMessageEndingWith("a.yaml: not valid UTF-8; save the file as UTF-8");
   }
 
   @Test

@@ -96,7 +96,9 @@ class JetcdAddressTest {
   void other_targets_and_https_without_a_context_are_rejected(String target) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> JetcdAddress.of(Client.builder().target(target)))
-        .withMessageContainingAll("'" + target + "'", "(expected:");
+        .withMessageContainingAll(
+            "'" + target + "'",
+            target.startsWith("https:") ? "call ClientBuilder.sslContext()" : "(expected:");
   }
 
   @Test

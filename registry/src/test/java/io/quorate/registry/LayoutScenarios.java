@@ -92,7 +92,7 @@ abstract class LayoutScenarios {
         .isEqualTo(world.all("quorate/v1/services/").getFirst().getLease());
     go.close();
     assertThat(world.all("foo/")).hasSize(2);
-    assertThatThrownBy(registry::services).hasMessage("registry: closed");
+    assertThatThrownBy(registry::services).hasMessage("the registry is closed");
   }
 
   @Test

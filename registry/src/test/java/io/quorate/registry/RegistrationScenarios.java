@@ -306,7 +306,8 @@ abstract class RegistrationScenarios {
     Registration registration = register(1);
     assertThatThrownBy(() -> registration.update(now -> now.id("other")))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("instance: orders/other (expected: orders/10.0.0.1:1)");
+        .hasMessage("an update cannot change the service or id: got orders/other"
+                + " for the registration of orders/10.0.0.1:1");
     assertThat(key().getVersion()).isEqualTo(1);
   }
 
@@ -315,9 +316,9 @@ abstract class RegistrationScenarios {
     registry.close();
     assertThatThrownBy(() -> registry.register(Instance.of("orders", "10.0.0.1")))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessage("registry: closed");
-    assertThatThrownBy(registry::services).hasMessage("registry: closed");
-    assertThatThrownBy(() -> registry.lock("jobs")).hasMessage("registry: closed");
+        .hasMessage("the registry is closed");
+    assertThatThrownBy(registry::services).hasMessage("the registry is closed");
+    assertThatThrownBy(() -> registry.lock("jobs")).hasMessage("the registry is closed");
     assertThat(world.all(KEYS)).isEmpty();
   }
 
@@ -327,7 +328,7 @@ abstract class RegistrationScenarios {
       String host = registry.instance("orders").host();
       assertThat(host).doesNotStartWith("127.").isNotEqualTo("localhost");
     } catch (IllegalStateException alone) {
-      assertThat(alone).hasMessageStartingWith("host: this machine has no address");
+      assertThat(alone).hasMessageStartingWith("this machine has no address");
     }
   }
 

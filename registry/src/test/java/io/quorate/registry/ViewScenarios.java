@@ -443,7 +443,7 @@ abstract class ViewScenarios {
     assertThat(never)
         .failsWithin(Duration.ofSeconds(60))
         .withThrowableThat()
-        .withMessageContaining("view: closed");
+        .withMessageContaining("the view is closed");
   }
 
   @Test

@@ -78,7 +78,7 @@ final class KeyTable<V> {
     try {
       return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(key.getBytes(UTF_8)));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256: missing (expected: in every JDK)", e);
+      throw new IllegalStateException("SHA-256 is not available; check the JVM's security providers", e);
     }
   }
 

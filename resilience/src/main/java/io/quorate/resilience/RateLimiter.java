@@ -107,7 +107,8 @@ public final class RateLimiter {
     }
     if (interval > NANOS_MAX / burst) {
       throw new IllegalArgumentException(
-          "burst: %d of %s each (expected: less than 73 years)"
+          ("burst: %d permits at one per %s (expected: a burst that refills in less"
+              + " than 73 years)")
               .formatted(burst, Duration.ofNanos(interval)));
     }
     return interval;

@@ -172,7 +172,7 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
         if (now == null) {
           end(
               Status.UNAVAILABLE.withDescription(
-                  "%s: over %d bytes buffered for a retry (expected: sending only while isReady)"
+                  "%s: over %d bytes buffered for a retry; send only while isReady() returns true"
                       .formatted(policy.policy(), settings.config().streamBuffer())));
         } else {
           commit(now);

@@ -115,7 +115,7 @@ public final class EtcdCluster implements AutoCloseable {
   private EtcdMember running(int node) {
     EtcdMember member = members.get(index(node));
     if (member == null) {
-      throw new IllegalStateException("node: %d is killed (expected: running)".formatted(node));
+      throw new IllegalStateException("node %d is killed; call restart() first".formatted(node));
     }
     return member;
   }
@@ -188,7 +188,7 @@ public final class EtcdCluster implements AutoCloseable {
    */
   public void restart(int node) throws IOException {
     if (members.get(index(node)) != null) {
-      throw new IllegalStateException("node: %d is running (expected: killed)".formatted(node));
+      throw new IllegalStateException("node %d is running; call kill() first".formatted(node));
     }
     members.set(node - 1, specs.get(node - 1).start(port(node)));
   }

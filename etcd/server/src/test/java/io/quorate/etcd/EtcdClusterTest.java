@@ -245,10 +245,10 @@ class EtcdClusterTest {
     try (EtcdCluster cluster = EtcdCluster.start(1)) {
       assertThatThrownBy(() -> cluster.kill(2)).hasMessage("node: 2 (expected: 1..1)");
       assertThatThrownBy(() -> cluster.restart(1))
-          .hasMessage("node: 1 is running (expected: killed)");
+          .hasMessage("node 1 is running; call kill() first");
       cluster.kill(1);
       assertThatThrownBy(() -> cluster.pause(1))
-          .hasMessage("node: 1 is killed (expected: running)");
+          .hasMessage("node 1 is killed; call restart() first");
     }
   }
 

@@ -57,7 +57,7 @@ class HttpTest {
           POST | /v3/kv/put         | [1]            | 400 | "code":3
           POST | /v3beta/kv/range   | {"key":"YQ=="} | 200 | "revision":"
           POST | /v3/lease/revoke   | {"ID":1}       | 404 | requested lease not found
-          POST | /v3/watch          | {}             | 501 | expected: a gRPC client
+          POST | /v3/watch          | {}             | 501 | call it with a gRPC client
           """)
   void a_request_gets_its_status_and_body(
       String method, String path, @Nullable String body, int status, String part) throws Exception {

@@ -136,7 +136,7 @@ public final class BatchCodec {
   public static EntryBatch decodeWhole(ByteBuffer source) {
     EntryBatch batch = decode(source);
     if (source.hasRemaining()) {
-      throw new CodecException("batch", source.remaining() + " more bytes", "none after it");
+      throw new CodecException("batch", source.remaining() + " more bytes", "no trailing bytes");
     }
     return batch;
   }
@@ -166,7 +166,8 @@ public final class BatchCodec {
     int length = header.getInt();
     if (length < 0 || length > source.remaining() - HEADER_BYTES) {
       throw new CodecException(
-          "length", length, "0..%d, what is there".formatted(source.remaining() - HEADER_BYTES));
+          "length", length, "0..%d, the remaining bytes"
+              .formatted(source.remaining() - HEADER_BYTES));
     }
     ByteBuffer bytes = source.slice(source.position() + HEADER_BYTES, length);
     EntryBatch batch = new EntryBatch(term, firstIndex, payload(kind, count, bytes));

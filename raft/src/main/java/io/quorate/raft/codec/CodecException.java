@@ -17,12 +17,17 @@ public final class CodecException extends RuntimeException {
    * @param rule a description of the valid values
    */
   public CodecException(String field, Object value, String rule) {
-    super("%s: %s (expected: %s)".formatted(field, value, rule));
+    super("%s: %s (expected: %s)".formatted(describe(field), value, rule));
     this.field = field;
   }
 
   /** The invalid part of the format. */
   public String field() {
     return field;
+  }
+
+  /** Spells out the one field name that does not explain itself; {@link #field} keeps it. */
+  private static String describe(String field) {
+    return field.equals("zero") ? "reserved zero padding" : field;
   }
 }

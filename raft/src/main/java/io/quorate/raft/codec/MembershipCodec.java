@@ -80,26 +80,26 @@ public final class MembershipCodec {
     try {
       return new Membership(voters, outgoing, learners, learnersNext, promoting, autoLeave == 1);
     } catch (IllegalArgumentException broken) {
-      throw new CodecException("membership", "" + broken.getMessage(), "a valid one");
+      throw new CodecException("membership", "" + broken.getMessage(), "a valid membership");
     }
   }
 
   private static NodeIds ids(String field, ByteBuffer source) {
     if (source.remaining() < Short.BYTES) {
-      throw new CodecException(field, source.remaining() + " bytes", ">= 2, the count");
+      throw new CodecException(field, source.remaining() + " bytes", "at least 2 bytes for the count");
     }
     int count = source.getShort() & 0xFFFF;
     if (count > IDS_MAX) {
       throw new CodecException(field, count + " ids", "<= " + IDS_MAX);
     }
     if (source.remaining() < count * Long.BYTES) {
-      throw new CodecException(field, count + " ids", "as many as there are bytes for");
+      throw new CodecException(field, count + " ids", "a count that fits the remaining bytes");
     }
     long[] ids = new long[count];
     for (int i = 0; i < count; i++) {
       ids[i] = source.getLong();
       if (ids[i] == 0 || (i > 0 && ids[i] <= ids[i - 1])) {
-        throw new CodecException(field, ids[i], "not 0, and above the id before");
+        throw new CodecException(field, ids[i], "non-zero ids in ascending order");
       }
     }
     return NodeIds.of(ids);

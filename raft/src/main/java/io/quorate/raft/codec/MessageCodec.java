@@ -148,7 +148,7 @@ public final class MessageCodec {
     ByteBuffer bytes = source.slice();
     Message message = MessageFields.read(bytes);
     if (bytes.hasRemaining()) {
-      throw new CodecException("message", bytes.remaining() + " more bytes", "none after it");
+      throw new CodecException("message", bytes.remaining() + " more bytes", "no trailing bytes");
     }
     source.position(source.limit());
     return message;

@@ -164,7 +164,7 @@ final class MessageFields {
     long boot = nonNegative("boot", source);
     int count = readInt("batches", source);
     if (count < 0 || count > source.remaining() / BatchCodec.HEADER_BYTES) {
-      throw new CodecException("batches", count, "as many as there are bytes for");
+      throw new CodecException("batches", count, "a count that fits the remaining bytes");
     }
     List<EntryBatch> batches = new ArrayList<>(count);
     long lastIndex = previousIndex;

@@ -104,7 +104,7 @@ final class Leader {
     followers.recordResponse(progress);
     if (ack.matchIndex() > state.log.lastIndex()) {
       Invariant.require(
-          false, "acknowledged beyond the log", ack.matchIndex(), state.log.lastIndex());
+          false, "a follower acknowledged an index beyond the leader's log", ack.matchIndex(), state.log.lastIndex());
     }
     progress.acknowledged(ack.matchIndex(), ack.commitIndex());
     if (progress.state() == Progress.State.SNAPSHOT && progress.match() >= state.log.baseIndex()) {

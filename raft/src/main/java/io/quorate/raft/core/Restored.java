@@ -33,12 +33,12 @@ public record Restored(
     requireNonNull(starts, "starts");
     if (log.lastIndex() < snapshot.index()) {
       throw new IllegalArgumentException(
-          "log: ends at %d (expected: >= %d, the snapshot)"
+          "the restored log ends at index %d, before its snapshot at index %d"
               .formatted(log.lastIndex(), snapshot.index()));
     }
     if (hardState.term() < log.lastTerm()) {
       throw new IllegalArgumentException(
-          "hardState: term %d (expected: >= %d, the last entry's)"
+          "the stored term %d is lower than the term %d of the last log entry"
               .formatted(hardState.term(), log.lastTerm()));
     }
     Require.atLeast("boot", boot, 1);

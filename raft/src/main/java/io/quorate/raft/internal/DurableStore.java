@@ -48,7 +48,7 @@ public final class DurableStore implements StateMachine {
     int owner = Short.toUnsignedInt(bytes.getShort());
     if (owner != group) {
       throw new StateMismatchException(
-          "it belongs to group %d (expected: %d)".formatted(owner, group));
+          "it belongs to group %d, not to group %d".formatted(owner, group));
     }
     identity = bytes.getLong();
     openedIndex = bytes.getLong();
@@ -80,12 +80,8 @@ public final class DurableStore implements StateMachine {
         vault.open(log.snapshot()).close();
       } catch (IOException noSnapshot) {
         throw new StateMismatchException(
-            "it %s (expected: at least entry %d, up to which the log is compacted)"
-                .formatted(
-                    store.openedIndex == RESTORING
-                        ? "is partly restored"
-                        : "ends at entry " + store.openedIndex,
-                    log.snapshot().index()));
+            "it %s, but must contain entry %d, up to which the log is compacted"
+                .formatted( store.openedIndex == RESTORING ? "is partly restored" : "ends at entry " + store.openedIndex, log.snapshot().index()));
       }
     }
     return store;
@@ -101,7 +97,8 @@ public final class DurableStore implements StateMachine {
         vault.open(log.snapshot()).close();
       } catch (IOException noSnapshot) {
         throw new StateMismatchException(
-            "it is in memory (expected: the durable one that contains entry %d, or a snapshot of that)"
+            ("it is in memory, but the log is compacted up to entry %d and has no"
+                + " snapshot, so the durable state machine is needed")
                 .formatted(log.snapshot().index()));
       }
     }
@@ -129,7 +126,7 @@ public final class DurableStore implements StateMachine {
     }
     if (IdentityStamp.conflict(identity, stamp)) {
       throw new StateMismatchException(
-          "it belongs to the group with identity %s (expected: %s)"
+          "it belongs to the group with identity %s, not %s"
               .formatted(IdentityStamp.text(identity), IdentityStamp.text(stamp)));
     }
     identity = IdentityStamp.finalized(stamp);
@@ -169,7 +166,7 @@ public final class DurableStore implements StateMachine {
 
   private DurableStateMachine machine() {
     if (isAbandoned) {
-      throw new IllegalStateException("group: closed (expected: open)");
+      throw new IllegalStateException("the group is closed");
     }
     return machine;
   }

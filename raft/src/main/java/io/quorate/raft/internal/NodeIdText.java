@@ -38,7 +38,8 @@ public final class NodeIdText {
       return NodeIds.of(Arrays.stream(value.split(",", -1)).mapToLong(NodeIdText::parse).toArray());
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "%s: %s (expected: node ids, separated by commas; 0 is no node)".formatted(name, value),
+          "%s: %s (expected: non-zero node ids, separated by commas)"
+              .formatted(name, value),
           e);
     }
   }

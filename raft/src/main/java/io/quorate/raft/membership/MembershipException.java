@@ -11,20 +11,19 @@ public final class MembershipException extends Exception {
   public enum Rule {
     /** The group is already in joint consensus: leave it first. */
     ALREADY_JOINT(
-        "the group is in joint consensus (expected: a non-joint configuration; leave joint"
-            + " consensus first)"),
+        "the group is in joint consensus; leave joint consensus first"),
     /** The group is not in joint consensus, so it cannot leave it. */
-    NOT_JOINT("the group is not in joint consensus (expected: a joint configuration)"),
+    NOT_JOINT("the group is not in joint consensus, so it cannot leave it"),
     /** Entering joint consensus requires at least one current voter. */
-    NO_VOTERS_YET("there are no voters (expected: at least one to enter joint consensus)"),
+    NO_VOTERS_YET("there are no voters; entering joint consensus requires at least one"),
     /** Without voters the group could never elect a leader again. */
-    NO_VOTERS_LEFT("no voter would be left (expected: at least one)"),
+    NO_VOTERS_LEFT("no voter would be left; a group needs at least one"),
     /**
      * More than one voter would change, so majorities of the old and the new voters might not
      * overlap. Use joint consensus.
      */
     TOO_MANY_AT_ONCE(
-        "more than one voter would change (expected: at most one, or joint consensus)");
+        "more than one voter would change; change one at a time, or use joint consensus");
 
     private final String words;
 

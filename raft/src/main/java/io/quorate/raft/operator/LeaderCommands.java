@@ -113,7 +113,8 @@ final class LeaderCommands {
                   && members.containsKey(NodeReport.text(other))) {
                 throw new OperatorException(
                     Reason.REFUSED,
-                    "address: %s is that of node %s (expected: an unused address; or remove that node first)"
+                    ("address %s already belongs to node %s; use another address, or remove"
+                        + " that node first")
                         .formatted(address, NodeReport.text(other)));
               }
             });
@@ -232,7 +233,7 @@ final class LeaderCommands {
       if (rest.isEmpty()) {
         throw new OperatorException(
             Reason.REFUSED,
-            "node: " + id + " is the last voter (expected: another one first; drop ends a group)");
+            "node " + id + " is the last voter; add another one first, or drop the group");
       }
       if (survey.failuresTolerated(rest) < 0 && !request.acceptsRisk()) {
         throw new OperatorException(

@@ -182,7 +182,8 @@ public final class OperatorService implements AutoCloseable {
     if (request.recipient() != null && !request.recipient().equals(self)) {
       throw new OperatorException(
           Reason.REFUSED,
-          "address: node %s answers there (expected: %s)".formatted(self, request.recipient()));
+          "this address belongs to node %s, not to node %s; check the address"
+              .formatted(self, request.recipient()));
     }
     int group = request.group();
     TimeLimit time = TimeLimit.of(Duration.ofMillis(request.timeoutMillis()));
@@ -228,7 +229,8 @@ public final class OperatorService implements AutoCloseable {
     if (nodes.inspect(group, Replica::isRemoved)) {
       throw new OperatorException(
           Reason.REFUSED,
-          "node: %s was removed from group %d (expected: a member, which has the latest writes)"
+          ("node %s was removed from group %d and may lack the latest writes; use a"
+              + " current member")
               .formatted(NodeReport.text(nodes.self()), group));
     }
     return read.isDone() && time.await(read, late);
@@ -241,10 +243,7 @@ public final class OperatorService implements AutoCloseable {
     if (own.appliedIndex() == 0 && !isCurrent) {
       throw new OperatorException(
           Reason.REFUSED,
-          "group: "
-              + group
-              + " has applied nothing on this node (expected: at least one applied entry to"
-              + " snapshot)");
+          "group " + group + " has applied nothing on this node, so there is nothing to snapshot");
     }
     node.snapshot();
     String timeoutMessage =

@@ -225,7 +225,7 @@ public final class Progress {
           inflight.add(lastIndex, bytes);
         }
       }
-      case SNAPSHOT -> throw new IllegalStateException("state: SNAPSHOT (expected: any other)");
+      case SNAPSHOT -> throw new IllegalStateException("cannot send entries to a follower that is receiving a snapshot");
     }
   }
 

@@ -43,7 +43,7 @@ public final class NodeIds {
   /** Checks that {@code id} is a valid node id, and returns it. */
   public static long requireNode(long id) {
     if (id == 0) {
-      throw new IllegalArgumentException("node: 0 (expected: any other number, 0 is no node)");
+      throw new IllegalArgumentException("node: 0 (expected: a non-zero node id)");
     }
     return id;
   }

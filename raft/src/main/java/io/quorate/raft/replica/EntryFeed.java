@@ -95,7 +95,7 @@ final class EntryFeed {
                 && !(core.isLeader() && core.status().lastIndex() < handedIndex);
     if (!fits) {
       throw new StateMismatchException(
-          "it ends at entry %d of term %d (expected: an entry that this group has committed)"
+          "it ends at entry %d of term %d, which this group has not committed"
               .formatted(handedIndex, unconfirmed.openedTerm()));
     }
     if (index >= handedIndex) {
@@ -137,7 +137,7 @@ final class EntryFeed {
         if (batch.firstIndex() != handedIndex + 1) {
           replica.stop(
               new IllegalStateException(
-                  "entry %d to apply (expected: %d)"
+                  "the log returned entry %d, but the next entry to apply is %d"
                       .formatted(batch.firstIndex(), handedIndex + 1)));
           return;
         }

@@ -93,7 +93,8 @@ public final class SessionClient {
               byte[] reply = known.reply;
               if (SessionReply.of(reply) != SessionReply.OPENED) {
                 throw new IllegalStateException(
-                    "reply: %s (expected: OPENED, of a SessionMachine)"
+                    ("cannot open a session: the reply was %s instead of OPENED; check that"
+                        + " the group's state machine is a SessionMachine")
                         .formatted(SessionReply.of(reply)));
               }
               return new SessionClient(
@@ -148,7 +149,8 @@ public final class SessionClient {
     CallQueue.Slot slot = reserve(goOn);
     if (slot == null) {
       throw new IllegalStateException(
-          "calls: %1$d after the oldest open one (expected: < %1$d); wait for its result, or use submit()"
+          ("the session has reached its limit of %d calls since the oldest"
+              + " unfinished one; wait for that call's result, or use submit()")
               .formatted(SessionMachine.ANSWERS_MAX));
     }
     return slot.send(command);
@@ -203,7 +205,7 @@ public final class SessionClient {
       case NO_SESSION -> throw new SessionExpiredException(session, known.repeated);
       case OPENED, FORGOTTEN, SENSELESS, WINDOW_FULL ->
           throw new IllegalStateException(
-              "reply: %s (expected: APPLIED); is the session used by two clients?"
+              "the session replied %s instead of APPLIED; check that only one client uses it"
                   .formatted(SessionReply.of(reply)));
     };
   }

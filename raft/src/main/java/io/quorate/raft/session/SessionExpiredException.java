@@ -1,9 +1,9 @@
 package io.quorate.raft.session;
 
 /**
- * Signals that a session was evicted: the number of sessions is limited, and it was idle while
- * others were opened. Open a new session. If {@link #mayHaveBeenApplied} is true, read the state to
- * find out whether the command was applied.
+ * Signals that a session no longer exists. Either it was closed, or it was evicted: the number of
+ * sessions is limited, and it was idle while others were opened. Open a new session. If {@link
+ * #mayHaveBeenApplied} is true, read the state to find out whether the command was applied.
  */
 public final class SessionExpiredException extends RuntimeException {
   private static final long serialVersionUID = 1;
@@ -12,7 +12,8 @@ public final class SessionExpiredException extends RuntimeException {
 
   SessionExpiredException(long session, boolean mayHaveBeenApplied) {
     super(
-        "session %d has expired (expected: more frequent use, or a higher sessionsMax)"
+        ("session %d has expired or was closed; open a new session. If idle"
+            + " sessions are evicted too early, raise sessionsMax")
             .formatted(session));
     this.applied = mayHaveBeenApplied;
   }

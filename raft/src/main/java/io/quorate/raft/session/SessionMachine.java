@@ -77,7 +77,7 @@ public final class SessionMachine implements StateMachine {
     this(inner, sessionsMax, (id, session) -> {});
     if (inner instanceof DurableStateMachine) {
       throw new IllegalArgumentException(
-          "inner: a DurableStateMachine (expected: SessionMachine.durable for it)");
+          "wrap a DurableStateMachine with SessionMachine.durable()");
     }
   }
 
@@ -113,7 +113,8 @@ public final class SessionMachine implements StateMachine {
   public static byte[] plainResult(byte[] reply) {
     if (SessionReply.of(reply) != SessionReply.APPLIED) {
       throw new IllegalArgumentException(
-          "reply: %s (expected: APPLIED)".formatted(SessionReply.of(reply)));
+          "the reply has no result, because it is %s instead of APPLIED"
+              .formatted(SessionReply.of(reply)));
     }
     return java.util.Arrays.copyOfRange(reply, 1, reply.length);
   }
@@ -232,7 +233,7 @@ public final class SessionMachine implements StateMachine {
     DataInputStream data = new DataInputStream(in);
     int format = data.readInt();
     if (format != FORMAT) {
-      throw new IOException("format: %d (expected: %d)".formatted(format, FORMAT));
+      throw new IOException("session snapshot format: %d (expected: %d)".formatted(format, FORMAT));
     }
     int count = count("sessions", data.readInt(), sessionsMax);
     List<Map.Entry<Long, Session>> read = new ArrayList<>();
@@ -246,7 +247,8 @@ public final class SessionMachine implements StateMachine {
         int length = count("length", data.readInt(), Integer.MAX_VALUE);
         byte[] answer = data.readNBytes(length);
         if (answer.length < length) {
-          throw new IOException("answer: %d bytes (expected: %d)".formatted(answer.length, length));
+          throw new IOException("a session's stored result is truncated: read %d of %d bytes"
+              .formatted(answer.length, length));
         }
         session.results.put(number, answer);
       }

@@ -21,7 +21,7 @@ public final class EntriesGoneException extends StorageException {
   EntriesGoneException(
       long firstIndex, long lastIndex, Reason reason, String rule, @Nullable Throwable cause) {
     super(
-        "entries: %d..%d are not available, %s (expected: %s)"
+        "entries %d..%d are not available (%s); reading requires %s"
             .formatted(firstIndex, lastIndex, reason, rule),
         cause);
     this.reason = reason;

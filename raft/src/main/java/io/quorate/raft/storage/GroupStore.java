@@ -285,7 +285,7 @@ public final class GroupStore {
     ledger.requireNext(write);
     if (!snapshots.install(mark)) {
       throw new IllegalStateException(
-          "mark: %s is not stored (expected: a stored snapshot)".formatted(mark));
+          "the snapshot %s is not stored; store it first".formatted(mark));
     }
     lock.lock();
     try {

@@ -202,11 +202,12 @@ public final class RaftStore implements AutoCloseable {
     lock.lock();
     try {
       if (open.containsKey(group)) {
-        throw new IllegalStateException("group: %d is open (expected: not open)".formatted(group));
+        throw new IllegalStateException("group %d is already open on this node".formatted(group));
       }
       if (dropping().contains(group)) {
         throw new IllegalStateException(
-            "group: %d is being dropped (expected: the drop to finish first)".formatted(group));
+            "group %d is being dropped; wait until drop() has finished"
+                .formatted(group));
       }
       GroupOpening opening = new GroupOpening(this, group, beginning, snapshots, changed);
       GroupStore store = opening.open(replayed.group(group), identity);

@@ -87,7 +87,7 @@ public final class SnapshotReceiver implements AutoCloseable {
 
   private void requireOpen() {
     if (ended) {
-      throw new IllegalStateException("snapshot: ended (expected: neither finished nor closed)");
+      throw new IllegalStateException("the snapshot is already finished or closed");
     }
   }
 

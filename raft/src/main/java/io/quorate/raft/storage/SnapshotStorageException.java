@@ -9,7 +9,8 @@ public final class SnapshotStorageException extends StorageException {
 
   SnapshotStorageException(String disk, String doing, Throwable cause) {
     super(
-        "%s: cannot %s: %s (expected: a readable and writable disk)".formatted(disk, doing, cause),
+        "%s: cannot %s: %s; check that the disk is readable and writable"
+            .formatted(disk, doing, cause),
         cause);
   }
 }

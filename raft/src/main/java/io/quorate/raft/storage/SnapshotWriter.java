@@ -104,7 +104,7 @@ public final class SnapshotWriter implements AutoCloseable {
 
   private void requireOpen() {
     if (ended) {
-      throw new IllegalStateException("snapshot: ended (expected: neither finished nor closed)");
+      throw new IllegalStateException("the snapshot is already finished or closed");
     }
   }
 

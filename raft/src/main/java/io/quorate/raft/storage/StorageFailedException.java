@@ -11,7 +11,7 @@ public final class StorageFailedException extends StorageException {
 
   StorageFailedException(String disk, Throwable cause) {
     super(
-        "%s: a write failed: %s (expected: none); close the store, check the disk, open it again"
+        "%s: a write failed: %s; close the store, check the disk, open it again"
             .formatted(disk, cause),
         cause);
   }

@@ -109,7 +109,7 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
         || directory.list().stream()
             .anyMatch(each -> SnapshotFile.isComplete(each) || each.equals("checkpoint"))) {
       throw new IllegalArgumentException(
-          "group: %d has data in this directory (expected: none; move the directory away first)"
+          "group %d already has data in this directory; move the directory away first"
               .formatted(group));
     }
     if (directory.list().contains("identity")) {
@@ -166,16 +166,14 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
     String otherwise = ", or restore a backup with 'quorate raft restore'";
     if (restored.inDoubt()) {
       throw new IllegalArgumentException(
-          "log: corrupt or incomplete (expected: intact, so that the node can lead); use another"
-              + " node"
-              + otherwise);
+          "the log is corrupt or incomplete, so this node cannot lead; use another node" + otherwise);
     }
     long self = restored.starts().node();
     // Until the new voters are committed, a voter of the snapshot may campaign too.
     if (self != 0
         && !voters.union(restored.snapshot().membership().quorum().voters()).contains(self)) {
       throw new IllegalArgumentException(
-          "voters: %s (expected: to include %s, so that this node can lead); name it%s"
+          "the voters %s do not include this node, %s, so it cannot lead; include it%s"
               .formatted(voters, Long.toUnsignedString(self), otherwise));
     }
   }

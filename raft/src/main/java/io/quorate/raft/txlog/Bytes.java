@@ -33,13 +33,14 @@ final class Bytes {
     try {
       read = decoder.from(in);
     } catch (BufferUnderflowException e) {
-      throw new TableFormatException("bytes: %d (expected: more)".formatted(bytes.remaining()), e);
+      throw new TableFormatException("the encoded data is truncated: it has only %d bytes"
+          .formatted(bytes.remaining()), e);
     } catch (IllegalArgumentException | DateTimeException | ArithmeticException e) {
       throw new TableFormatException(String.valueOf(e.getMessage()), e);
     }
     if (in.hasRemaining()) {
       throw new TableFormatException(
-          "bytes: %d after the end (expected: none)".formatted(in.remaining()), null);
+          "the encoded data has %d trailing bytes".formatted(in.remaining()), null);
     }
     return read;
   }

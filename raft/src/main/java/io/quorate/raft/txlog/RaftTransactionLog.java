@@ -198,7 +198,8 @@ public final class RaftTransactionLog implements TransactionLog {
       case Locked locked -> throw new LockHeldException(locked.lock(), locked.holder());
       case Full full ->
           throw new LogFullException(
-              "transaction %s: open transactions hold %d bytes (expected: < liveBytesMax)"
+              ("transaction %s: open transactions hold %d bytes, and the liveBytesMax"
+                  + " limit is reached; retry when some have finished, or raise it")
                   .formatted(first.tx(), full.liveBytes()));
       default -> throw unexpected(outcome);
     }
@@ -238,7 +239,8 @@ public final class RaftTransactionLog implements TransactionLog {
 
   private IllegalStateException unexpected(Outcome outcome) {
     return new IllegalStateException(
-        "%s: %s (expected: a response that this release supports)".formatted(name(), outcome));
+        "%s returned %s, which this release does not support"
+            .formatted(name(), outcome));
   }
 
   private <T> ReadResult<T> linearizableRead(Supplier<ReadResult<T>> lookup) {

@@ -80,7 +80,7 @@ final class RecordCodec {
     for (int i = 0; i < count; i++) {
       String lock = Bytes.lock(in);
       if (lock.compareTo(before) <= 0) {
-        throw new IllegalArgumentException("locks: not in order (expected: ascending)");
+        throw new IllegalArgumentException("the record's locks are not in ascending order");
       }
       locks.add(lock);
       before = lock;

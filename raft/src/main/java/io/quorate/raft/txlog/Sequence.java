@@ -24,7 +24,8 @@ final class Sequence {
           || next.seq() != before.seq() + 1
           || before.kind() == LogRecord.Kind.END) {
         throw new IllegalArgumentException(
-            "records: %s after %s (expected: the next of the same transaction, none after END)"
+            ("records: %s after %s (expected: consecutive records of one transaction,"
+                + " and none after END)")
                 .formatted(next, before));
       }
       before = next;

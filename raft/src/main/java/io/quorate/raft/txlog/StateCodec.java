@@ -79,13 +79,13 @@ final class StateCodec {
     try {
       TableState state = new StateReader(in).read();
       if (in.read() >= 0) {
-        throw new IOException("state: bytes after the end (expected: none)");
+        throw new IOException("the transaction log's snapshot has trailing bytes");
       }
       return state;
     } catch (EOFException e) {
-      throw new IOException("state: ends early (expected: more bytes)", e);
+      throw new IOException("the transaction log's snapshot is truncated", e);
     } catch (TableFormatException | IllegalArgumentException e) {
-      throw new IOException("state: " + e.getMessage(), e);
+      throw new IOException("the transaction log's snapshot is invalid: " + e.getMessage(), e);
     }
   }
 
@@ -120,7 +120,7 @@ final class StateCodec {
       TxId id = new TxId(name());
       if (before != null && id.compareTo(before) <= 0) {
         throw new IllegalArgumentException(
-            "transaction %s: after %s (expected: in order)".formatted(id, before));
+            "transaction %s is out of order: it follows %s".formatted(id, before));
       }
       long epoch = in.readLong();
       if (epoch < 1 || epoch > state.holder().epoch()) {
@@ -132,7 +132,8 @@ final class StateCodec {
       Instant changedAt = instant();
       if (startedAt.isAfter(changedAt) || changedAt.isAfter(state.latest())) {
         throw new IllegalArgumentException(
-            "transaction %s: from %s to %s (expected: in order, up to %s)"
+            ("transaction %s has inconsistent times: started at %s and changed at %s,"
+                + " while the log's latest time is %s")
                 .formatted(id, startedAt, changedAt, state.latest()));
       }
       int count = in.readInt();

@@ -184,7 +184,8 @@ final class TableState {
       TxId other = locks.put(lock, tx.id());
       if (other != null) {
         throw new IllegalArgumentException(
-            "lock %s: held by %s and %s (expected: one holder)".formatted(lock, other, tx.id()));
+            "lock %s is held by two transactions, %s and %s"
+                .formatted(lock, other, tx.id()));
       }
     }
     account(tx, tx.bytes());

@@ -248,8 +248,8 @@ final class OperatorToolTest {
     start(1, Membership.of(1));
     start(2, Membership.of(2));
     assertThat(run("add @1 --node 7 --at @2"))
-        .contains("refused: address: node test/2 answers there (expected: test/7)");
-    assertThat(run("add @1 --node 7 --at @1")).contains("is that of node 1");
+        .contains("refused: this address belongs to node test/2, not to node test/7");
+    assertThat(run("add @1 --node 7 --at @1")).contains("already belongs to node 1");
     assertThat(run("add @1 --node 2 --at @2 --timeout 10")).contains("node 2 already has entries");
     assertThat(run("remove @1 --node 1 --risk-losing-quorum")).contains("the last voter");
     assertThat(run("promote @1 --node 2")).contains("2 is not a member");
@@ -286,7 +286,7 @@ final class OperatorToolTest {
     await()
         .until(
             () -> run("snapshot @3"),
-            text -> text.startsWith("1 raft: refused: node: 3 was removed"));
+            text -> text.startsWith("1 raft: refused: node 3 was removed"));
     node(1).server.close();
     assertThat(run("snapshot @2")).startsWith("0 warning: no leader").endsWith(".snapshot");
   }

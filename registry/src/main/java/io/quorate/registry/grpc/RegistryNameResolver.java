@@ -227,7 +227,7 @@ final class RegistryNameResolver extends NameResolver {
       ServiceSnapshot snapshot, List<String> unresolved, Optional<String> failure) {
     if (!unresolved.isEmpty()) {
       return Status.UNAVAILABLE.withDescription(
-          "%s: no address for %s (expected: host names that DNS resolves)"
+          "%s: no address for %s; check that DNS resolves these host names"
               .formatted(target, unresolved));
     }
     String instances =

@@ -74,7 +74,7 @@ public final class RegistryNameResolverProvider extends NameResolverProvider {
     Registry registry = args.getArg(REGISTRY);
     if (registry == null) {
       throw new IllegalArgumentException(
-          "%s: the channel has no registry (expected: setNameResolverArg(REGISTRY, …))"
+          "%s: the channel has no registry; pass one with setNameResolverArg(REGISTRY, …)"
               .formatted(target));
     }
     return new RegistryNameResolver(Target.of(target), registry, args);

@@ -287,7 +287,8 @@ final class Members {
 
   static Status foreign(Endpoint member) {
     return Status.UNAVAILABLE.withDescription(
-        "a member of cluster %x (expected: a cluster that most of the listed members name)"
+        ("this etcd member belongs to cluster %x, which is not the cluster of most"
+            + " configured members; check the endpoints")
             .formatted(member.cluster));
   }
 

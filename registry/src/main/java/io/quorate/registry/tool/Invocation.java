@@ -89,7 +89,7 @@ record Invocation(List<String> words, boolean isJson, EtcdAddress etcd, Registry
     String key = options.get("--key");
     String authorities = options.get("--cacert");
     if ((certificate == null) != (key == null)) {
-      throw new IllegalArgumentException("--cert and --key: one is missing (expected: both)");
+      throw new IllegalArgumentException("--cert and --key must be given together");
     }
     try {
       if (certificate != null && key != null) {

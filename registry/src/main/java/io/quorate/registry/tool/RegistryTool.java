@@ -91,7 +91,7 @@ public final class RegistryTool {
     }
     String reason =
         status.getCause() == null ? status.getDescription() : status.getCause().getMessage();
-    return "etcd is unavailable%s (expected: its address in --etcd or ETCDCTL_ENDPOINTS)"
+    return "etcd is unavailable%s; check its address in --etcd or ETCDCTL_ENDPOINTS"
         .formatted(reason == null ? "" : ": " + reason);
   }
 

@@ -45,7 +45,7 @@ class InvocationTest {
             List.of("list", "--etcd"), "--etcd: missing (expected: ",
             List.of("list", "--etcd", ""), "url: ",
             List.of("list", "--user", "root"), "--user: no password (expected: ",
-            List.of("list", "--cert", "a.pem"), "--cert and --key: one is missing (expected: ",
+            List.of("list", "--cert", "a.pem"), "--cert and --key must be given together",
             List.of("list", "--cacert", "/no/such/file"), "certificates: /no/such/file");
     wrong.forEach(
         (arguments, message) ->

@@ -97,7 +97,7 @@ class RegistryToolTest {
   void an_unavailable_etcd_is_reported_with_the_reason() {
     Status refused = Status.UNAVAILABLE.withDescription("Connection refused");
     assertThat(RegistryTool.why(new ExecutionException(refused.asException())))
-        .startsWith("etcd is unavailable: Connection refused (expected: ");
+        .startsWith("etcd is unavailable: Connection refused; check its address");
     assertThat(RegistryTool.why(new ExecutionException(new NoSuchElementException("instance: x"))))
         .isEqualTo("instance: x");
   }

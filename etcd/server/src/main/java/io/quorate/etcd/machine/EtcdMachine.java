@@ -144,7 +144,7 @@ public final class EtcdMachine implements StateMachine {
 
   @Override
   public byte[] apply(long index, ByteBuffer command) {
-    throw new UnsupportedOperationException("a command without its term");
+    throw new UnsupportedOperationException("this state machine needs the command's term; call apply(index, term, command)");
   }
 
   @Override

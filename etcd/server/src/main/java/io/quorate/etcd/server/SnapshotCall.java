@@ -55,7 +55,7 @@ final class SnapshotCall extends OutputStream {
       wakeups.acquireUninterruptibly();
     }
     if (caller.isCancelled()) {
-      throw new IOException("the client has gone");
+      throw new IOException("the client has disconnected");
     }
     remaining -= blob.size();
     caller.onNext(SnapshotResponse.newBuilder().setRemainingBytes(remaining).setBlob(blob).build());

@@ -78,7 +78,7 @@ final class StatusPages {
     try {
       query = uri.parameters();
     } catch (IllegalArgumentException malformed) {
-      return HttpReply.text(400, "query: malformed (expected: percent-encoding)");
+      return HttpReply.text(400, "the query string has invalid percent-encoding");
     }
     List<String> excluded = query.getOrDefault("exclude", List.of());
     Supplier<Boolean> hasNoAlarm =

@@ -46,7 +46,7 @@ final class HealthService implements LocalChannel.Service {
       case "grpc.health.v1.Health/Check" -> {
         ServingStatus status = status(service);
         if (status == ServingStatus.SERVICE_UNKNOWN) {
-          call.close(Status.NOT_FOUND.withDescription("service: unknown"));
+          call.close(Status.NOT_FOUND.withDescription("unknown service"));
         } else {
           call.respond(HealthCheckResponse.newBuilder().setStatus(status).build());
         }

@@ -127,7 +127,7 @@ final class LocalChannel extends Channel {
       try {
         service.handle(method.getFullMethodName(), method.streamRequest(request), this);
       } catch (IOException e) {
-        close(Status.INTERNAL.withDescription("request: malformed (expected: a protobuf message)"));
+        close(Status.INTERNAL.withDescription("the request is not a valid protobuf message"));
       }
     }
 

@@ -97,7 +97,7 @@ final class Admission implements Exchange.Listener, BudgetQueue.Waiter {
           "gateway.call.broken method={}",
           target.method().getFullMethodName(),
           accessCheck.exceptionNow());
-      refuse(Status.INTERNAL.withDescription("the gateway has failed").asRuntimeException());
+      refuse(Status.INTERNAL.withDescription("internal error in the gateway").asRuntimeException());
     }
   }
 

@@ -28,7 +28,7 @@ public record HeaderRules(
         || lower.endsWith(Metadata.BINARY_HEADER_SUFFIX)
         || HeaderTranslation.isReserved(lower)) {
       throw new IllegalArgumentException(
-          "\"%s\" (expected: the name of a header that services get, with text in it)"
+          "\"%s\" (expected: the name of a header that is forwarded to services as text)"
               .formatted(name));
     }
     return Metadata.Key.of(lower, Metadata.ASCII_STRING_MARSHALLER);

@@ -133,7 +133,7 @@ final class HeaderTranslation {
         metadata.put(Metadata.Key.of(name, Metadata.BINARY_BYTE_MARSHALLER), bytes);
       } catch (IllegalArgumentException e) {
         throw Status.INVALID_ARGUMENT
-            .withDescription(name + ": no base64 (expected: base64)")
+            .withDescription(name + ": the value is not valid base64")
             .asRuntimeException();
       }
     }

@@ -72,7 +72,8 @@ final class JsonProtocol implements ClientProtocol {
         throw HttpRefusal.of(
             502,
             Status.INTERNAL,
-            "%s: \"%s\" from the service (expected: 200 to 599; for a stream, with a body)"
+            ("the service sent an invalid %s: \"%s\" (expected: 200 to 599; for a"
+                + " stream, a status that allows a body)")
                 .formatted(STATUS.name(), status));
       }
       head.status(status);
@@ -94,7 +95,7 @@ final class JsonProtocol implements ClientProtocol {
     }
     if (!HeaderTranslation.isPrintable(content.type())) {
       throw Status.INTERNAL
-          .withDescription("the content_type of the service's response is not a header value")
+          .withDescription("the content_type of the service's response is not a valid header value")
           .asRuntimeException();
     }
     if (stream == null) {

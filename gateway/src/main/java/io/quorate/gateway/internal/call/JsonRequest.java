@@ -129,7 +129,8 @@ final class JsonRequest {
     } catch (IOException e) {
       throw Status.INVALID_ARGUMENT
           .withDescription(
-              "body: cannot be decompressed (expected: gzip, as content-encoding says)")
+              "body: cannot be decompressed; content-encoding is gzip, but the data is"
+                  + " not valid gzip")
           .asRuntimeException();
     }
   }

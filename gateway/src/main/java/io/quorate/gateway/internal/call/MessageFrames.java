@@ -91,7 +91,7 @@ final class MessageFrames {
       return plain;
     } catch (IOException e) {
       throw Status.INTERNAL
-          .withDescription("a message is no gzip")
+          .withDescription("a compressed message is not valid gzip")
           .withCause(e)
           .asRuntimeException();
     }
@@ -106,7 +106,7 @@ final class MessageFrames {
 
   void end() {
     if (prefixBytes > 0) {
-      throw Status.INTERNAL.withDescription("the body ends within a message").asRuntimeException();
+      throw Status.INTERNAL.withDescription("the body ends in the middle of a message").asRuntimeException();
     }
   }
 }

@@ -222,7 +222,7 @@ final class Relay extends ClientCall.Listener<byte[]>
       fail(e.getStatus(), e.getTrailers());
     } catch (RuntimeException e) {
       LOG.error("gateway.call.broken method={}", target.method().getFullMethodName(), e);
-      fail(Status.INTERNAL.withDescription("the gateway has failed"), null);
+      fail(Status.INTERNAL.withDescription("internal error in the gateway"), null);
     } finally {
       inCallback = wasInCallback;
     }
@@ -324,13 +324,13 @@ final class Relay extends ClientCall.Listener<byte[]>
 
   private static StatusRuntimeException wrongCount(String found) {
     return Status.INTERNAL
-        .withDescription("the request has " + found + " (expected: one)")
+        .withDescription("the request has " + found + ", but the method takes exactly one")
         .asRuntimeException();
   }
 
   private static StatusRuntimeException slowBody() {
     return HttpRefusal.of(
-        408, Status.DEADLINE_EXCEEDED, "the body arrives too slowly (expected: its end)");
+        408, Status.DEADLINE_EXCEEDED, "the request body arrives too slowly, so the request timed out");
   }
 
   /**

@@ -87,7 +87,8 @@ public final class UpstreamErrors implements ClientInterceptor {
     return bytes + (details == null ? 0 : details.length) <= trailerBytesMax
         ? null
         : status.withDescription(
-            "the service's error is left out: more than %d bytes".formatted(trailerBytesMax));
+            "the service's error was omitted because it exceeds %d bytes"
+                .formatted(trailerBytesMax));
   }
 
   /** Returns null for a status that an interceptor of the application has chosen. */

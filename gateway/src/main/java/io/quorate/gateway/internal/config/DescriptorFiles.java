@@ -61,7 +61,7 @@ final class DescriptorFiles {
       FileDescriptorSet.parseFrom(set, EXTENSIONS).getFileList().forEach(files::add);
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalArgumentException(
-          "is no descriptor set (expected: what protoc --descriptor_set_out writes)", e);
+          "is not a descriptor set; create one with protoc --descriptor_set_out", e);
     }
     return files;
   }
@@ -100,7 +100,7 @@ final class DescriptorFiles {
         return withFiles(file(file.getName()).findServiceByName(name.substring(prefix.length())));
       }
     }
-    throw new IllegalArgumentException("has no service " + name + " (expected: its descriptor)");
+    throw new IllegalArgumentException("has no service " + name + "; check the name, or add its descriptor to the set");
   }
 
   private Service withFiles(ServiceDescriptor service) {
@@ -124,7 +124,7 @@ final class DescriptorFiles {
     FileDescriptorProto file = files.get(name);
     if (file == null || !attempted.add(name)) {
       throw new IllegalArgumentException(
-          "lacks " + name + " (expected: all files, as with protoc --include_imports)");
+          "lacks " + name + "; generate the set with protoc --include_imports");
     }
     FileDescriptor[] imports =
         file.getDependencyList().stream().map(this::file).toArray(FileDescriptor[]::new);
@@ -133,7 +133,7 @@ final class DescriptorFiles {
       built.put(name, descriptor);
       return descriptor;
     } catch (DescriptorValidationException e) {
-      throw new IllegalArgumentException("has a wrong file: " + e.getMessage(), e);
+      throw new IllegalArgumentException("contains an invalid file descriptor: " + e.getMessage(), e);
     }
   }
 

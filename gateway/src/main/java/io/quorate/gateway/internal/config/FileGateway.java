@@ -146,7 +146,7 @@ public final class FileGateway implements AutoCloseable {
     GatewayFile file = GatewayFile.read(path);
     if (!file.edge().isReachedLike(edge)) {
       throw new GatewayConfigException(
-          path + ": listen, status, tls or limits have changed (expected: a restart for these)");
+          path + ": listen, status, tls or limits have changed; restart the gateway to apply them");
     }
     routes.change(file);
     active = file;

@@ -34,13 +34,13 @@ final class GuardFields {
       String hash = key.required("sha256").parse(GuardFields::sha256);
       String name = "key:" + key.required("name").text();
       if (owners.put(hash, new Caller(name, Set.copyOf(scopes(key)))) != null) {
-        throw each.problem("the same key twice", "a key for each name");
+        throw each.problem("the same key twice", "a different key for each name");
       }
     }
     List<TokenIssuer> issuers = issuers(fields.items("tokens"));
     for (String name : List.of("cookie", "claims")) {
       if (issuers.isEmpty() && fields.has(name)) {
-        throw fields.required(name).problem(name + " without tokens", "callers.tokens: an issuer");
+        throw fields.required(name).problem(name + " without tokens", "an issuer under callers.tokens");
       }
     }
     return new Callers(

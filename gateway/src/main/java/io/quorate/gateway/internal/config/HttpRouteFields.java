@@ -62,7 +62,7 @@ final class HttpRouteFields {
             && other.path().covers(rule.path(), true)
             && other.hosts().containsAll(route.hosts())) {
           throw new GatewayConfigException(
-              "%s%s: a rule for %s, which the route %s serves (expected: the rule in that route)"
+              "%s%s: a rule for %s, which the route %s serves; move the rule to that route"
                   .formatted(route.place(), route.name(), rule.path().literal(), other.name()));
         }
       }

@@ -148,7 +148,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
     lock.lock();
     try {
       if (isClosed) {
-        throw new IllegalStateException("gateway: closed (expected: open)");
+        throw new IllegalStateException("the gateway is closed");
       }
       build(file, 1, generation + 1);
     } catch (GatewayConfigException e) {

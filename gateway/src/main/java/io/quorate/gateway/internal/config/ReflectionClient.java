@@ -87,7 +87,7 @@ final class ReflectionClient {
     call.write(request.build());
     ServerReflectionResponse response = call.read();
     if (response == null) {
-      throw new IllegalArgumentException("reflection: ended without an answer");
+      throw new IllegalArgumentException("server reflection ended without a response");
     }
     return response;
   }

@@ -32,10 +32,8 @@ final class RouteFields {
   static void warnIfNoTimeout(String name, YamlFields fields, List<String> warnings) {
     if (!fields.has("timeout") && !fields.has("policy")) {
       warnings.add(
-          fields.mapping().place()
-              + name
-              + ": no timeout, so requests to a hanging upstream wait forever (expected: such as"
-              + " timeout: 10s, or timeout: none)");
+          fields.mapping().place() + name + ": no timeout, so requests to a hanging upstream wait forever; set one,"
+              + " such as timeout: 10s, or timeout: none");
     }
   }
 
@@ -75,7 +73,7 @@ final class RouteFields {
         if (target.text().startsWith(GatewayFile.REGISTRY)) {
           throw target.problem(
               "\"" + Passwords.maskUrl(target.text()) + "\" without a registry",
-              "etcd: its members");
+              "the URLs of etcd's members under etcd");
         }
       }
     }
@@ -93,7 +91,7 @@ final class RouteFields {
     YamlFields fields = canary(route);
     T target = targets.apply(fields.required("to"));
     if (!fields.has("percent") && !fields.has("header")) {
-      throw fields.mapping().problem("no calls for it", "percent, header or both");
+      throw fields.mapping().problem("selects no requests", "percent, header or both");
     }
     Canary canary =
         new Canary(

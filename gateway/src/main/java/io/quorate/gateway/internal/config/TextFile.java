@@ -29,7 +29,7 @@ final class TextFile {
       String text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
       return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
     } catch (CharacterCodingException e) {
-      throw new GatewayConfigException(file + ": is no " + charset + " (expected: UTF-8)");
+      throw new GatewayConfigException(file + ": is not valid " + charset + "; save the file as UTF-8");
     }
   }
 
@@ -37,7 +37,7 @@ final class TextFile {
   static String why(IOException e) {
     return e instanceof NoSuchFileException
         ? "no such file"
-        : e instanceof AccessDeniedException ? "may not be read" : "cannot be read: " + e;
+        : e instanceof AccessDeniedException ? "permission denied" : "cannot be read: " + e;
   }
 
   private static Charset charset(byte[] bytes) {

@@ -64,7 +64,7 @@ final class YamlValue {
           new Compose(LoadSettings.builder().setLabel(file.toString()).build())
               .composeString(text)
               .orElseThrow(
-                  () -> new GatewayConfigException(file + ": is empty (expected: services)"));
+                  () -> new GatewayConfigException(file + ": is empty; define services or routes"));
       return new YamlValue(file, environment, "", root);
     } catch (MarkedYamlEngineException e) {
       Mark mark = e.getProblemMark().or(e::getContextMark).orElse(null);
@@ -101,7 +101,7 @@ final class YamlValue {
             .problem("no such field", "one of " + String.join(", ", known));
       }
       if (fields.put(field, value) != null) {
-        throw child(path, each.getKeyNode()).problem("is there twice", "once");
+        throw child(path, each.getKeyNode()).problem("is defined twice", "once");
       }
     }
     return new YamlFields(this, fields);
@@ -147,7 +147,7 @@ final class YamlValue {
       String shown = shownKey(mapping, each);
       YamlValue value = child(name + "." + shown, each.getValueNode());
       if (entries.put(key.parse(names, shown), value.parse(values)) != null) {
-        throw value.problem("is there twice", "once");
+        throw value.problem("is defined twice", "once");
       }
     }
     return entries;
@@ -219,7 +219,7 @@ final class YamlValue {
         // Only the placeholder is quoted, because the text around it may be a password.
         Matcher variable = PLACEHOLDER.matcher(scalar.getValue());
         warnings.add(
-            "%s\"%s\" is used literally (expected: !env NAME for an environment variable)"
+            "%s\"%s\" is used literally; write !env NAME to read an environment variable"
                 .formatted(child(name, next).place(), variable.find() ? variable.group() : "${"));
       }
     }
@@ -268,7 +268,7 @@ final class YamlValue {
 
   private String found() {
     if (!(node instanceof ScalarNode scalar)) {
-      return "no text";
+      return "a list or mapping";
     }
     return isVariable()
         ? ENV_TAG + " " + AFTER_VARIABLE.matcher(scalar.getValue()).replaceFirst("…")

@@ -140,7 +140,7 @@ public final class DocsPages implements Exchange.Handler {
       Status status = Status.fromThrowable(failure);
       if (status.getCode() == Status.Code.UNKNOWN) {
         LOG.error("gateway.request.broken", failure);
-        status = Status.INTERNAL.withDescription("the gateway has failed");
+        status = Status.INTERNAL.withDescription("internal error in the gateway");
       }
       int code = status.getCode().value();
       head.status(Integer.toString(HttpStatusCode.of(Code.forNumber(code))));

@@ -152,11 +152,11 @@ public final class AccessControl {
 
   private Caller byKey(@Nullable String key) {
     if (key == null) {
-      throw Refusals.unauthenticated("caller: not known (expected: " + expected() + ")");
+      throw Refusals.unauthenticated("the request has no credentials; send " + expected());
     }
     Caller caller = rules.callers().keys().get(sha256(key));
     if (caller == null) {
-      throw Refusals.unauthenticated(API_KEY.name() + ": not known");
+      throw Refusals.unauthenticated(API_KEY.name() + ": unknown API key");
     }
     return caller;
   }
@@ -174,7 +174,7 @@ public final class AccessControl {
       return HexFormat.of()
           .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256: missing (expected: in every JDK)", e);
+      throw new IllegalStateException("SHA-256 is not available; check the JVM's security providers", e);
     }
   }
 
@@ -209,7 +209,8 @@ public final class AccessControl {
   private void enforce(RateLimitDecision decision) {
     if (!decision.isAllowed()) {
       Rate rate = rules.limit().orElseThrow().rate();
-      String why = "more than %d calls in %d s".formatted(rate.calls(), rate.period().toSeconds());
+      String why = "rate limit exceeded: more than %d calls in %d s"
+          .formatted(rate.calls(), rate.period().toSeconds());
       throw Refusals.retryAfter(Code.RESOURCE_EXHAUSTED, why, decision.retryAfter());
     }
   }

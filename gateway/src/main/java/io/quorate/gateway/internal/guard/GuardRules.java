@@ -30,7 +30,8 @@ public record GuardRules(
   public GuardRules {
     if (admitsTransactions && (isPublic || !callers.areRequired())) {
       throw new IllegalArgumentException(
-          "admitsTransactions: true for " + name + " (expected: false without authentication)");
+          "admitsTransactions is set for " + name + ", which does not authenticate its callers; require authentication, or"
+              + " set it to false");
     }
   }
 

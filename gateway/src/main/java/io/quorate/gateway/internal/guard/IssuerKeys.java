@@ -95,7 +95,7 @@ final class IssuerKeys {
           place);
     } catch (IOException | ParseException e) {
       throw Passwords.mask(
-          new IllegalArgumentException(place + ": no JSON Web Key Set: " + e.getMessage(), e),
+          new IllegalArgumentException(place + ": not a JSON Web Key Set: " + e.getMessage(), e),
           place);
     }
   }

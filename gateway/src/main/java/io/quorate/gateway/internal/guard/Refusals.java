@@ -28,7 +28,7 @@ final class Refusals {
     String scopes = String.join(" ", required);
     return challenge(
         Status.PERMISSION_DENIED,
-        "scopes: insufficient (expected: " + scopes + ")",
+        "insufficient scopes; this request requires " + scopes,
         "Bearer error=\"insufficient_scope\", scope=\"" + scopes + "\"");
   }
 

@@ -85,7 +85,7 @@ final class TokenVerifier {
       String subject = claims.getSubject();
       // Nimbus's check of required claims would accept the value null.
       if (subject == null || subject.isEmpty() || claims.getExpirationTime() == null) {
-        throw Refusals.invalidToken("a claim is missing (expected: sub and exp)");
+        throw Refusals.invalidToken("a claim is missing; sub and exp are required");
       }
       return new Caller(issuer.prefix + subject, scopes(claims), claims.toJSONObject());
     } catch (ParseException | BadJWTException e) {
@@ -117,7 +117,7 @@ final class TokenVerifier {
     }
     List<JWK> candidates = keys.find(JWKMatcher.forJWSHeader(header));
     if (candidates.isEmpty()) {
-      throw Refusals.invalidToken("its key is not known");
+      throw Refusals.invalidToken("its signing key is unknown");
     }
     if (candidates.stream().noneMatch(key -> isSignedBy(jwt, key))) {
       throw Refusals.invalidToken("invalid signature");

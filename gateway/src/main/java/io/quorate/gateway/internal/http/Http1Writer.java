@@ -35,7 +35,7 @@ public final class Http1Writer {
     for (int i = 0; i < length; i++) {
       char c = text.charAt(i);
       if ((c < ' ' && c != '\t') || c == 0x7f || c > 0xff) {
-        throw new IllegalArgumentException("headers: a control character (expected: text)");
+        throw new IllegalArgumentException("a header contains a control character");
       }
       bytes[size + i] = (byte) c;
     }
@@ -58,7 +58,7 @@ public final class Http1Writer {
    */
   public Http1Writer header(CharSequence name, CharSequence value) {
     if (name.isEmpty() || HttpHeaderValidationUtil.validateToken(name) >= 0) {
-      throw new IllegalArgumentException("headers: an invalid name (expected: a token)");
+      throw new IllegalArgumentException("a header name is not a valid HTTP token");
     }
     return text(name).text(": ").text(value).endLine();
   }

@@ -10,7 +10,7 @@ public final class OutOfBuffers extends StatusRuntimeException {
 
   /** Creates the error for a request that the client may repeat. */
   public OutOfBuffers(String reason) {
-    super(Status.UNAVAILABLE.withDescription(reason + " (expected: another attempt later)"));
+    super(Status.UNAVAILABLE.withDescription(reason + "; retry later"));
     this.reason = reason;
   }
 

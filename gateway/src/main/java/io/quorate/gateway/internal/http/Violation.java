@@ -11,17 +11,17 @@ public enum Violation {
   MALFORMED(
       400,
       Status.Code.INVALID_ARGUMENT,
-      "the request is malformed (expected: valid HTTP with one host and unambiguous framing)"),
+      "the request is malformed; send valid HTTP with one host and unambiguous framing"),
   MALFORMED_BODY(
-      400, Status.Code.INVALID_ARGUMENT, "the body is malformed (expected: valid chunks)"),
+      400, Status.Code.INVALID_ARGUMENT, "the body is malformed: invalid chunked encoding"),
   LINE_TOO_LONG(
       414,
       Status.Code.RESOURCE_EXHAUSTED,
-      "the request line is too long (expected: at most limits.headers)"),
+      "the request line is too long for the gateway's limits.headers setting"),
   HEADERS_TOO_LARGE(
       431,
       Status.Code.RESOURCE_EXHAUSTED,
-      "the headers are too large (expected: at most limits.headers)"),
+      "the headers are too large for the gateway's limits.headers setting"),
   UNKNOWN_CODING(
       501, Status.Code.UNIMPLEMENTED, "transfer-encoding: not supported (expected: chunked)");
 

@@ -135,7 +135,7 @@ final class JsonInput {
 
   void expectEnd() {
     if (peek() >= 0) {
-      throw new InvalidRequestException("", "text follows (expected: one JSON value)");
+      throw new InvalidRequestException("", "unexpected text after the JSON value");
     }
   }
 
@@ -191,7 +191,7 @@ final class JsonInput {
   }
 
   private InvalidRequestException malformed(String rule) {
-    return new InvalidRequestException("", "no JSON at byte " + at + " (expected: " + rule + ")");
+    return new InvalidRequestException("", "invalid JSON at byte " + at + " (expected: " + rule + ")");
   }
 
   /** Skips whitespace and returns the next byte, or -1 at the end. */

@@ -74,7 +74,7 @@ public final class JsonSplitter {
     if (form == Form.LINES) {
       emitLine();
     } else if (state != State.AFTER) {
-      throw new InvalidRequestException("", "the body ends early (expected: a JSON array)");
+      throw new InvalidRequestException("", "the body ends before its JSON array is closed");
     }
   }
 
@@ -91,7 +91,7 @@ public final class JsonSplitter {
     } else if (state == State.BEFORE && c == '[') {
       state = State.FIRST;
     } else if (!isSpace(c)) {
-      throw new InvalidRequestException("", "the body is no JSON array (expected: one)");
+      throw new InvalidRequestException("", "the body is not a JSON array");
     }
   }
 
@@ -110,7 +110,7 @@ public final class JsonSplitter {
       isInString = c == '"';
       depth += c == '{' || c == '[' ? 1 : c == '}' || c == ']' ? -1 : 0;
       if (depth < 0) {
-        throw new InvalidRequestException("", "the body is no JSON array (expected: one)");
+        throw new InvalidRequestException("", "the body is not a JSON array");
       }
     }
     keep(c);
@@ -126,7 +126,7 @@ public final class JsonSplitter {
 
   private void emit() {
     if (isBlank) {
-      throw new InvalidRequestException("", "an element is missing (expected: a JSON array)");
+      throw new InvalidRequestException("", "an element is missing in the JSON array");
     }
     ByteString complete = value.toByteString();
     value.reset();

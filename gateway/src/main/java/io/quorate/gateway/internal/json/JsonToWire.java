@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JsonToWire {
   private static final String TYPE = "@type";
-  private static final String TWICE = "is there twice (expected: once)";
+  private static final String TWICE = "is given more than once";
 
   // The state of a message is one byte of these flags per field, followed by one byte per oneof.
   private static final int NAMED = 1;
@@ -225,7 +225,7 @@ final class JsonToWire {
       if (state[type.fields.length + field.oneof] == SET && !overrides) {
         throw new InvalidRequestException(
             "",
-            "is set beside another field of the oneof %s (expected: one of them)"
+            "conflicts with another field of the oneof %s; set only one of them"
                 .formatted(requireNonNull(field.descriptor.getContainingOneof()).getName()));
       }
       state[type.fields.length + field.oneof] = SET;
@@ -252,7 +252,7 @@ final class JsonToWire {
     for (int i = 0; type.hasRequired && i < type.fields.length; i++) {
       if (state[i] != SET && type.fields[i].descriptor.isRequired()) {
         throw new InvalidRequestException(
-            type.fields[i].descriptor.getJsonName(), "is missing (expected: a value; required)");
+            type.fields[i].descriptor.getJsonName(), "is missing, but is required");
       }
     }
   }
@@ -394,7 +394,7 @@ final class JsonToWire {
     lookahead -= Math.max(0, typeAt - (int) start);
     if (lookahead < 0) {
       throw new InvalidRequestException(
-          TYPE, "follows large, deeply nested values (expected: as the first member)");
+          TYPE, "follows large, deeply nested values; make it the first member of its object");
     }
     MessageTable type = in.next() == Token.STRING ? settings.types().find(in.asString()) : null;
     if (type == null) {

@@ -10,6 +10,6 @@ public final class MessageTooLargeException extends IllegalArgumentException {
    * @param bytesMax the limit
    */
   public MessageTooLargeException(int bytesMax) {
-    super("a message has more than %d bytes (expected: no more)".formatted(bytesMax));
+    super("a message exceeds the limit of %d bytes".formatted(bytesMax));
   }
 }

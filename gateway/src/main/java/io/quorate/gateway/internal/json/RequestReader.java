@@ -190,7 +190,7 @@ public final class RequestReader {
       if (path != null) {
         List<String> texts = parameters.textsOf(path, false);
         if (!texts.isEmpty() && !path.last().isRepeated()) {
-          throw new InvalidRequestException(name, "is there twice (expected: once)");
+          throw new InvalidRequestException(name, "is given more than once");
         }
         texts.add(equals < 0 ? "" : decoded(part.substring(equals + 1)));
       }
@@ -212,11 +212,11 @@ public final class RequestReader {
         return null;
       }
       throw new InvalidRequestException(
-          name, "is no parameter (expected: a field of " + request.getFullName() + ")");
+          name, "is not a known parameter (expected: a field of " + request.getFullName() + ")");
     }
     if (!path.isValue()) {
       throw new InvalidRequestException(
-          path.toString(), "has several fields (expected: the name of one of them)");
+          path.toString(), "is a message with several fields; set each field in its own parameter");
     }
     return path;
   }

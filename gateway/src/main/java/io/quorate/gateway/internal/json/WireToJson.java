@@ -119,7 +119,7 @@ final class WireToJson {
   private void member(Field field, int from, int to) {
     if (from == to && field.hasPresence) {
       if (field.descriptor.isRequired()) {
-        throw new InvalidResponseException("is missing", "a value; required");
+        throw new InvalidResponseException("is missing", "a value, because the field is required");
       }
       return;
     }

@@ -83,7 +83,7 @@ final class TemplateParser {
     String field = text.substring(nameAt, at);
     if (variables.stream().anyMatch(other -> other.field().equals(field))) {
       at = nameAt;
-      throw syntaxError("another field than \"" + field + "\", which is set already");
+      throw syntaxError("a field other than \"" + field + "\", which is already bound");
     }
     int start = segments.size();
     if (isNext('=')) {

@@ -135,7 +135,7 @@ public final class HttpRoutes {
     }
     if (find(host, method, path, true) != binding) {
       throw new IllegalArgumentException(
-          "path: \"%s\" is ambiguous (expected: its usual spelling)".formatted(path.literal()));
+          "path: \"%s\" is ambiguous; send it in normalized form".formatted(path.literal()));
     }
     for (AsciiString name : hasMethodRules ? METHOD_OVERRIDES : Set.<AsciiString>of()) {
       for (CharSequence value : exchange.request().getAll(name)) {
@@ -144,7 +144,8 @@ public final class HttpRoutes {
             || find(host, other, path, false) != binding
             || find(host, other, path, true) != binding) {
           throw new IllegalArgumentException(
-              name + ": a method with other rules (expected: a request with that method)");
+              name + ": cannot override the method with one that has different rules; send the"
+                  + " request with that method");
         }
       }
     }

@@ -94,7 +94,7 @@ record RequestHead(
   static RequestHead of(
       Exchange exchange, HttpRoutes.Binding binding, String target, Metadata admitted) {
     if (target.indexOf(' ') >= 0 || target.indexOf('\t') >= 0) {
-      throw new IllegalArgumentException("path: white space (expected: percent escapes)");
+      throw new IllegalArgumentException("the path contains whitespace; percent-encode it");
     }
     HttpRoute route = binding.route();
     Http2Headers request = exchange.request();

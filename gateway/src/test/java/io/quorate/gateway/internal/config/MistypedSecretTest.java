@@ -45,7 +45,7 @@ final class MistypedSecretTest {
           redis: {url: redis://h, password: !env A-PW}       | redis.password: !env A… (expected
           redis: {url: redis://h, password: !env A PW}       | redis.password: !env A… (expected
           redis: {url: redis://h, password: !env "${A:-PW}"} | redis.password: !env … (expected
-          redis: {password: PW, password: PW} | redis.password: is there twice
+          redis: {password: PW, password: PW} | redis.password: is defined twice
           callers: keys:PW                    | callers: a single value (expected: fields
           callers: {keys: [PW]}               | callers.keys[0]: a single value (expected: fields
           callers: {keys: {name: a, sha256: PW}} | sha256: "***" (expected: the SHA-256

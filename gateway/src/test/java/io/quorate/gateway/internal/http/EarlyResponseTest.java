@@ -157,17 +157,18 @@ class EarlyResponseTest {
 
   @ParameterizedTest
   @CsvSource({
-    "transfer-encoding: chunked||zz|, 400",
-    "'transfer-encoding: gzip, chunked||0||', 501",
-    "transfer-encoding: gzip||, 400",
-    "cookie: LARGE||, 431"
+    "transfer-encoding: chunked||zz|, 400, invalid chunked encoding",
+    "'transfer-encoding: gzip, chunked||0||', 501, (expected: chunked)",
+    "transfer-encoding: gzip||, 400, unambiguous framing",
+    "cookie: LARGE||, 431, limits.headers"
   })
-  void invalid_request_gets_a_body_and_nothing_after_it_is_read(String rest, int status) {
+  void invalid_request_gets_a_body_and_nothing_after_it_is_read(
+      String rest, int status, String message) {
     rejects = false;
     String request = UPLOAD + rest.replace("|", "\r\n").replace("LARGE", "a".repeat(20_000));
     assertThat(exchange(request.getBytes(ISO_8859_1)).toString(ISO_8859_1))
         .startsWith("HTTP/1.1 " + status)
-        .contains("connection: close", "(expected: ");
+        .contains("connection: close", message);
     rejects = true;
     assertThat(exchange((UPLOAD + "\r\n").getBytes(ISO_8859_1)).readableBytes()).isZero();
     assertThat(connection.isOpen()).isTrue();

@@ -57,10 +57,10 @@ class TlsIdentityTest {
 
   @ParameterizedTest
   @CsvSource({
-    "ENCRYPTED PRIVATE KEY, AAAA, an encrypted key",
-    "RSA PRIVATE KEY, 'Proc-Type: 4,ENCRYPTED', an encrypted key",
-    "EC PRIVATE KEY, AAAA, another key",
-    "EC PRIVATE KEY, '', another key",
+    "ENCRYPTED PRIVATE KEY, AAAA, encrypted keys are not supported",
+    "RSA PRIVATE KEY, 'Proc-Type: 4,ENCRYPTED', encrypted keys are not supported",
+    "EC PRIVATE KEY, AAAA, the private key does not match",
+    "EC PRIVATE KEY, '', the private key does not match",
     "EC PRIVATE KEY, A, cannot be read",
     "OPENSSH PRIVATE KEY, AAAA, no private key"
   })
@@ -88,13 +88,13 @@ class TlsIdentityTest {
     assertThat(secret(read("a.crt", "old.key"))).isEqualTo(secret(read("a.crt", "a.key")));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> read("own.crt", "old.key"))
-        .withMessageContaining("old.key: another key");
+        .withMessageContaining("old.key: the private key does not match");
 
     for (String format : List.of("", " -traditional")) {
       openssl("pkey -in a.key -aes256 -passout pass:secret -out locked.key" + format);
       assertThatIllegalArgumentException()
           .isThrownBy(() -> read("a.crt", "locked.key"))
-          .withMessageContaining("locked.key: an encrypted key");
+          .withMessageContaining("locked.key: encrypted keys are not supported");
     }
   }
 

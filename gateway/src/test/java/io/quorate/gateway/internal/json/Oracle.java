@@ -39,7 +39,7 @@ final class Oracle {
       List.of(
           "(expected: UTF-8",
           "(expected: a complete surrogate pair)",
-          "is there twice",
+          "is given more than once",
           "an array (expected: ",
           "(expected: a string",
           "(expected: true or false)",

@@ -78,10 +78,10 @@ class RequestReaderTest {
           oneTimestamp=2025-31-12T00:00:00Z | one_timestamp: "2025-31-12T00:00:00Z" (expected: an RFC
           oneSample.oneInt32=x              | one_sample.one_int32: Not an int32 value: "x"
           oneBool=1                         | one_bool: "1" (expected: true or false)
-          chosenUint32=1                    | chosen_uint32: is set beside another field
-          oneStruct={}x                     | one_struct: text follows
+          chosenUint32=1                    | chosen_uint32: conflicts with another field
+          oneStruct={}x                     | one_struct: unexpected text after the JSON value
           legacy.title=a                    | legacy.id: is missing
-          chosenString=a                    | chosenString: is no parameter
+          chosenString=a                    | chosenString: is not a known parameter
           """)
   void invalid_parameter_is_named(String query, String message) {
     assertThatThrownBy(() -> read("chosen_string", Map.of(), query, "'body'"))
@@ -105,7 +105,7 @@ class RequestReaderTest {
     assertThat(Sample.parseFrom(reader.read(Map.of(), query, "", ByteString.EMPTY)))
         .isEqualTo(Sample.newBuilder().setOneInt32(1).build());
     assertThatThrownBy(() -> reader.read(Map.of(), "utm=1", "", ByteString.EMPTY))
-        .hasMessageStartingWith("utm: is no parameter");
+        .hasMessageStartingWith("utm: is not a known parameter");
   }
 
   @Test
@@ -221,7 +221,7 @@ class RequestReaderTest {
         IntStream.range(0, 200_000).mapToObj(i -> "'" + i + "':0,").collect(Collectors.joining());
     assertThat(oracle.read(json("{'oneStruct':{" + keys + "'x':0}}"))).isNotEmpty();
     assertThatThrownBy(() -> oracle.read(json("{'oneStruct':{" + keys + "'77':0}}")))
-        .hasMessageStartingWith("oneStruct.77: is there twice");
+        .hasMessageStartingWith("oneStruct.77: is given more than once");
   }
 
   @Test
@@ -263,6 +263,6 @@ class RequestReaderTest {
     assertThat(oracle.read(nestedAny(99, 5_000))).hasSizeGreaterThan(5_000);
     assertThat(oracle.read(nestedAny(8, 500_000))).hasSizeGreaterThan(500_000);
     assertThatThrownBy(() -> oracle.read(nestedAny(99, 500_000)))
-        .hasMessageEndingWith("(expected: as the first member)");
+        .hasMessageEndingWith("; make it the first member of its object");
   }
 }

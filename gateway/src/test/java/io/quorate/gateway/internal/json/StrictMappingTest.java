@@ -25,16 +25,16 @@ class StrictMappingTest {
       quoteCharacter = '`',
       textBlock =
           """
-          {oneInt32: 1}                                      | no JSON at byte 1
-          {'oneInt32': 1 /* one */}                          | no JSON at byte 15
-          {'oneInt32': 01}                                   | no JSON at byte 14
-          {'oneDouble': NaN}                                 | oneDouble: no JSON at byte 14
-          {'oneString': '\\ud83c'}                           | oneString: no JSON at byte 21
-          {'oneInt32': 1} x                                  | text follows
-          {'oneInt32': 1, 'oneInt32': 2}                     | oneInt32: is there twice
-          {'oneInt32': 0, 'one_int32': 2}                    | one_int32: is there twice
-          {'oneStruct': {'a': 1, 'b': 2, '\\u0061': 3}}      | oneStruct.a: is there twice
-          {'byInt32': {'1': 1, '1.0': 2}}                    | byInt32.1: is there twice
+          {oneInt32: 1}                                      | invalid JSON at byte 1
+          {'oneInt32': 1 /* one */}                          | invalid JSON at byte 15
+          {'oneInt32': 01}                                   | invalid JSON at byte 14
+          {'oneDouble': NaN}                                 | oneDouble: invalid JSON at byte 14
+          {'oneString': '\\ud83c'}                           | oneString: invalid JSON at byte 21
+          {'oneInt32': 1} x                                  | unexpected text after the JSON value
+          {'oneInt32': 1, 'oneInt32': 2}                     | oneInt32: is given more than once
+          {'oneInt32': 0, 'one_int32': 2}                    | one_int32: is given more than once
+          {'oneStruct': {'a': 1, 'b': 2, '\\u0061': 3}}      | oneStruct.a: is given more than once
+          {'byInt32': {'1': 1, '1.0': 2}}                    | byInt32.1: is given more than once
           {'oneInt32': [5]}                                  | oneInt32: Not an int32 value: an array
           {'oneString': ['a']}                               | oneString: an array (expected: a string)
           {'oneString': 123}                                 | oneString: 123 (expected: a string)
@@ -99,7 +99,7 @@ class StrictMappingTest {
           {'manySample': [{}, {'manyInt32': [null]}]} | manySample[1].manyInt32[0]: Not an int32
           {'byInt32': {'1': null}}                  | byInt32.1: Not an int32
           {'bySfixed32': {'x': '1'}}                | bySfixed32.x: Not an int32
-          {'chosenUint32': 0, 'chosenString': ''}   | chosenString: is set beside
+          {'chosenUint32': 0, 'chosenString': ''}   | chosenString: conflicts with
           {'oneFieldMask': {'paths': ['a']}}        | oneFieldMask: an object (expected: a string of comma-separated paths
           {'oneTimestamp': '0001-01-01T00:00:00+01:00'} | oneTimestamp:
           {'oneDuration': '315576000001s'}          | oneDuration:
@@ -160,6 +160,6 @@ class StrictMappingTest {
         json("{'oneString': '")
             .concat(ByteString.copyFrom(HexFormat.of().parseHex(hex)))
             .concat(json("'}"));
-    assertThatThrownBy(() -> oracle.read(text)).hasMessageStartingWith("oneString: no JSON at");
+    assertThatThrownBy(() -> oracle.read(text)).hasMessageStartingWith("oneString: invalid JSON at");
   }
 }

@@ -124,7 +124,7 @@ public final class GrpcTransport implements Transport {
     try {
       if (closed || this.receiver != null) {
         throw new IllegalStateException(
-            "transport: " + (closed ? "closed" : "started") + " (expected: new)");
+            "the transport is already " + (closed ? "closed" : "started") + "; create a new one");
       }
       this.receiver = receiver;
       server = net.listen(new Inbound(config, net, handshake, receiver).service());
@@ -164,7 +164,7 @@ public final class GrpcTransport implements Transport {
     lock.lock();
     try {
       if (receiver != null) {
-        throw new IllegalStateException("transport: started (expected: new)");
+        throw new IllegalStateException("the transport is already started; call admit() before start()");
       }
       config = config.admitting(bytes);
       net.use(config);
@@ -182,7 +182,7 @@ public final class GrpcTransport implements Transport {
     lock.lock();
     try {
       if (server == null) {
-        throw new IllegalStateException("transport: not started (expected: started)");
+        throw new IllegalStateException("the transport is not started; call start() first");
       }
       return server.getPort();
     } finally {
@@ -222,7 +222,7 @@ public final class GrpcTransport implements Transport {
     lock.lock();
     try {
       if (receiver != null) {
-        throw new IllegalStateException("transport: started (expected: new)");
+        throw new IllegalStateException("the transport is already started; set its lineage before start()");
       }
       handshake = handshake.withLineage(lineage);
     } finally {
@@ -348,7 +348,7 @@ public final class GrpcTransport implements Transport {
   private Receiver requireStarted() {
     Receiver current = receiver;
     if (current == null) {
-      throw new IllegalStateException("transport: not started (expected: started)");
+      throw new IllegalStateException("the transport is not started; call start() first");
     }
     return current;
   }

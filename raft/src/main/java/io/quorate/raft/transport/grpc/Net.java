@@ -216,7 +216,7 @@ final class Net {
     channels.add(channel);
     if (closed) {
       release(channel);
-      throw new IllegalStateException("transport: closed");
+      throw new IllegalStateException("the transport is closed");
     }
     return channel;
   }

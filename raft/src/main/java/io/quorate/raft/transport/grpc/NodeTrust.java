@@ -60,7 +60,7 @@ final class NodeTrust extends X509ExtendedTrustManager {
     authorities.checkServerTrusted(chain, authType);
     if (!names(chain[0], name)) {
       throw new CertificateException(
-          "certificate of %s (expected: the name %s)"
+          "the certificate of %s lacks the subject alternative name %s"
               .formatted(chain[0].getSubjectX500Principal(), name));
     }
   }
@@ -80,7 +80,7 @@ final class NodeTrust extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    throw new CertificateException("a client's certificate (expected: a server's)");
+    throw new CertificateException("this trust manager verifies only server certificates, not client certificates");
   }
 
   @Override

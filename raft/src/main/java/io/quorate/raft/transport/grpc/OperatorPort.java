@@ -102,9 +102,9 @@ public final class OperatorPort implements AutoCloseable {
               if (requiresCertificate && !Handshake.hasCertificateName(call, prefix)) {
                 call.close(
                     Status.PERMISSION_DENIED.withDescription(
-                        "certificate: no name in this cluster (expected: one such as "
+                        "the certificate has no name in this cluster; it needs one such as "
                             + prefix
-                            + "operator)"),
+                            + "operator"),
                     new Metadata());
                 return new ServerCall.Listener<>() {};
               }
@@ -117,7 +117,7 @@ public final class OperatorPort implements AutoCloseable {
                   } else {
                     call.close(
                         Status.RESOURCE_EXHAUSTED.withDescription(
-                            "calls: too many concurrent calls (expected: <= " + CALLS_MAX + ")"),
+                            "too many concurrent calls (the limit is " + CALLS_MAX + "); retry later"),
                         new Metadata());
                   }
                 }

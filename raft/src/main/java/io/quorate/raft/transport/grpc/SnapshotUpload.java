@@ -196,7 +196,7 @@ final class SnapshotUpload {
     while (bytes.hasRemaining()) {
       if (snapshot.read(bytes, offset + bytes.position() - start) <= 0) {
         throw new EOFException(
-            "snapshot: ends at %d (expected: %d)"
+            "the snapshot is truncated: it ends at byte %d of %d"
                 .formatted(offset + bytes.position() - start, begin.size()));
       }
     }

@@ -86,7 +86,7 @@ final class TlsContexts {
         return x509;
       }
     }
-    throw new GeneralSecurityException("trust: no manager (expected: one for X.509)");
+    throw new GeneralSecurityException("no X.509 trust manager is available; check the JVM's security providers");
   }
 
   SslContext server() {

@@ -84,7 +84,7 @@ public final class LocalTransport implements Transport {
     requireNonNull(receiver, "receiver");
     if (closed || this.receiver != null) {
       throw new IllegalStateException(
-          "transport: " + (closed ? "closed" : "started") + " (expected: new)");
+          "the transport is already " + (closed ? "closed" : "started") + "; create a new one");
     }
     this.receiver = receiver;
     try {
@@ -120,7 +120,7 @@ public final class LocalTransport implements Transport {
   private Receiver requireStarted() {
     Receiver current = receiver;
     if (current == null) {
-      throw new IllegalStateException("transport: not started (expected: started)");
+      throw new IllegalStateException("the transport is not started; call start() first");
     }
     return current;
   }
@@ -291,7 +291,7 @@ public final class LocalTransport implements Transport {
         long length = Math.min(CHUNK_BYTES, snapshot.size() - offset);
         ByteBuffer chunk = ByteBuffer.allocate((int) length);
         if (snapshot.read(chunk, offset) <= 0) {
-          throw new EOFException("snapshot: ends at " + offset);
+          throw new EOFException("the snapshot is truncated: it ends at byte " + offset);
         }
         requireReachable(to);
         sink.write(chunk.flip(), offset);
@@ -319,7 +319,7 @@ public final class LocalTransport implements Transport {
   private Receiver requireReachable(long to) throws IOException {
     LocalTransport target = closed || to == node ? null : network.reach(node, to);
     if (target == null || network.reach(to, node) != this) {
-      throw new IOException("not reached");
+      throw new IOException("the node could not be reached");
     }
     return target.requireStarted();
   }
