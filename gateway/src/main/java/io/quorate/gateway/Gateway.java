@@ -47,6 +47,23 @@ import org.jspecify.annotations.Nullable;
  * An API gateway with one port for HTTP/JSON, gRPC and gRPC-Web clients, over HTTP/1.1 or HTTP/2.
  * Thread-safe.
  *
+ * <p>This serves one gRPC service, given its protobuf descriptor and a channel to it:
+ * <!-- excerpt:gateway/src/test/java/io/quorate/gateway/GatewayExample.java -->
+ *
+ * <pre>{@code
+ * Gateway gateway =
+ *     Gateway.builder()
+ *         .listen(new InetSocketAddress("localhost", 8080))
+ *         .timeout(Duration.ofSeconds(30))
+ *         .service(greeter, channel)
+ *         .start();
+ * }</pre>
+ *
+ * <p><b>Choosing a method.</b> Use {@link #builder} to embed a gateway in a program that already
+ * has the descriptors and channels. Use {@link #start(Path, ClientInterceptor...)} to configure it
+ * from a YAML file, which adds authentication, rate limits and {@link #reload}. {@link
+ * #routes(Path)} lists the routes of a file without listening. A gateway runs until {@link #close}.
+ *
  * <p>JSON requests are transcoded to gRPC by the {@code google.api.http} rules of the services, and
  * gRPC messages are forwarded unchanged. A gateway that is started from a file can also proxy plain
  * HTTP services.

@@ -33,6 +33,29 @@ import org.slf4j.LoggerFactory;
  * The local node of one Raft group, through which an application proposes commands, reads the state
  * machine, changes the membership and transfers leadership. Obtained from {@link RaftServer#join}.
  *
+ * <p>A write proposes a command, and returns the result of the state machine:
+ * <!-- excerpt:examples/raft/src/main/java/PriceList.java -->
+ *
+ * <pre>{@code
+ * String set(String command) throws Exception {
+ *   return new String(node.propose(command.getBytes(UTF_8)).get(), UTF_8);
+ * }
+ * }</pre>
+ *
+ * <p>A read looks at the local state machine once it is up to date:
+ * <!-- excerpt:examples/raft/src/main/java/PriceList.java -->
+ *
+ * <pre>{@code
+ * String list() throws Exception {
+ *   return node.read(() -> state.prices.toString()).get();
+ * }
+ * }</pre>
+ *
+ * <p><b>Choosing a method.</b> Change the state with {@link #propose}. To retry a command without
+ * applying it twice, send it through a {@link io.quorate.raft.session.SessionClient}. Use {@link
+ * #read} to see every completed write, or {@link #staleRead} to save the round trip when slightly
+ * older state is acceptable. Start work that only the leader does from {@link #onLeaderReady}.
+ *
  * <p><b>Results.</b> A proposal succeeds once a quorum has fsynced it and this node, or the leader
  * that it was forwarded to, has applied it. {@link RaftException.Refused} and {@link
  * RaftException.Superseded} mean that it was not applied and never will be; {@link

@@ -61,6 +61,11 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
+ * <p><b>Choosing a method.</b> {@link #open(ServerConfig, Transport)} suits most programs; the
+ * other overloads take storage options, or a disk that injects faults in tests. Call {@link #join}
+ * for each group after every start. {@link #close} keeps the data, while {@link #drop} deletes the
+ * data of one group on this node.
+ *
  * <p><b>Threads.</b> All methods may be called from any thread. Those that open or close something
  * block.
  *

@@ -57,6 +57,12 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
+ * <p><b>Choosing a method.</b> A server announces itself with {@link #register}, and a client
+ * follows a service with {@link #view}. Follow a configuration with {@link #config(String,
+ * ConfigReader)}, and change it through {@link #configuration}. {@link #lock(String, Duration)}
+ * blocks for a limited time, while {@link #lock(String)} returns a future. Compete for leadership
+ * with {@link #campaign}, or only observe the leader with {@link #election}.
+ *
  * <p>etcd need not be available: registrations and views take effect once it can be reached. Every
  * failure to connect or authenticate is logged with the member's address and the reason.
  *

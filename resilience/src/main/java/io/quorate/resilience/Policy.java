@@ -30,6 +30,11 @@ import org.jspecify.annotations.Nullable;
  * Item item = stock.idempotent().call(() -> client.find(id));
  * }</pre>
  *
+ * <p><b>Choosing a method.</b> Use {@link #call} for blocking code, and {@link #callAsync} for code
+ * that returns a future; {@link #callOrElse} and {@link #callAsyncOrElse} add a fallback. For gRPC,
+ * {@link #channel} protects every call of a channel. Use {@link #idempotent} only for calls that
+ * are safe to repeat.
+ *
  * <p><b>Order.</b> From the outside in: the call's timeout, retries, the circuit breaker, the
  * concurrency limit, the attempt's timeout. A call that the policy rejects is neither retried nor
  * counted as a failure. Inside a gRPC handler, a call inherits the request's deadline.

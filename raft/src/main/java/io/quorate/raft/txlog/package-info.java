@@ -11,7 +11,7 @@
  * {@link io.quorate.raft.txlog.TransactionTable} is the replicated state machine. {@link
  * io.quorate.raft.txlog.RaftTransactionLog} gives the coordinators of one node access to it.
  *
- * <p>For terminology, see {@link io.quorate.core.tx}.
+ * <p>For terminology, see the package {@code io.quorate.core.tx}.
  *
  * <h2>Format, version 1</h2>
  *
