@@ -72,6 +72,10 @@ final class Publication {
 
   private long epoch = 1;
 
+  // isPublished implies wasPublished, which is never reset: only a registration that was never
+  // published may take over another's key. publish() writes nothing while isReplaced, or once
+  // isClosed. It keeps one write in flight, and isChanged requests another after it.
+
   /** Whether the instance has ever been published. */
   private boolean wasPublished;
 

@@ -50,6 +50,11 @@ final class SharedView {
   /** Tasks to run on closing, which fail the pending futures of {@link ServiceView#when}. */
   private final Set<Runnable> closeHooks = ConcurrentHashMap.newKeySet();
 
+  // isBegun, isKnown and isClosed are never reset. isKnown means that `current` holds instances,
+  // from etcd or the cache file. `first` succeeds only with data from etcd, so a view that isKnown
+  // while `first` is pending serves the cache. isFailing lasts from a failed read until etcd
+  // delivers data again, and leaves the known instances in place.
+
   private volatile boolean isClosed;
 
   /** Called with the reason after each failure to read the instances. */

@@ -57,6 +57,11 @@ final class WaitQueue {
   private final CompletableFuture<String> lost = new CompletableFuture<>();
   private final CompletableFuture<Void> left = new CompletableFuture<>();
 
+  // A contender waits, then owns the lock (`owned` succeeds), and may leave at any point; hasLeft
+  // is final. isBlocked is set only while it waits, and with leavesWhenBlocked makes it leave.
+  // mayHaveKey is never reset, and a failed deletion is retried only if it is set. isDenied
+  // describes only the latest request.
+
   /** Whether a predecessor is known to exist. False while the watch on it is disconnected. */
   private boolean isBlocked;
 

@@ -89,6 +89,11 @@ final class AdaptiveLimit implements ConcurrencyLimit {
   /** When the last call timed out or was rejected, and which of the two. */
   private long droppedAt;
 
+  // isShedding is the main state. Within it, isProbing means that the limit is lowered to measure
+  // the base latency, and wasSlow that the previous window was slow despite the limit; both are
+  // reset when shedding starts. isDraining ends with shedding at the latest. wasRejected records
+  // whether the latest dropped call was rejected rather than timed out.
+
   private boolean wasRejected;
   private long reachedAt;
 

@@ -58,6 +58,10 @@ final class CoreState {
   /** The latest snapshot; the log begins at it or before. */
   SnapshotMark snapshot;
 
+  // These flags are independent of each other. For safety, a node never campaigns while inDoubt or
+  // failed (see mayLead). A full disk or a slow state machine affects only liveness: it makes the
+  // node a worse choice of leader. isAskedByStaleCandidate lasts until a leader makes contact.
+
   /** Whether entries that were acknowledged may be missing. */
   boolean inDoubt;
 

@@ -40,6 +40,10 @@ public final class Progress {
   /** The next entry to send; those from {@code match + 1} up to it are in flight. */
   private long next;
 
+  // probeSent, nudge and catchingUp control replication; the first matters only in PROBE, the
+  // second only in REPLICATE. complete and lost describe the follower's current start, and a new
+  // boot number resets both. Once announced, only the start handshake can change that number.
+
   /** PROBE: whether the one message is in flight. */
   private boolean probeSent;
 

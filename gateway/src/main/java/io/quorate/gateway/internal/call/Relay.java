@@ -48,6 +48,12 @@ final class Relay extends ClientCall.Listener<byte[]>
   private @Nullable ScheduledFuture<?> deadlineTimer;
   private @Nullable IdleTimer idleTimer;
   private long waitedNanos;
+
+  // The two directions advance independently. Request: hasMessage once a message was passed to the
+  // service, and isRequestComplete once the client's body has ended. Response: hasResponse once the
+  // service's headers have arrived, and hasResponseMessage once its first message has. isFinished
+  // ends both, and no guarded step starts after it. Only isPaused and inCallback are ever reset.
+
   private boolean hasResponse;
   private boolean hasResponseMessage;
   private boolean hasMessage;

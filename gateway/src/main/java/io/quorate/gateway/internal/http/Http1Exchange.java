@@ -32,6 +32,11 @@ final class Http1Exchange extends Exchange {
 
   private final boolean isHttp10;
 
+  // A response advances from hasResponseBegun (its final headers are written) to isResponseComplete
+  // (no more writes are accepted) to isResponseSent. A reset or a closed connection completes it at
+  // any point. isChunked and isTunnel are decided with the headers. isKeptAlive can only turn
+  // false, and is false for a tunnel; the other flags can only turn true.
+
   private boolean isKeptAlive;
   private boolean hasResponseBegun;
   private boolean isChunked;

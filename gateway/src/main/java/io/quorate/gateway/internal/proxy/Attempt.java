@@ -51,6 +51,12 @@ final class Attempt {
   private @Nullable Throwable lastRefusal;
   private @Nullable UpstreamConnection connection;
   private @Nullable Visit visit;
+
+  // The request is written only while isConnected. It is sent again on a new connection at most
+  // once, which isResent records. The response body is held back until isChosen, when this
+  // attempt's response becomes the one relayed to the client. isOver is final: no connection is
+  // opened after it. hasTimedOut only affects how the connection is closed.
+
   private boolean hasTimedOut;
   private boolean isConnected;
   private boolean isResent;

@@ -74,46 +74,40 @@ record Handshake(
    * @return the client; {@code null} if the call was refused
    */
   @Nullable Accepted accept(ServerCall<?, ?> call, Metadata headers) {
-    Object decision = decide(call, headers);
-    if (decision instanceof Accepted accepted) {
-      Metadata responseHeaders = new Metadata();
-      responseHeaders.put(Wire.VERSION, Integer.toString(accepted.version));
-      call.sendHeaders(responseHeaders);
-      return accepted;
-    }
-    PeerRefusal refusal = (PeerRefusal) decision;
-    Metadata trailers = new Metadata();
-    trailers.put(Wire.REFUSAL, refusal.name());
-    call.close(Status.FAILED_PRECONDITION.withDescription(refusal.description()), trailers);
-    return null;
-  }
-
-  /**
-   * Validates the request headers, and returns either an {@link Accepted} or a {@link PeerRefusal}.
-   */
-  private Object decide(ServerCall<?, ?> call, Metadata headers) {
     String clientCluster = headers.get(Wire.CLUSTER);
     long from = node(headers.get(Wire.FROM));
     long to = node(headers.get(Wire.TO));
     String versions = headers.get(Wire.VERSION);
     Matcher range = VERSIONS.matcher(versions == null ? "" : versions);
     if (clientCluster == null || from == 0 || to == 0 || !range.matches()) {
-      return PeerRefusal.MALFORMED;
+      return refuse(call, PeerRefusal.MALFORMED);
     }
     if (!clientCluster.equals(qualifiedCluster())) {
-      return PeerRefusal.OTHER_CLUSTER;
+      return refuse(call, PeerRefusal.OTHER_CLUSTER);
     }
     if (to != node) {
-      return PeerRefusal.OTHER_NODE;
+      return refuse(call, PeerRefusal.OTHER_NODE);
     }
     if (from == node
         || (authenticated && !hasCertificateName(call, GrpcTls.nameOf(cluster, from)))) {
-      return PeerRefusal.CERTIFICATE;
+      return refuse(call, PeerRefusal.CERTIFICATE);
     }
     int version = Math.min(versionMax, Integer.parseInt(range.group(2)));
-    return version < Math.max(versionMin, Integer.parseInt(range.group(1)))
-        ? PeerRefusal.WIRE_VERSION
-        : new Accepted(from, version);
+    if (version < Math.max(versionMin, Integer.parseInt(range.group(1)))) {
+      return refuse(call, PeerRefusal.WIRE_VERSION);
+    }
+    Metadata responseHeaders = new Metadata();
+    responseHeaders.put(Wire.VERSION, Integer.toString(version));
+    call.sendHeaders(responseHeaders);
+    return new Accepted(from, version);
+  }
+
+  /** Closes the call with the reason, and returns {@code null} as the result of {@link #accept}. */
+  private static @Nullable Accepted refuse(ServerCall<?, ?> call, PeerRefusal refusal) {
+    Metadata trailers = new Metadata();
+    trailers.put(Wire.REFUSAL, refusal.name());
+    call.close(Status.FAILED_PRECONDITION.withDescription(refusal.description()), trailers);
+    return null;
   }
 
   static boolean hasCertificateName(ServerCall<?, ?> call, String name) {
