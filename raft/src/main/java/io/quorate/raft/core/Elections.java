@@ -12,7 +12,7 @@ import io.quorate.raft.quorum.VoteResult;
  */
 final class Elections {
   private final CoreState state;
-  private final IncarnationHandshake handshake;
+  private final StartHandshake handshake;
 
   /**
    * The voters that have granted their vote in the current election, and those that have denied it.
@@ -30,7 +30,7 @@ final class Elections {
   /** See {@link RaftCore#rivals}. */
   boolean hasRivals;
 
-  Elections(CoreState state, IncarnationHandshake handshake) {
+  Elections(CoreState state, StartHandshake handshake) {
     this.state = state;
     this.handshake = handshake;
     if (handshake.isForcedRecovery() && state.log.membership().members().size() > 1) {

@@ -14,7 +14,7 @@ import java.util.List;
  */
 final class Follower {
   private final CoreState state;
-  private final IncarnationHandshake handshake;
+  private final StartHandshake handshake;
 
   /**
    * The index up to which the log must be durable for a node in doubt to recover; 0 if it is not
@@ -36,7 +36,7 @@ final class Follower {
   /** Whether a message from the leader has carried this node's current boot number. */
   private boolean isBootConfirmed;
 
-  Follower(CoreState state, IncarnationHandshake handshake) {
+  Follower(CoreState state, StartHandshake handshake) {
     this.state = state;
     this.handshake = handshake;
     startTerm = state.term;

@@ -17,12 +17,12 @@ final class Followers {
           .thenComparingInt(Progress::priority);
 
   private final CoreState state;
-  private final IncarnationHandshake handshake;
+  private final StartHandshake handshake;
   private NodeIds others = NodeIds.none();
   private Progress[] progress = new Progress[0];
   private NodeIds lost = NodeIds.none();
 
-  Followers(CoreState state, IncarnationHandshake handshake) {
+  Followers(CoreState state, StartHandshake handshake) {
     this.state = state;
     this.handshake = handshake;
     align(state.log.lastIndex() + 1);
@@ -55,7 +55,7 @@ final class Followers {
   }
 
   /**
-   * Adopts a member's latest boot number. Its acknowledgements from earlier boots stop counting,
+   * Adopts a member's latest boot number. Its acknowledgements from earlier starts stop counting,
    * because the entries may have been lost in the restart.
    */
   void started(long node) {
@@ -67,7 +67,7 @@ final class Followers {
   }
 
   /**
-   * Returns whether a message with this boot number comes from the member's current incarnation.
+   * Returns whether a message with this boot number comes from the member's current start.
    */
   boolean isLatest(Progress member, long boot) {
     if (member.speaksOf(boot)) {

@@ -4,16 +4,16 @@ import io.quorate.raft.internal.ForwardingEffects;
 
 /**
  * Forwards all effects, but blocks messages to peers that have not yet recorded this node's boot
- * number. This enforces the invariant of the {@link IncarnationHandshake}.
+ * number. This enforces the invariant of the {@link StartHandshake}.
  */
 final class HandshakeGate implements ForwardingEffects {
-  private final IncarnationHandshake handshake;
+  private final StartHandshake handshake;
 
   /** Receives the effects of the current step; null before the first step. */
   @SuppressWarnings("NullAway.Init")
   private Effects out;
 
-  HandshakeGate(IncarnationHandshake handshake) {
+  HandshakeGate(StartHandshake handshake) {
     this.handshake = handshake;
   }
 

@@ -15,7 +15,7 @@ import io.quorate.raft.progress.Progress;
 final class Leader {
   private final CoreState state;
   private final Reads reads;
-  private final IncarnationHandshake handshake;
+  private final StartHandshake handshake;
   private final Lease lease;
   final Followers followers;
   private final Reconfiguration reconfiguration;
@@ -38,7 +38,7 @@ final class Leader {
 
   private long seenAt;
 
-  Leader(CoreState state, Reads reads, IncarnationHandshake handshake) {
+  Leader(CoreState state, Reads reads, StartHandshake handshake) {
     this.state = state;
     this.reads = reads;
     this.handshake = handshake;
@@ -145,7 +145,7 @@ final class Leader {
   }
 
   /**
-   * Handles a member's boot announcement: discards its acknowledgements from earlier boots and, if
+   * Handles a member's start announcement: discards its acknowledgements from earlier starts and, if
    * it reports data loss, advances its readmission.
    */
   void onStarted(long from, StartMessage.Started started) {

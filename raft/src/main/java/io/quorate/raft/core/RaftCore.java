@@ -40,7 +40,7 @@ public final class RaftCore {
   private final Elections elections;
   private final Follower follower;
   private final Reads reads;
-  private final IncarnationHandshake handshake;
+  private final StartHandshake handshake;
   private final HandshakeGate gate;
   private @Nullable Leader leader;
 
@@ -56,7 +56,7 @@ public final class RaftCore {
     requireNonNull(restored, "restored");
     requireNonNull(random, "random");
     state = new CoreState(config, restored, random, nowNanos);
-    handshake = new IncarnationHandshake(state, restored.starts());
+    handshake = new StartHandshake(state, restored.starts());
     gate = new HandshakeGate(handshake);
     elections = new Elections(state, handshake);
     follower = new Follower(state, handshake);

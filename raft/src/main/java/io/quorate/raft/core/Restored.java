@@ -14,7 +14,7 @@ import io.quorate.raft.log.SnapshotMark;
  * @param snapshot the latest durable snapshot; the entries that it covers are committed and applied
  * @param boot the boot number, which identifies this start of the node and increases with each
  *     start. Must be durable before the core is created. A leader ignores acknowledgements from an
- *     earlier boot
+ *     earlier start
  * @param inDoubt whether acknowledged entries may be missing because the log was damaged. A node in
  *     doubt neither votes nor campaigns until a leader has sent it all committed entries
  * @param starts the start history, including this start

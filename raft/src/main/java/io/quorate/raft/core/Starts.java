@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * @param since the non-voter index, before which any information about this node is obsolete: the
  *     node was not a voter at that log index, so its earlier acknowledgements do not count
  * @param own this node's {@link Restored#boot boot numbers}, oldest first; at most {@link #OWN_MAX}
- * @param others the latest known boot of each other node
+ * @param others the latest known start of each other node
  * @param alone whether this node may become leader once without the votes of the others, because an
  *     operator has declared them lost
  */
@@ -30,17 +30,17 @@ public record Starts(
     SortedMap<Long, Known> others,
     boolean alone) {
 
-  /** The maximum number of its own boots that a node records. */
+  /** The maximum number of its own starts that a node records. */
   public static final int OWN_MAX = 1_000;
 
   /** The empty history. */
   public static final Starts NONE = new Starts(0, false, 0, List.of(), new TreeMap<>(), false);
 
   /**
-   * A recorded boot of another node.
+   * A recorded start of another node.
    *
    * @param boot the boot number
-   * @param at a log index that was committed when the boot was recorded, and is not less than the
+   * @param at a log index that was committed when the start was recorded, and is not less than the
    *     latest {@link Starts#since} that the node reported. An older copy of that node's directory
    *     has no {@code since} beyond this index
    */
@@ -64,7 +64,7 @@ public record Starts(
   }
 
   /**
-   * Returns whether the given boot is one of this node's own. Boots before the oldest recorded one
+   * Returns whether the given start is one of this node's own. Boots before the oldest recorded one
    * count as its own.
    */
   public boolean remembers(long boot) {
@@ -99,7 +99,7 @@ public record Starts(
   }
 
   /**
-   * Returns a copy with the given non-voter index, unless the current one is higher. The boot in
+   * Returns a copy with the given non-voter index, unless the current one is higher. The start in
    * which the node received it is recorded under the node's own id.
    */
   Starts since(long index, long self, long boot) {

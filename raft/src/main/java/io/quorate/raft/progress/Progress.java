@@ -75,11 +75,11 @@ public final class Progress {
   /** The last heartbeat round that the follower acknowledged. */
   private long round;
 
-  /** The boot of the follower that {@code match} belongs to. */
+  /** The start of the follower that {@code match} belongs to. */
   private long boot;
 
   /**
-   * Whether the follower announced this boot in the start handshake. If so, messages with any other
+   * Whether the follower announced this start in the start handshake. If so, messages with any other
    * boot number are ignored.
    */
   private boolean announced;
@@ -208,7 +208,7 @@ public final class Progress {
   }
 
   /**
-   * Requests a message to the follower, to confirm that the leader has recorded its latest boot.
+   * Requests a message to the follower, to confirm that the leader has recorded its latest start.
    */
   public void nudge() {
     nudge = true;
@@ -425,7 +425,7 @@ public final class Progress {
    * acknowledgements are discarded.
    *
    * @param followerBoot the boot number in the message
-   * @return whether it is the latest known boot and the follower has not lost data
+   * @return whether it is the latest known start and the follower has not lost data
    */
   public boolean speaksOf(long followerBoot) {
     if (followerBoot > boot && !announced) {

@@ -1,5 +1,10 @@
 package io.quorate.raft.core;
 
+import static io.quorate.raft.core.StartMessages.announcement;
+import static io.quorate.raft.core.StartMessages.announcementRemembering;
+import static io.quorate.raft.core.StartMessages.dataLossReport;
+import static io.quorate.raft.core.StartMessages.recorded;
+import static io.quorate.raft.core.StartMessages.recordedAsNonVoter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.raft.log.EntryBatch;
@@ -17,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the races between a node's data loss and its readmission: delayed messages, partitions and
- * repeated disk loss. {@link IncarnationHandshake} explains the protocol and its terms.
+ * repeated disk loss. {@link StartHandshake} explains the protocol and its terms.
  */
 class LostDataTest {
   private static final Duration LONG = Duration.ofSeconds(5);
@@ -30,7 +35,7 @@ class LostDataTest {
 
   /** Returns the data-loss report of a voter that has not been demoted yet. */
   private static StartMessage lost(long term, long round) {
-    return new StartMessage.Started(term, 20, 0, 0, true, round);
+    return dataLossReport(term, 20, 0, round);
   }
 
   private static OneCore core(Starts starts) {
@@ -49,24 +54,24 @@ class LostDataTest {
   }
 
   @Test
-  void a_node_sends_no_raft_message_until_the_peer_confirms_its_boot() {
+  void a_node_sends_no_raft_message_until_the_peer_confirms_its_start() {
     OneCore one = core(Starts.NONE.started(7)).receive(2, new Message.Heartbeat(0, 1, 0));
     assertThat(one.takeEffects())
         .filteredOn(line -> line.startsWith("to 2: "))
         .allMatch(line -> line.startsWith("to 2: Started"));
-    one.receive(2, new StartMessage.StartKnown(0, 7, 0, false));
+    one.receive(2, recorded(0, 7, 0));
     assertThat(one.takeEffects()).anyMatch(line -> line.startsWith("to 2: AppendReject"));
   }
 
   @Test
-  void a_boot_is_confirmed_only_once_it_is_durable() {
+  void a_start_is_confirmed_only_once_it_is_durable() {
     OneCore one = core(Starts.NONE.started(7).with(2, new Starts.Known(100, 0))).persistAll();
-    one.receive(2, new StartMessage.Started(0, 200, 100, 0, false, 0));
-    one.receive(2, new StartMessage.Started(0, 100, 0, 0, false, 0));
+    one.receive(2, announcementRemembering(0, 200, 100));
+    one.receive(2, announcement(0, 100));
     assertThat(one.takeEffects()).noneMatch(line -> line.startsWith("to 2: StartKnown"));
     one.persistAll();
     assertThat(one.takeEffects())
-        .contains("to 2: " + new StartMessage.StartKnown(0, 200, 0, false));
+        .contains("to 2: " + recorded(0, 200, 0));
   }
 
   /**
@@ -76,7 +81,7 @@ class LostDataTest {
   @Test
   void a_node_whose_log_ends_before_its_non_voter_index_does_not_vote() {
     OneCore one = core(Starts.NONE.started(7).since(50, 1, 7)).advanceClock(OneCore.ELECTION);
-    one.receive(2, new StartMessage.StartKnown(0, 7, 0, false)).clearEffects();
+    one.receive(2, recorded(0, 7, 0)).clearEffects();
     one.receive(2, new Message.PreVote(1, 40, 0));
     assertThat(one.takeEffects()).contains("to 2: " + new Message.PreVoteReply(0, false));
     one.receive(2, new Message.RequestVote(1, 40, 0, false)).persistAll();
@@ -100,7 +105,7 @@ class LostDataTest {
   }
 
   @Test
-  void a_wiped_node_records_the_boots_of_its_peers_again() {
+  void a_wiped_node_records_the_starts_of_its_peers_again() {
     CoreCluster group = group();
     group.node(3).restartFromCopy(10);
     group.advance(LONG);
@@ -114,9 +119,9 @@ class LostDataTest {
   @Test
   void a_stale_handshake_reply_is_not_mistaken_for_data_loss() {
     OneCore one = core(Starts.NONE.started(7).since(50, 1, 7));
-    one.receive(2, new StartMessage.StartKnown(0, 99, 20, false));
+    one.receive(2, recorded(0, 99, 20));
     assertThat(one.status().inDoubt()).isFalse();
-    one.receive(2, new StartMessage.StartKnown(0, 99, 60, false));
+    one.receive(2, recorded(0, 99, 60));
     assertThat(one.status().inDoubt()).isTrue();
   }
 
@@ -198,7 +203,7 @@ class LostDataTest {
   @Test
   void a_voter_does_not_mistake_a_stale_handshake_reply_for_a_demotion() {
     OneCore one = core(Starts.NONE.started(7));
-    one.receive(2, new StartMessage.StartKnown(0, 7, 50, false)).clearEffects();
+    one.receive(2, recorded(0, 7, 50)).clearEffects();
     one.receive(2, new Message.PreVote(1, 40, 0));
     assertThat(one.takeEffects()).contains("to 2: " + new Message.PreVoteReply(1, true));
   }
@@ -210,10 +215,10 @@ class LostDataTest {
   @Test
   void a_new_node_requests_its_non_voter_index_from_the_leader() {
     OneCore one = core(Starts.NONE.started(7), Membership.of(2, 3));
-    one.receive(2, new StartMessage.StartKnown(0, 7, 0, false)).clearEffects();
+    one.receive(2, recorded(0, 7, 0)).clearEffects();
     one.receive(2, new Message.Heartbeat(0, 1, 0));
     assertThat(one.takeEffects()).anyMatch(line -> line.startsWith("to 2: Started"));
-    one.receive(2, new StartMessage.StartKnown(0, 7, 50, true)).clearEffects();
+    one.receive(2, recordedAsNonVoter(0, 7, 50)).clearEffects();
     one.receive(2, new Message.Heartbeat(0, 2, 0));
     assertThat(one.takeEffects()).noneMatch(line -> line.startsWith("to 2: Started"));
   }
@@ -234,12 +239,12 @@ class LostDataTest {
                 9, 0, 0, List.of(new EntryBatch(5, 1, new Payload.Configuration(old))), 1, 7);
     one.receive(2, entries).persistAll();
     assertThat(one.status().lastIndex()).as("before the leader's handshake reply").isZero();
-    one.receive(2, new StartMessage.StartKnown(9, 7, 0, true)).receive(2, entries).persistAll();
+    one.receive(2, recordedAsNonVoter(9, 7, 0)).receive(2, entries).persistAll();
     assertThat(one.status().lastIndex()).as("the non-voter index is still unknown").isZero();
 
     one.clearEffects().receive(2, new Message.Heartbeat(9, 2, 0));
     assertThat(one.takeEffects()).anyMatch(line -> line.startsWith("to 2: Started"));
-    one.receive(2, new StartMessage.StartKnown(9, 7, 50, true)).persistAll();
+    one.receive(2, recordedAsNonVoter(9, 7, 50)).persistAll();
     one.receive(2, entries).persistAll();
     assertThat(one.status().membership()).isEqualTo(old);
     one.tick(OneCore.ELECTION).receive(3, lost(9, 0)).persistAll().receive(3, lost(10, 0));
@@ -250,17 +255,17 @@ class LostDataTest {
   @Test
   void a_leader_reports_non_voter_status_before_its_first_commit() {
     OneCore one = core(Starts.NONE.started(7), 1, 3).elected();
-    one.receive(2, new StartMessage.Started(0, 40, 0, 0, false, 0)).persistAll();
+    one.receive(2, announcement(0, 40)).persistAll();
     assertThat(one.takeEffects())
-        .contains("to 2: " + new StartMessage.StartKnown(one.term(), 40, 0, true));
+        .contains("to 2: " + recordedAsNonVoter(one.term(), 40, 0));
   }
 
   /**
    * The disk is lost twice while nothing is committed. A peer may have recorded the intermediate
-   * boot at the same index, and could report it later after being restored from a backup.
+   * start at the same index, and could report it later after being restored from a backup.
    */
   @Test
-  void the_non_voter_index_exceeds_the_index_of_the_previous_boot() {
+  void the_non_voter_index_exceeds_the_index_of_the_previous_start() {
     Membership members =
         new Membership(
             NodeIds.of(1), NodeIds.none(), NodeIds.of(2), NodeIds.none(), NodeIds.of(2), false);
@@ -269,14 +274,14 @@ class LostDataTest {
             .elected()
             .persistAll();
     long committed = one.status().commitIndex();
-    StartMessage started = new StartMessage.Started(one.term(), 40, 0, 0, false, 0);
+    StartMessage started = announcement(one.term(), 40);
     one.clearEffects().receive(2, started).persistAll();
     assertThat(one.takeEffects())
-        .contains("to 2: " + new StartMessage.StartKnown(one.term(), 40, 0, true));
+        .contains("to 2: " + recordedAsNonVoter(one.term(), 40, 0));
 
     one.receive(2, started).persistAll();
     assertThat(one.takeEffects())
-        .contains("to 2: " + new StartMessage.StartKnown(one.term(), 40, committed + 1, true));
+        .contains("to 2: " + recordedAsNonVoter(one.term(), 40, committed + 1));
   }
 
   @Test
@@ -332,7 +337,7 @@ class LostDataTest {
   @Test
   void one_of_two_voters_does_not_commit_alone_while_the_other_is_promoted() {
     OneCore one = core(Starts.NONE.started(7), 1, 2).elected();
-    one.receive(2, new StartMessage.Started(one.term(), 20, 0, 5, true, 1));
+    one.receive(2, dataLossReport(one.term(), 20, 5, 1));
     one.propose(1).persistAll();
     assertThat(one.status().commitIndex()).isZero();
   }
@@ -358,7 +363,7 @@ class LostDataTest {
     one.receive(2, lost(one.term(), 1)).persistAll();
     assertThat(one.status().membership().voters()).isEqualTo(NodeIds.of(1));
     long since = one.status().commitIndex();
-    one.receive(2, new StartMessage.Started(one.term(), 20, 0, since, true, 1)).persistAll();
+    one.receive(2, dataLossReport(one.term(), 20, since, 1)).persistAll();
     while (!one.status().membership().equals(Membership.of(1, 2))) {
       long last = one.status().lastIndex();
       one.receive(2, new Message.AppendAck(one.term(), last, last, 20)).persistAll();

@@ -1,5 +1,7 @@
 package io.quorate.raft.core;
 
+import static io.quorate.raft.core.StartMessages.announcement;
+import static io.quorate.raft.core.StartMessages.recorded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.raft.log.LogIndex;
@@ -16,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests the start handshake with nodes that restart with lost data or reuse the id of a removed
  * node.
  */
-class IncarnationHandshakeTest {
+class StartHandshakeTest {
   private static final Duration LONG = Duration.ofSeconds(5);
 
   /** Returns three nodes with the handshake enabled, led by node 1. */
@@ -205,13 +207,13 @@ class IncarnationHandshakeTest {
   }
 
   private static StartMessage reply(long at) {
-    return new StartMessage.StartKnown(0, 7, at, false);
+    return recorded(0, 7, at);
   }
 
   @Test
   void the_handshake_is_retried_until_an_older_peer_is_upgraded() {
     OneCore one = withStartHistory();
-    StartMessage.Started started = new StartMessage.Started(0, 7, 0, 0, false, 0);
+    StartMessage.Started started = announcement(0, 7);
     assertThat(one.takeEffects()).contains("to 2: " + started, "to 3: " + started);
 
     one.receive(2, reply(StartMessage.StartKnown.NOT_STORED)).receive(3, reply(0));
@@ -238,7 +240,7 @@ class IncarnationHandshakeTest {
     assertThat(one.follower(2).match()).isEqualTo(1);
   }
 
-  /** A delayed announcement can have replaced the boot that the leader has confirmed. */
+  /** A delayed announcement can have replaced the start that the leader has confirmed. */
   @Test
   void a_node_without_a_membership_repeats_its_announcement_to_the_leader() {
     SnapshotMark none = SnapshotMark.beginning(Membership.NONE);
@@ -253,7 +255,7 @@ class IncarnationHandshakeTest {
                 true,
                 Starts.NONE.started(7).of(1)));
     node.receive(5, new Message.Heartbeat(1, 1, 0)).persistAll();
-    node.receive(5, new StartMessage.StartKnown(1, 7, 0, false)).clearEffects();
+    node.receive(5, recorded(1, 7, 0)).clearEffects();
     for (int round = 0; round < 10; round++) {
       node.tick(OneCore.ELECTION);
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * committed entry, which violates Leader Completeness. The node cannot detect this from its own
  * disk, so its peers act as witnesses.
  *
- * <p>Each start of a node is an incarnation, identified by a partly random <em>boot number</em>.
+ * <p>Each start of a node is identified by a partly random <em>boot number</em>.
  * The invariant is that a node sends no Raft message to a peer until that peer has durably recorded
  * its current boot number. The peer first replies with the boot number that it recorded previously.
  * If that number is missing from the node's own start history, the node has lost data.
@@ -39,10 +39,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The handshake is disabled on a node whose store keeps no start history.
  */
-final class IncarnationHandshake {
+final class StartHandshake {
 
   /**
-   * The number of election timeouts after which the boot is announced again, even to peers that
+   * The number of election timeouts after which the start is announced again, even to peers that
    * have confirmed it.
    */
   private static final int REANNOUNCE_ROUNDS = 10;
@@ -52,7 +52,7 @@ final class IncarnationHandshake {
     final long node;
 
     /**
-     * Whether the peer has recorded this node's current boot, or does not support the handshake.
+     * Whether the peer has recorded this node's current start, or does not support the handshake.
      */
     boolean isConfirmed;
 
@@ -90,7 +90,7 @@ final class IncarnationHandshake {
   private long announcedToAllNanos;
   private long rounds;
 
-  IncarnationHandshake(CoreState state, Starts starts) {
+  StartHandshake(CoreState state, Starts starts) {
     this.state = state;
     // lost(true) resets the non-voter index, which may be left over from an earlier data loss.
     this.starts = starts.lost() ? starts.lost(true) : starts;
@@ -118,13 +118,13 @@ final class IncarnationHandshake {
     return starts.alone();
   }
 
-  /** The latest known boot of another node; 0 if it is not known. */
+  /** The latest known start of another node; 0 if it is not known. */
   long bootOf(long node) {
     Starts.Known known = starts.others().get(node);
     return known == null ? 0 : known.boot();
   }
 
-  /** Returns the log index recorded with a peer's latest boot; see {@link Starts.Known}. */
+  /** Returns the log index recorded with a peer's latest start; see {@link Starts.Known}. */
   long knownAt(long node) {
     Starts.Known known = starts.others().get(node);
     return known == null ? 0 : known.at();
@@ -136,13 +136,13 @@ final class IncarnationHandshake {
   }
 
   /**
-   * Returns whether a boot of the peer is recorded. Also true if either side lacks the handshake.
+   * Returns whether a start of the peer is recorded. Also true if either side lacks the handshake.
    */
   boolean hasAppeared(long node) {
     return !isEnabled || bootOf(node) != 0 || peer(node).isOlderRelease;
   }
 
-  /** Returns whether a peer has announced a boot, which shows that it supports the handshake. */
+  /** Returns whether a peer has announced a start, which shows that it supports the handshake. */
   boolean supportsHandshake(long node) {
     return isEnabled && bootOf(node) != 0 && !peer(node).isOlderRelease;
   }
@@ -177,7 +177,7 @@ final class IncarnationHandshake {
   }
 
   /**
-   * Announces this boot to the members that have not confirmed it, at most once per election
+   * Announces this start to the members that have not confirmed it, at most once per election
    * timeout. All members are included, because any of them may later be the only reachable witness
    * of a data loss.
    *
@@ -269,10 +269,10 @@ final class IncarnationHandshake {
   /**
    * Handles a peer's announcement of its boot number.
    *
-   * <p>The recorded boot of a voter is replaced only if the voter remembers it, or has a later
+   * <p>The recorded start of a voter is replaced only if the voter remembers it, or has a later
    * non-voter index that makes it obsolete. Replacing it in any other case would destroy the
-   * evidence of a data loss, so this node replies with the recorded boot for the voter to check.
-   * The boot of a non-voter is always accepted, since no quorum depends on it.
+   * evidence of a data loss, so this node replies with the recorded start for the voter to check.
+   * The start of a non-voter is always accepted, since no quorum depends on it.
    *
    * @param isLeader whether this node is the leader
    * @param isReady whether it has also committed an entry of its term, so that its committed
@@ -298,10 +298,10 @@ final class IncarnationHandshake {
         at = Math.max(at, state.commitIndex);
         if (isLeader && !isVoter && known != null) {
           // The new non-voter index must exceed the index at which peers recorded the previous
-          // boot, so that onStartKnown recognizes their records as obsolete.
+          // start, so that onStartKnown recognizes their records as obsolete.
           at = Math.max(at, known.at()) + 1;
         }
-        // The peer may have lost its records, so it must confirm this node's boot again.
+        // The peer may have lost its records, so it must confirm this node's start again.
         peer(from).isConfirmed = false;
       }
       store(starts.with(from, new Starts.Known(started.boot(), at)));
@@ -309,7 +309,7 @@ final class IncarnationHandshake {
       reply(from, started.boot(), isCertain ? state.commitIndex : 0, isLeader && !isVoter);
     } else if (!started.lost()) {
       // This reply also waits for pending writes: a delayed announcement can arrive while the
-      // peer's latest boot is still being written.
+      // peer's latest start is still being written.
       reply(from, known.boot(), known.at(), false);
     }
   }
@@ -323,8 +323,8 @@ final class IncarnationHandshake {
 
   /**
    * Handles a peer's reply, which carries the boot number that the peer has recorded for this node.
-   * The current boot completes the handshake, and a remembered earlier boot is echoed in a new
-   * announcement. An unknown boot means that this node has lost data, unless the reply is stale.
+   * The current start completes the handshake, and a remembered earlier start is echoed in a new
+   * announcement. An unknown start means that this node has lost data, unless the reply is stale.
    */
   void onStartKnown(long from, StartMessage.StartKnown reply) {
     Peer to = peer(from);
@@ -346,7 +346,7 @@ final class IncarnationHandshake {
       to.isConfirmed = false;
       announce(to, reply.boot(), 0);
     } else if (to.isConfirmed || reply.at() < starts.since()) {
-      // The reply is stale, or a delayed announcement made the peer record an obsolete boot.
+      // The reply is stale, or a delayed announcement made the peer record an obsolete start.
       to.isConfirmed = false;
       announce(to, 0, 0);
     } else if (!starts.lost()) {
@@ -368,7 +368,7 @@ final class IncarnationHandshake {
 
   /**
    * Returns whether this node is not a voter and still needs its non-voter index. Peers may have
-   * recorded a boot that it does not remember, from an earlier node with the same id or from before
+   * recorded a start that it does not remember, from an earlier node with the same id or from before
    * its directory was restored. Without the index, such a record would be mistaken for a new data
    * loss after its promotion.
    */
