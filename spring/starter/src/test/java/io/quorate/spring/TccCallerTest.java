@@ -16,6 +16,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
+import org.hibernate.Session;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -136,6 +137,25 @@ class TccCallerTest {
       assertThat(outcome).isInstanceOf(Outcome.Done.class);
       assertThat(query(factory)).isEqualTo("1");
       assertThat(context.getBean(Trips.class).failures).hasValue(0);
+    } finally {
+      view.afterCompletion(request, null);
+    }
+  }
+
+  @Test
+  void a_connection_that_the_caller_is_using_directly_stays_open() {
+    var view = new OpenEntityManagerInViewInterceptor();
+    view.setEntityManagerFactory(factory);
+    var request = new ServletWebRequest(new MockHttpServletRequest());
+    view.preHandle(request);
+    try {
+      SharedEntityManagerCreator.createSharedEntityManager(factory)
+          .unwrap(Session.class)
+          .doWork(
+              connection -> {
+                book("work");
+                assertThat(connection.isClosed()).isFalse();
+              });
     } finally {
       view.afterCompletion(request, null);
     }

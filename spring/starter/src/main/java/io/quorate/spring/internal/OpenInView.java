@@ -27,6 +27,11 @@ public final class OpenInView {
   }
 
   private static final class OfHibernate {
+    /** Hibernate does not track the statements of {@code Session.doWork}, nor that it is running. */
+    private static boolean isInDoWork() {
+      return StackWalker.getInstance().walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals("org.hibernate.jdbc.WorkExecutor")));
+    }
+
     static void release(Object resource) {
       if (resource instanceof EntityManagerHolder holder
           && holder.getEntityManager().isOpen()
@@ -35,7 +40,8 @@ public final class OpenInView {
           && !session.isTransactionInProgress()) {
         var connection = session.getJdbcCoordinator().getLogicalConnection();
         if (connection.isPhysicallyConnected()
-            && !connection.getResourceRegistry().hasRegisteredResources()) {
+            && !connection.getResourceRegistry().hasRegisteredResources()
+            && !isInDoWork()) {
           connection.manualDisconnect();
         }
       }
