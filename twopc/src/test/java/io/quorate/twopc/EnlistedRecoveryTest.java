@@ -1,5 +1,6 @@
 package io.quorate.twopc;
 
+import static io.quorate.testsupport.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,8 +19,10 @@ import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.transaction.xa.XAResource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -120,6 +123,20 @@ final class EnlistedRecoveryTest {
     assertThat(recovery.finish(ID, commit, 1)).isInstanceOf(Verdict.Ok.class);
     assertThat(broker.calls).endsWith(commit ? "commit" : "rollback");
     assertThat(connections).hasValue(0);
+  }
+
+  @Test
+  @Tag("integration")
+  void a_hanging_resource_is_skipped_until_it_responds_again() {
+    CompletableFuture<AutoCloseable> connected = new CompletableFuture<>();
+    var stores = EnlistedRecovery.of(List.of(Participant.resource("other", connected::join, connection -> other), atBroker));
+    broker.prepared.add(ID.xid());
+
+    assertThat(stores.finish(ID, true, 1)).isInstanceOf(Verdict.Ok.class);
+    assertThatThrownBy(() -> stores.holds(ID)).hasMessageContaining("has not returned yet");
+
+    connected.complete(() -> {});
+    await().ignoreExceptions().until(() -> !stores.holds(ID));
   }
 
   @Test
