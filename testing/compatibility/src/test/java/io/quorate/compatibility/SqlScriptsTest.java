@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 @Tag("compatibility")
 final class SqlScriptsTest {
-  /** Some scripts were edited before this release; see {@code docs/upgrading.md}. */
+  /** Some scripts were edited before this release; see {@code docs/upgrading-older.md}. */
   static List<Release> releases() throws Exception {
     return Release.since("8bbf46f1", SqlScriptsTest.class);
   }
