@@ -5,7 +5,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header of a record on disk. Its layout is in {@code docs/reference/write-ahead-log.md}.
+ * The header of a record on disk. Its layout is in {@code docs/formats.md}.
  *
  * <p>In a valid header, {@code start} equals the header's own position, {@code end > start}, both
  * are multiples of {@link #ALIGN}, and {@code 0 <= sinceDurable <= start}.
