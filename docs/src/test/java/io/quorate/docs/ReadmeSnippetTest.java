@@ -13,11 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the code blocks and links in all Markdown files. */
+/** Checks the code blocks and links in all Markdown files, and the examples in Javadoc. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ReadmeSnippetTest {
+  private final List<TextRules.Text> texts = TextRules.all();
   private final Map<String, Markdown> pages =
-      TextRules.all().stream()
+      texts.stream()
           .filter(text -> text.name().endsWith(".md"))
           .map(text -> Markdown.parse(text.name(), text.text()))
           .collect(Collectors.toMap(Markdown::name, Function.identity()));
@@ -34,6 +35,38 @@ final class ReadmeSnippetTest {
     List<Finding> findings = new ArrayList<>();
     pages.values().forEach(page -> findings.addAll(SnippetRules.snippets(page, regions, out)));
     assertThat(findings).isEmpty();
+  }
+
+  @Test
+  void javadoc_examples_match_their_compiled_source() {
+    assertThat(texts)
+        .filteredOn(text -> text.name().contains("/src/main/java/"))
+        .isNotEmpty()
+        .flatMap(SnippetRules::javadocExcerpts)
+        .isEmpty();
+  }
+
+  @Test
+  void a_javadoc_example_that_drifted_or_lost_its_source_or_its_code_is_found() {
+    String javadoc =
+        """
+        /**
+         * <!-- excerpt:examples/quickstart/src/main/java/BookTrip.java -->
+         *
+         * <pre>{@code
+         * var steps =
+         *     Step.on(String.class);
+         * }</pre>
+         */
+        """;
+    String text =
+        javadoc
+            + javadoc.replace("String", "Long")
+            + javadoc.replace("BookTrip", "Missing")
+            + javadoc.replace("<pre>", "");
+    assertThat(SnippetRules.javadocExcerpts(new TextRules.Text("A.java", text)))
+        .extracting(Finding::line)
+        .containsExactly(10L, 18L, 26L);
   }
 
   @Test

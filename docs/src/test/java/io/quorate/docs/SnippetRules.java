@@ -7,12 +7,14 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Rules for code blocks and links in Markdown.
+ * Rules for code blocks and links in Markdown, and for examples in Javadoc.
  *
  * <p>Every Java block must be preceded by one of these markers:
  *
@@ -40,6 +42,12 @@ final class SnippetRules {
   private static final Pattern JAVA_COMMENT = Pattern.compile("/\\*(?s:.*?)\\*/|(?<![:\"])//.*");
   private static final Pattern OTHER_COMMENT = Pattern.compile("(?m)(?:^|\\s)(?:#|--)\\s.*$");
 
+  /** Matches a marker in Javadoc and, if one follows, its example. */
+  private static final Pattern JAVADOC_EXCERPT =
+      Pattern.compile(
+          "(?ms)^ *\\* *(?:<p>)?<!--[\\s*]*excerpt:(\\S+)[\\s*]*-->"
+              + "(?:[\\s*]*<pre>\\{@code(.*?)}</pre>)?");
+
   private SnippetRules() {}
 
   /** The unindented code between two region markers, and the file that contains it. */
@@ -66,14 +74,12 @@ final class SnippetRules {
     for (Markdown.Block block : file.blocks()) {
       String marker = block.marker();
       if (marker.startsWith("file:") || marker.startsWith("excerpt:")) {
-        Path path = Repository.ROOT.resolve(marker.substring(marker.indexOf(':') + 1));
-        if (!Files.isRegularFile(path)) {
-          findings.add(finding(file, block, "no such file: " + path));
-        } else if (marker.startsWith("file:")
-            ? !same(file, block, Repository.read(path))
-            : Collections.indexOfSubList(lines(Repository.read(path)), lines(block.text())) < 0) {
-          findings.add(finding(file, block, "differs from " + Repository.ROOT.relativize(path)));
-        }
+        Predicate<String> matches =
+            marker.startsWith("file:")
+                ? text -> same(file, block, text)
+                : text -> Collections.indexOfSubList(lines(text), lines(block.text())) >= 0;
+        mismatch(marker.substring(marker.indexOf(':') + 1), matches)
+            .ifPresent(message -> findings.add(finding(file, block, message)));
       } else if (marker.startsWith("snippet:")) {
         findings.addAll(region(file, block, regions));
       } else if (marker.equals("compile")) {
@@ -88,6 +94,34 @@ final class SnippetRules {
       }
     }
     return findings;
+  }
+
+  /** Checks the marked examples in a Java file's Javadoc, ignoring all whitespace. */
+  static List<Finding> javadocExcerpts(TextRules.Text file) {
+    List<Finding> findings = new ArrayList<>();
+    Matcher excerpt = JAVADOC_EXCERPT.matcher(file.text());
+    while (excerpt.find()) {
+      long line = file.text().substring(0, excerpt.start(1)).lines().count();
+      String example =
+          excerpt.group(2) == null ? "" : excerpt.group(2).replaceAll("(?m)^ *\\*|\\s", "");
+      Optional<String> problem =
+          example.isEmpty()
+              ? Optional.of("no <pre>{@code example follows the marker")
+              : mismatch(excerpt.group(1), text -> text.replaceAll("\\s", "").contains(example));
+      problem.ifPresent(message -> findings.add(new Finding(file.name(), line, message)));
+    }
+    return findings;
+  }
+
+  /** Returns a message if the quoted file is missing, or if its text does not match. */
+  private static Optional<String> mismatch(String name, Predicate<String> matches) {
+    Path path = Repository.ROOT.resolve(name);
+    if (!Files.isRegularFile(path)) {
+      return Optional.of("no such file: " + path);
+    }
+    return matches.test(Repository.read(path))
+        ? Optional.empty()
+        : Optional.of("differs from " + Repository.ROOT.relativize(path));
   }
 
   private static List<String> lines(String code) {
