@@ -132,6 +132,7 @@ navigation:
     collapsed: true
     pages:
       - { page: benchmarks/README.md, title: { en: Results, zh: 测试结果 } }
+      - { page: benchmarks/fsyncs.md }
       - { page: benchmarks/gateway.md }
       - { page: benchmarks/txsafety.md }
       - { page: docs/reference/benchmarks.md }

@@ -1,75 +1,77 @@
 package io.quorate.benchmarks;
 
+import io.quorate.benchmarks.report.Ratio;
+import io.quorate.benchmarks.report.Report;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 
 /**
- * A row of the table of throughput ratios in the root README.
+ * A row of a table of ratios in the root README.
  *
  * @param work the English description of what is measured
  * @param peer the English description of the baseline
  * @param result the name of the result file
- * @param pair the two compared subjects as that file names them: {@code subject / baseline}
- * @param load the load at which the ratio was measured, such as {@code 16} for 16 callers
+ * @param ratios a regular expression for the names of the ratios in that file, one for each load
  */
-record Headline(String work, String peer, String result, String pair, String load) {
-  static final List<Headline> ALL =
+record Headline(String work, String peer, String result, String ratios) {
+  static final List<Headline> THROUGHPUT =
       List.of(
-          dbos(
-              "sagas whose three steps each insert a row through the barrier",
-              "`txStep`",
-              "writes, 1 replica: ",
-              "Quorate, barrier"),
-          dbos("the same on 8 replicas", "`txStep`", "writes, 8 replicas: ", "Quorate, barrier"),
-          dbos(
-              "sagas that insert those rows with `SqlChanges`",
-              "`txStep`",
-              "writes, 1 replica: ",
-              "Quorate, SqlChanges"),
-          dbos("the same on 8 replicas", "`txStep`", "writes, 8 replicas: ", "Quorate, SqlChanges"),
-          dbos(
-              "sagas of empty steps started within a transaction, 8 replicas",
-              "`enqueue_workflow`",
-              "outbox, 8 replicas: ",
-              "Quorate"),
           new Headline(
-              "sagas of empty steps, 16 callers",
+              "sagas that insert three rows through the barrier; 16 callers, 1 or 8 replicas",
+              "DBOS 1.1.0-m6",
+              "saga",
+              "writes.*barrier / .*DBOS.*, throughput@16"),
+          new Headline(
+              "sagas of empty steps, on PostgreSQL or MySQL; 1 or 16 callers",
               "Seata 2.6.0",
               "saga",
-              "Quorate, share / Seata saga engine 2.6.0",
-              "16"),
+              ".*Quorate, share / .*Seata.*, throughput@(1|16)"),
           new Headline(
-              "the same with one caller",
-              "Seata 2.6.0",
-              "saga",
-              "Quorate, share / Seata saga engine 2.6.0",
-              "1"),
-          new Headline(
-              "the same on MySQL, one caller",
-              "Seata 2.6.0",
-              "saga",
-              "MySQL: Quorate, share / MySQL: Seata saga engine 2.6.0",
-              "1"),
-          new Headline(
-              "two-phase commit with a file log, 16 callers",
+              "two-phase commit with a file log; 1 or 16 callers",
               "the fastest of Atomikos, Bitronix and Narayana",
               "tx",
-              "PostgreSQL: Quorate, file log / best peer",
-              "16"),
+              "PostgreSQL: Quorate, file log / best peer, throughput@(1|16)"),
           new Headline(
-              "Raft with `nativeSockets`, 64 entries of 16 bytes in flight",
+              "Raft with `nativeSockets`; 1 or 64 entries in flight",
               "tuned JRaft 1.4.1",
               "raft",
-              "Quorate raft / best peer",
-              "64x16B"),
-          new Headline(
-              "the same with entries of 1 KiB",
-              "tuned JRaft 1.4.1",
-              "raft",
-              "Quorate raft / best peer",
-              "64x1024B"));
+              "Quorate raft / best peer, throughput@(1|64)x.*"));
 
-  private static Headline dbos(String work, String api, String group, String subject) {
-    String pair = group + subject + " / " + group + "DBOS Transact 1.1.0-m6";
-    return new Headline(work, "DBOS 1.1.0-m6 " + api, "saga", pair, "16");
+  static final List<Headline> COSTS =
+      List.of(
+          new Headline(
+              "CPU time of idle registry clients",
+              "jetcd 0.8.7",
+              "registry",
+              ".* / jetcd.*, idleCpu@steady"),
+          new Headline(
+              "CPU time of the first 1,000 sagas in a new JVM",
+              "Seata 2.6.0",
+              "saga",
+              "Quorate, share / Seata.*, cpu@first1000"),
+          new Headline(
+              "PostgreSQL WAL written by a saga",
+              "DBOS 1.1.0-m6",
+              "saga-forces",
+              ".* / .*DBOS.*, walBytes@1"),
+          new Headline(
+              "the gateway's CPU time per HTTP request",
+              "nginx",
+              "gateway",
+              "HTTP: .* / HTTP: nginx.*, serverCpu@.*"));
+
+  /** Formats the lowest and the highest of this row's ratios, or one figure if they are equal. */
+  String range(Report report) {
+    DoubleSummaryStatistics values =
+        report.ratios().stream()
+            .filter(ratio -> ratio.name().matches(ratios))
+            .mapToDouble(Ratio::value)
+            .summaryStatistics();
+    if (values.getCount() == 0) {
+      return "not measured";
+    }
+    String lowest = PageTables.figure(values.getMin());
+    String highest = PageTables.figure(values.getMax());
+    return lowest.equals(highest) ? lowest : lowest + "–" + highest;
   }
 }

@@ -12,7 +12,6 @@ import io.quorate.benchmarks.run.SubjectSpec;
 import io.quorate.benchmarks.safety.Finding;
 import io.quorate.benchmarks.safety.SafetyReport;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,13 +23,7 @@ import java.util.stream.Stream;
 
 /** Renders results as Markdown tables. */
 final class PageTables {
-  private static final String RATIO = "ratio";
-
-  /** Separates the subjects from the metric in the name of a ratio. */
-  private static final String METRIC_SEPARATOR = ", ";
-
-  /** The default metric of a ratio column, used if the column specifies only a load. */
-  private static final String THROUGHPUT = "throughput@";
+  private static final String MISSING = "–";
 
   private final Report report;
   private final PageWords words;
@@ -52,66 +45,60 @@ final class PageTables {
 
   /**
    * Returns a table with a row for each subject. The columns are loads, or metrics if several are
-   * requested at a single load. Columns that the result lacks are omitted.
-   *
-   * @param arguments the loads, optionally followed by {@code ratio} and the loads of ratio columns
+   * requested at a single load. Rows and columns that the result lacks are omitted.
    */
-  List<String> figures(List<String> metrics, List<String> arguments) {
-    List<String> loads =
-        arguments.stream().takeWhile(each -> !each.equals(RATIO)).filter(this::measured).toList();
-    if (metrics.equals(List.of(RATIO))) {
-      return ratios(loads);
-    }
+  List<String> figures(List<String> metrics, List<String> requestedLoads) {
+    List<String> loads = requestedLoads.stream().filter(this::measured).toList();
     List<List<String>> table =
         metrics.size() > 1 && loads.size() == 1
             ? byMetric(metrics, loads.getFirst())
             : byLoad(metrics, loads);
-    List<String> ratioLoads =
-        arguments.stream().dropWhile(each -> !each.equals(RATIO)).filter(this::measured).toList();
-    return markdown(withRatios(table, ratioLoads));
+    table.removeIf(cells -> cells.stream().skip(1).allMatch(MISSING::equals));
+    return markdown(table);
   }
 
   /**
-   * Appends a column of ratios for each load. Each ratio goes into the row that {@link #rowOf}
-   * selects, which is added if the table does not have it yet.
+   * Returns a table with a row for each comparison: two subjects at one load, with their values and
+   * their ratio. It omits the workload if all rows share it, and the values if none were stored.
    */
-  private List<List<String>> withRatios(List<List<String>> figures, List<String> loads) {
-    List<String> pairs = pairs(loads);
-    Map<String, String> pairByRow = new LinkedHashMap<>();
-    pairs.forEach(pair -> pairByRow.put(label(rowOf(pair, pairs)), pair));
-    List<List<String>> table = new ArrayList<>();
-    table.add(extended(figures.getFirst(), loads, load -> "Quorate / other, " + load(load)));
-    for (List<String> cells : figures.subList(1, figures.size())) {
-      String pair = pairByRow.remove(cells.getFirst());
-      table.add(extended(cells, loads, load -> pair == null ? "" : ratio(pair, load)));
+  List<String> ratios(String metric, List<String> loads) {
+    List<PageComparison> rows = PageComparison.select(report, prefix, metric, loads);
+    Map<String, Function<PageComparison, String>> columns = new LinkedHashMap<>();
+    if (rows.stream().map(PageComparison::subject).distinct().count() > 1) {
+      columns.put("workload", PageComparison::workload);
     }
-    List<String> blanks = Collections.nCopies(figures.getFirst().size() - 1, "");
-    pairByRow.forEach(
-        (name, pair) ->
-            table.add(
-                extended(row(name, blanks, blank -> blank), loads, load -> ratio(pair, load))));
-    return table;
+    if (loads.size() > 1) {
+      columns.put(loadHeading(loads.getFirst()), row -> load(row.load()).replaceAll(" threads?", ""));
+    }
+    columns.put("peer", PageComparison::peer);
+    String ratio = "Quorate / peer";
+    if (rows.stream().anyMatch(row -> !cell(row.subject(), metric, row.load()).equals(MISSING))) {
+      String heading = heading(metric, loads);
+      columns.put("Quorate: " + heading, row -> cell(row.subject(), metric, row.load()));
+      columns.put("peer: " + heading, row -> cell(row.baseline(), metric, row.load()));
+    } else {
+      ratio += ": " + metric;
+    }
+    columns.put(
+        metric.equals("throughput") ? ratio : ratio + " (lower is better)",
+        row -> spread(row.ratio()));
+    List<List<String>> table = new ArrayList<>();
+    table.add(List.copyOf(columns.keySet()));
+    rows.forEach(row -> table.add(columns.values().stream().map(cell -> cell.apply(row)).toList()));
+    return markdown(table);
   }
 
-  /**
-   * Returns the name of the row that shows the ratio of a {@code subject / baseline} pair. This is
-   * the baseline if it occurs in no other pair, or else the subject on the same condition. If both
-   * occur in other pairs, the row is named after the whole pair.
-   */
-  private static String rowOf(String pair, List<String> pairs) {
-    List<String> sides = pairs.stream().flatMap(each -> Stream.of(each.split(" / "))).toList();
-    return List.of(pair.split(" / ")).reversed().stream()
-        .filter(side -> Collections.frequency(sides, side) == 1)
-        .findFirst()
-        .orElse(pair);
+  private static String loadHeading(String load) {
+    if (!Character.isDigit(load.charAt(0))) {
+      return "phase";
+    }
+    return load.contains("x") ? "in flight" : "callers";
   }
 
   /** Returns whether the report has a value for a load, or for a {@code metric@load}. */
   private boolean measured(String load) {
     String ending = load.contains("@") ? load : "@" + load;
-    return Stream.concat(
-            report.rows().stream().map(Row::metric), report.ratios().stream().map(Ratio::name))
-        .anyMatch(name -> name.endsWith(ending));
+    return report.rows().stream().anyMatch(row -> row.metric().endsWith(ending));
   }
 
   private List<List<String>> byMetric(List<String> requested, String load) {
@@ -141,12 +128,7 @@ final class PageTables {
 
   private static List<String> row(
       String first, List<String> columns, Function<String, String> cell) {
-    return extended(List.of(first), columns, cell);
-  }
-
-  private static List<String> extended(
-      List<String> cells, List<String> columns, Function<String, String> cell) {
-    return Stream.concat(cells.stream(), columns.stream().map(cell)).toList();
+    return Stream.concat(Stream.of(first), columns.stream().map(cell)).toList();
   }
 
   private String label(String name) {
@@ -157,9 +139,35 @@ final class PageTables {
     return report.rows().stream()
         .filter(row -> row.subject().equals(subject))
         .filter(row -> row.metric().equals(metric + "@" + load))
-        .map(row -> figure(row.value()))
+        .map(row -> scaled(row.value(), row.unit()))
         .findFirst()
-        .orElse("");
+        .orElse(MISSING);
+  }
+
+  /** Formats a short time or a size in the unit that suits it, and any other value without one. */
+  private static String scaled(double value, String unit) {
+    List<String> units = scale(unit);
+    if (units.isEmpty()) {
+      return figure(value);
+    }
+    int factor = units.contains("KiB") ? 1024 : 1000;
+    int index = 0;
+    double shown = value;
+    while (shown >= factor && index < units.size() - 1) {
+      shown /= factor;
+      index++;
+    }
+    return figure(shown) + " " + units.get(index);
+  }
+
+  /** Returns the units that cells may use for a stored unit, or none if the heading names it. */
+  private static List<String> scale(String unit) {
+    return switch (unit.replaceFirst("/.*", "")) {
+      case "ns" -> List.of("ns", "µs", "ms", "s");
+      case "us" -> List.of("µs", "ms", "s");
+      case "B" -> List.of("B", "KiB", "MiB");
+      default -> List.of();
+    };
   }
 
   /** Returns the subjects in catalog or module order, because a run visits them in any order. */
@@ -196,7 +204,8 @@ final class PageTables {
       case "forces" -> "forced writes " + unit;
       case "commits" -> "commits " + unit;
       case "walBytes" -> "WAL bytes " + unit;
-      default -> metric + ", " + unit.replace("us", "µs");
+      case "avgt" -> "time";
+      default -> scale(unit).isEmpty() ? metric + ", " + unit : metric;
     };
   }
 
@@ -205,10 +214,6 @@ final class PageTables {
    * for {@code 256v}, and {@code 64 × 16 B} for {@code 64x16B}. The name of a phase is unchanged.
    */
   private static String load(String load) {
-    int at = load.indexOf('@');
-    if (at >= 0) {
-      return load.substring(0, at) + " " + load(load.substring(at + 1));
-    }
     if (!Character.isDigit(load.charAt(0))) {
       return load;
     }
@@ -220,39 +225,6 @@ final class PageTables {
     }
 
     return load.equals("1") ? "1 thread" : load + " threads";
-  }
-
-  /**
-   * Returns a table with a row for each pair of subjects.
-   *
-   * @param loads the columns: a plain load such as {@code 16} selects throughput, and {@code
-   *     metric@load}, such as {@code p99@register}, selects another metric
-   */
-  private List<String> ratios(List<String> loads) {
-    List<List<String>> table = new ArrayList<>();
-    boolean isThroughput = loads.stream().noneMatch(load -> load.contains("@"));
-    table.add(row(isThroughput ? RATIO : RATIO + " of values", loads, PageTables::load));
-    pairs(loads).forEach(pair -> table.add(row(label(pair), loads, load -> ratio(pair, load))));
-    return markdown(table);
-  }
-
-  /** Returns each {@code SUBJECT / BASELINE} that has a ratio at one of the loads. */
-  private List<String> pairs(List<String> loads) {
-    return report.ratios().stream()
-        .map(ratio -> ratio.name().substring(0, ratio.name().lastIndexOf(METRIC_SEPARATOR)))
-        .distinct()
-        .filter(pair -> pair.startsWith(prefix))
-        .filter(pair -> loads.stream().anyMatch(load -> !ratio(pair, load).isEmpty()))
-        .toList();
-  }
-
-  private String ratio(String pair, String load) {
-    String metric = load.contains("@") ? load : THROUGHPUT + load;
-    return report.ratios().stream()
-        .filter(ratio -> ratio.name().equals(pair + METRIC_SEPARATOR + metric))
-        .map(this::spread)
-        .findFirst()
-        .orElse("");
   }
 
   /**
@@ -299,14 +271,13 @@ final class PageTables {
     return String.format(Locale.ROOT, value < 10 ? "%.2f" : value < 100 ? "%.1f" : "%,.0f", value);
   }
 
-  /** Returns the root README's table, from the results that {@code reports} finds by name. */
-  static List<String> headlines(Function<String, Report> reports, PageWords words) {
+  /** Returns a table of the root README, from the results that {@code reports} finds by name. */
+  static List<String> headlines(
+      String heading, List<Headline> rows, Function<String, Report> reports, PageWords words) {
     List<List<String>> table = new ArrayList<>();
-    table.add(List.of("work", "compared with", RATIO));
-    for (Headline row : Headline.ALL) {
-      String ratio =
-          new PageTables(reports.apply(row.result()), words, "").ratio(row.pair(), row.load());
-      table.add(List.of(row.work(), row.peer(), ratio.isEmpty() ? "not measured" : ratio));
+    table.add(List.of(heading, "peer", "Quorate / peer"));
+    for (Headline row : rows) {
+      table.add(List.of(row.work(), row.peer(), row.range(reports.apply(row.result()))));
     }
     return markdown(table, words);
   }

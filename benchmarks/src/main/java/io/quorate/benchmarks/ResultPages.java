@@ -34,11 +34,9 @@ import org.jspecify.annotations.Nullable;
  *   &lt;!-- figures:saga throughput 1 16 256v --&gt;                  a row for each subject
  *   &lt;!-- figures:tx throughput 1 16 | PostgreSQL: --&gt;           only subjects with this prefix
  *   &lt;!-- figures:raft p50,p99 1x16B 64x16B --&gt;                  several metrics
- *   &lt;!-- figures:saga ratio 1 16 | Quorate, JDBC log --&gt;        ratios of throughput
- *   &lt;!-- figures:saga throughput 1 16 ratio 1 16 --&gt;            ratios as further columns
- *   &lt;!-- figures:registry ratio p99@register --&gt;               ratios of another metric
+ *   &lt;!-- figures:saga ratio throughput 1 16 --&gt;                 a row for each comparison
  *   &lt;!-- figures:txsafety verdicts --&gt;, &lt;!-- figures:txfailover times --&gt;
- *   &lt;!-- figures:all headlines --&gt;                              each {@link Headline}
+ *   &lt;!-- figures:all headlines --&gt;, &lt;!-- figures:all costs --&gt;  each {@link Headline}
  * </pre>
  */
 final class ResultPages {
@@ -56,7 +54,7 @@ final class ResultPages {
 
   /** Returns the pages that contain generated tables, in both languages. */
   List<Path> pages() {
-    return Stream.of("README", "gateway", "txsafety", "../README")
+    return Stream.of("README", "fsyncs", "gateway", "txsafety", "../README")
         .flatMap(name -> Stream.of(name + ".md", name + ".zh-CN.md"))
         .map(name -> home.resolve(name).normalize())
         .filter(Files::exists)
@@ -157,19 +155,25 @@ final class ResultPages {
   private String block(MatchResult block, PageWords words) {
     String name = block.group(2);
     List<String> arguments = List.of(block.group(3).split(" "));
+    String only = block.group(4) == null ? "" : block.group(4);
     List<String> lines =
         switch (arguments.getFirst()) {
           case "machine" -> List.of(machine(name, words));
-          case "headlines" -> PageTables.headlines(this::report, words);
+          case "headlines" ->
+              PageTables.headlines(
+                  "throughput (higher is better)", Headline.THROUGHPUT, this::report, words);
+          case "costs" ->
+              PageTables.headlines("cost (lower is better)", Headline.COSTS, this::report, words);
           case "verdicts" -> PageTables.verdicts(read(name, SafetyReport.class), words);
           case "times" -> PageTables.times(read(name, FailoverReport.class), words);
-          default -> {
-            String only = block.group(4) == null ? "" : block.group(4);
-            yield new PageTables(report(name), words, only)
-                .figures(
-                    List.of(arguments.getFirst().split(",")),
-                    arguments.subList(1, arguments.size()));
-          }
+          case "ratio" ->
+              new PageTables(report(name), words, only)
+                  .ratios(arguments.get(1), arguments.subList(2, arguments.size()));
+          default ->
+              new PageTables(report(name), words, only)
+                  .figures(
+                      List.of(arguments.getFirst().split(",")),
+                      arguments.subList(1, arguments.size()));
         };
     if (lines.size() < 3 && !arguments.getFirst().equals("machine")) {
       throw new IllegalArgumentException(

@@ -96,15 +96,13 @@ final class PublishingTest {
         .content()
         .contains(
             "40 paired turns",
-            "cpu first1000",
-            "| Quorate, share, control | 1,300 | 1,300 | 0.92 [0.92, 0.92] |",
-            "| Quorate, share | 1,200 | 1,200 |  |  |  |",
-            "| writes, 8 replicas: Quorate, barrier |  | 500 |  | 1.25 [",
-            "| MySQL: Seata saga engine 2.6.0 | 1,400 | 1,400 | 1.07 [",
-            "| best peer |  |  | 0.20 [",
-            "| best peer |  |  |  | 0.17 [");
-    assertThat(pages.regenerated("<!-- figures:all headlines -->\n", PageWords.of(page)))
-        .contains("`txStep` | 2.00 [2.00, 2.00] |")
+            "| peer | Quorate: cpu | peer: cpu |",
+            "| empty steps | 1 | Quorate, share, control | 1,200 | 1,300 | 0.92 [0.92, 0.92] |",
+            "| writes, 8 replicas, barrier | 16 | DBOS Transact 1.1.0-m6 | 500 | 400 | 1.25 [",
+            "| MySQL: empty steps | 16 | Seata saga engine 2.6.0 | 1,500 | 1,400 | 1.07 [");
+    String front = "<!-- figures:all headlines -->\n\n<!-- figures:all costs -->\n";
+    assertThat(pages.regenerated(front, PageWords.of(page)))
+        .contains("| DBOS 1.1.0-m6 | 1.25–2.00 |", "Narayana | 0.20 |", "JRaft 1.4.1 | 0.17 |")
         .doesNotContain("not measured");
   }
 

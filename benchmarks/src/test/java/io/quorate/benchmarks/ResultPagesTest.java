@@ -150,7 +150,7 @@ final class ResultPagesTest {
     List<List<String>> requested =
         new ResultPages(HOME)
             .pages().stream().map(ResultPagesTest::read).map(ResultPagesTest::comments).toList();
-    assertThat(requested).hasSize(8);
+    assertThat(requested).hasSize(10);
     for (int english = 0; english < requested.size(); english += 2) {
       assertThat(requested.get(english)).isNotEmpty().isEqualTo(requested.get(english + 1));
     }
@@ -219,7 +219,7 @@ final class ResultPagesTest {
   }
 
   @Test
-  void phases_are_rendered_as_columns_like_loads(@TempDir Path home) throws IOException {
+  void phases_are_rendered_like_loads(@TempDir Path home) throws IOException {
     Map<String, Map<DiscoveryMetric, List<Double>>> figures = new LinkedHashMap<>();
     for (SubjectSpec subject : Contenders.subjects()) {
       double figure = figures.size() + 1.0;
@@ -242,7 +242,7 @@ final class ResultPagesTest {
 
         <!-- figures:registry requests,idleCpu steady | Quorate -->
 
-        <!-- figures:registry ratio p99@register p99@end -->
+        <!-- figures:registry ratio p99 register end -->
         """;
     assertThat(new ResultPages(home).regenerated(requested, ENGLISH))
         .isEqualTo(
@@ -258,47 +258,60 @@ final class ResultPagesTest {
             |---|---|---|
             | Quorate registry | 1.00 | 1.00 |
 
-            <!-- figures:registry ratio p99@register p99@end -->
-            | ratio of values (single round) | p99 register | p99 end |
-            |---|---|---|
-            | Quorate registry / jetcd 0.8.7 alone | 0.50 | 0.50 |
-            | Quorate registry / Curator 5.9.0 on ZooKeeper | 0.33 | 0.33 |
+            <!-- figures:registry ratio p99 register end -->
+            | phase (single round) | peer | Quorate: p99, ms | peer: p99, ms \
+            | Quorate / peer (lower is better) |
+            |---|---|---|---|---|
+            | register | jetcd 0.8.7 alone | 1.00 | 2.00 | 0.50 |
+            | register | Curator 5.9.0 on ZooKeeper | 1.00 | 3.00 | 0.33 |
+            | end | jetcd 0.8.7 alone | 1.00 | 2.00 | 0.50 |
+            | end | Curator 5.9.0 on ZooKeeper | 1.00 | 3.00 | 0.33 |
             """);
   }
 
   @Test
-  void a_ratio_appears_in_the_row_that_identifies_its_pair(@TempDir Path home) throws IOException {
+  void each_comparison_has_one_row_with_both_values(@TempDir Path home) throws IOException {
     List<Row> rows =
-        Stream.of("a", "b", "c", "d")
-            .map(name -> Row.of(name, "walBytes@1", "per saga", List.of(100.0)))
+        Map.of("a: Quorate", 1000.0, "a: X", 400.0, "a: Y", 401.0, "b: Quorate", 500.0, "b: X", 200.0)
+            .entrySet()
+            .stream()
+            .map(each -> Row.of(each.getKey(), "throughput@1", "/s", List.of(each.getValue())))
             .toList();
     List<Ratio> ratios =
+        Stream.of("a: Quorate / a: X", "b: Quorate / b: X", "a: Quorate / a: Y", "a: Quorate / best peer")
+            .map(pair -> Ratio.of(pair + ", throughput@1", List.of(5.0), List.of(2.0)))
+            .toList();
+    assertThat(tables(home, rows, ratios).ratios("throughput", List.of("1", "16")))
+        .containsExactly(
+            "| workload (single round) | callers | peer | Quorate: /s | peer: /s | Quorate / peer |",
+            "|---|---|---|---|---|---|",
+            "| a | 1 | X | 1,000 | 400 | 2.50 |",
+            "| a | 1 | Y | 1,000 | 401 | 2.50 |",
+            "| b | 1 | X | 500 | 200 | 2.50 |");
+  }
+
+  @Test
+  void times_and_sizes_are_shown_in_readable_units(@TempDir Path home) throws IOException {
+    List<Row> rows =
         List.of(
-            Ratio.of("a / b, walBytes@1", List.of(2.0), List.of(1.0)),
-            Ratio.of("a / c, walBytes@1", List.of(3.0), List.of(1.0)),
-            Ratio.of("d / c, walBytes@1", List.of(4.0), List.of(1.0)));
+            Row.of("slow", "avgt@1", "ns/op", List.of(8_261_871.0)),
+            Row.of("slow", "alloc@1", "B/op", List.of(2048.0)),
+            Row.of("fast", "avgt@1", "ns/op", List.of(720.0)),
+            Row.of("other load", "avgt@2", "ns/op", List.of(1.0)));
+    assertThat(tables(home, rows, List.of()).figures(List.of("avgt", "cpu", "alloc"), List.of("1")))
+        .containsExactly(
+            "| subject (single round) | time | alloc |",
+            "|---|---|---|",
+            "| slow | 8.26 ms | 2.00 KiB |",
+            "| fast | 720 ns | – |");
+  }
+
+  private static PageTables tables(Path home, List<Row> rows, List<Ratio> ratios)
+      throws IOException {
     Report report =
         new Report(
-            "saga-forces",
-            "",
-            false,
-            Machine.here(home),
-            Instant.EPOCH,
-            rows,
-            ratios,
-            List.of(),
-            Map.of());
-    assertThat(
-            new PageTables(report, ENGLISH, "")
-                .figures(List.of("forces", "walBytes"), List.of("1", "ratio", "walBytes@1")))
-        .containsExactly(
-            "| subject (single round) | WAL bytes per saga | Quorate / other, walBytes 1 thread |",
-            "|---|---|---|",
-            "| a | 100 |  |",
-            "| b | 100 | 2.00 |",
-            "| c | 100 |  |",
-            "| d | 100 | 4.00 |",
-            "| a / c |  | 3.00 |");
+            "x", "", false, Machine.here(home), Instant.EPOCH, rows, ratios, List.of(), Map.of());
+    return new PageTables(report, ENGLISH, "");
   }
 
   @Test

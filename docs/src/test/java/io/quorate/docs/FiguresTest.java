@@ -41,10 +41,14 @@ final class FiguresTest {
         Repository.read(Repository.ROOT.resolve("benchmarks/README.md"))
             + Repository.read(Repository.ROOT.resolve("benchmarks/gateway.md"));
     assertThat(
-            Pattern.compile("[\\d.]+ \\[[\\d.]+, [\\d.]+]")
+            Pattern.compile("(?<=\\| |–)[\\d.]+(?=–| \\|)")
                 .matcher(Repository.read(Repository.ROOT.resolve(readme)))
                 .results())
         .isNotEmpty()
-        .allSatisfy(figure -> assertThat(tables).contains("| " + figure.group() + " |"));
+        .allSatisfy(
+            figure ->
+                assertThat(tables)
+                    .containsPattern(
+                        "\\| " + Pattern.quote(figure.group()) + "( [\\[(][^|]+)? \\|\n"));
   }
 }
