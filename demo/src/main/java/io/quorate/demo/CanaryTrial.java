@@ -39,7 +39,7 @@ final class CanaryTrial {
     String figures =
         "%d of %d product views at weight %d %%, and %d of %d after rollback"
             .formatted(canaryViews, VIEWS, PERCENT, viewsAfterRollback, VIEWS);
-    screen.tell("canary", "stock version 2 answered " + figures);
+    screen.event("canary", "stock version 2 answered " + figures);
     return new Finding(
         "the canary served product views until it was rolled back",
         figures,

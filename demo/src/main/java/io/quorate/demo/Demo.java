@@ -106,7 +106,7 @@ public final class Demo {
     } catch (InterruptedException | IOException | SQLException | RuntimeException failed) {
       // Failures are expected after a signal, which stops all processes.
       if (!interrupted) {
-        screen.tell("failed", describe(failed));
+        screen.event("failed", describe(failed));
       }
     }
     shutDown(options.keep() || !passed);

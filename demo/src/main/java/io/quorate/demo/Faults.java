@@ -94,7 +94,7 @@ final class Faults {
       if (kill.inFlight() > 0) {
         return;
       }
-      screen.tell("", "no order was in progress: the kill is repeated");
+      screen.event("", "no order was in progress: the kill is repeated");
       at = load.answered() + Math.max(1, mix.orders() / 100);
     }
   }
@@ -112,7 +112,7 @@ final class Faults {
     long beganNanos = ticker.nanos();
     StandingReply before = shop.status();
     int prepared = isSettling ? shop.prepared() : 0;
-    screen.tell(
+    screen.event(
         "kill -9",
         String.format(
             Locale.ROOT,
@@ -128,7 +128,7 @@ final class Faults {
     afterRestart.run();
     int port = shop.awaitPort(victim, node);
     Duration recoveryTime = since(beganNanos);
-    screen.tell(
+    screen.event(
         "found",
         port == 0
             ? "no %s within %s".formatted(node.name(), seconds(recoveryTime))
@@ -153,7 +153,7 @@ final class Faults {
       previous = takenOver;
       takenOver = shop.status().getRecovered() - recoveredBefore;
     }
-    screen.tell(
+    screen.event(
         "takeover",
         String.format(
             Locale.ROOT,
@@ -170,13 +170,13 @@ final class Faults {
     long pid = leader.pid();
     leader.kill();
     long beganNanos = ticker.nanos();
-    screen.tell(
+    screen.event(
         "kill -9",
         String.format(
             Locale.ROOT, "%s (pid %d) after %,d answers", leader.name(), pid, afterAnswers));
     if (etcd.isCluster()) {
       String elected = etcd.awaitLeader().name();
-      screen.tell("election", "%s leads after %s".formatted(elected, seconds(since(beganNanos))));
+      screen.event("election", "%s leads after %s".formatted(elected, seconds(since(beganNanos))));
     }
     Duration duration = etcd.isCluster() ? LEADER_DOWNTIME : ETCD_DOWNTIME;
     int outageOrders = load.notYetAdmitted() * 3 / 4;
@@ -191,7 +191,7 @@ final class Faults {
     Duration observed = since(beganNanos);
     int answered = load.answered() - afterAnswers;
     long failed = shop.unavailable() - unavailable;
-    screen.tell(
+    screen.event(
         "no " + leader.name(),
         String.format(
             Locale.ROOT,
@@ -206,7 +206,7 @@ final class Faults {
           leader.start();
           Duration downtime = since(beganNanos);
           outage = new Outage(pid, afterAnswers, observed, answered, failed, downtime);
-          screen.tell(leader.name(), "back with its data after " + seconds(downtime));
+          screen.event(leader.name(), "back with its data after " + seconds(downtime));
         };
     if (!etcd.isCluster()) {
       return kill(victim, restart);

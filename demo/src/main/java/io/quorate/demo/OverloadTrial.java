@@ -62,7 +62,7 @@ final class OverloadTrial {
               (ticker.nanos() - began) / 1e9,
               visitors.refused(),
               views);
-      screen.tell("slow", "stock takes 100 ms longer: " + figures);
+      screen.event("slow", "stock takes 100 ms longer: " + figures);
       return new Finding("orders went on while stock was slow", figures, sawShedding).ofCoverage();
     } finally {
       channel.shutdownNow();

@@ -28,7 +28,7 @@ final class ReplicaStatuses implements AutoCloseable {
   private final Map<String, Connected> replicas = new ConcurrentHashMap<>();
 
   /**
-   * Returns the status ("standing") of a replica, or empty if it is not running or does not
+   * Returns the status of a replica, or empty if it is not running or does not
    * respond.
    */
   Optional<StandingReply> of(Node replica) {

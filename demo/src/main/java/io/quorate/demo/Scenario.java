@@ -8,7 +8,7 @@ import io.quorate.demo.database.PostgresMain;
 import io.quorate.demo.discovery.Settings;
 import io.quorate.demo.live.LivePage;
 import io.quorate.demo.load.Answers;
-import io.quorate.demo.load.Opening;
+import io.quorate.demo.load.InitialData;
 import io.quorate.demo.load.OrderMix;
 import io.quorate.demo.load.Victim;
 import io.quorate.demo.process.Launcher;
@@ -63,12 +63,12 @@ final class Scenario {
             ? new Databases(options.jdbcUrl().get(), "_quorate_" + ProcessHandle.current().pid())
             : new Databases(startPostgres(), "");
     databases.create();
-    Opening.fill(databases, mix);
+    InitialData.fill(databases, mix);
     Databases.Server server = databases.server();
-    screen.tell("database", server.toString());
+    screen.event("database", server.toString());
     if (!server.canPrepare()) {
       // Tills are the rows that accumulate captured payments; settling pays them into the bank.
-      screen.tell("", "two-phase commit needs prepared transactions: the tills are not settled");
+      screen.event("", "two-phase commit needs prepared transactions: the tills are not settled");
     }
     return databases;
   }
@@ -85,14 +85,14 @@ final class Scenario {
       throws IOException, InterruptedException, SQLException {
     Zipkin zipkin = options.trace() ? Zipkin.start(launcher, screen) : null;
     Node.awaitReady(etcd.nodes());
-    screen.tell("etcd", "Quorate's own, at " + String.join(",", etcd.urls()));
+    screen.event("etcd", "Quorate's own, at " + String.join(",", etcd.urls()));
     Map<String, String> tracing = zipkin == null ? Map.of() : zipkin.environment();
     try (Shop shop = new Shop(launcher, databases, folder, etcd, tracing)) {
       shop.start();
-      screen.tell("services", "two order replicas, stock, payment, shipping and the gateway");
+      screen.event("services", "two order replicas, stock, payment, shipping and the gateway");
       String shopUrl =
           String.format(Locale.ROOT, "http://127.0.0.1:%d/shop", shop.gateway().port());
-      screen.tell("page", "to order yourself: " + shopUrl);
+      screen.event("page", "to order yourself: " + shopUrl);
       boolean hasPage = options.stay() || !options.headless();
       VisitorControls controls = new VisitorControls(shop, screen);
       try (Load load = new Load(mix, answers, shop, screen, ticker);
@@ -103,14 +103,14 @@ final class Scenario {
                   : null) {
         if (page != null) {
           load.browse();
-          screen.tell("live", "to watch and break the shop: " + page.url());
+          screen.event("live", "to watch and break the shop: " + page.url());
         }
         Faults faults = new Faults(options.kills(), mix, load, shop, screen, ticker);
         try {
           placeOrders(shop, load, faults);
         } catch (Load.StalledException stalled) {
           // The databases show why the orders are stuck.
-          screen.tell("stalled", String.valueOf(stalled.getMessage()));
+          screen.event("stalled", String.valueOf(stalled.getMessage()));
           List<Finding> findings = Audit.of(databases, answers, mix.orders(), shop.status());
           new Report(screen).print(answers, faults.kills(), faults.outage(), findings);
           return false;
@@ -124,7 +124,7 @@ final class Scenario {
         if (page != null && options.stay()) {
           page.showAudit(findings);
           screen.line("");
-          screen.tell("stay", "ten orders per second until Ctrl-C; watch them at " + page.url());
+          screen.event("stay", "ten orders per second until Ctrl-C; watch them at " + page.url());
           load.keepPlacing();
         }
         return passed;
@@ -135,7 +135,7 @@ final class Scenario {
   private void placeOrders(Shop shop, Load load, Faults faults)
       throws IOException, InterruptedException {
     long began = ticker.nanos();
-    screen.tell(
+    screen.event(
         "clients", String.format(Locale.ROOT, "%d place %,d orders", Load.CLIENTS, mix.orders()));
     load.admit(mix.orders() / 5);
     load.await(mix.orders() / 10);
@@ -149,7 +149,7 @@ final class Scenario {
     load.admit(mix.orders());
     load.await(mix.orders());
     double seconds = (ticker.nanos() - began) / 1e9;
-    screen.tell(
+    screen.event(
         "answered",
         String.format(
             Locale.ROOT,
@@ -198,7 +198,7 @@ final class Scenario {
     shop.changeConnections(CONNECTIONS);
     long services =
         shop.awaitConnections(CONNECTIONS).values().stream().filter(changed -> changed).count();
-    screen.tell(
+    screen.event(
         "setting",
         String.format(
             Locale.ROOT,
@@ -215,7 +215,7 @@ final class Scenario {
     StandingReply status = awaitIdle(shop, databases);
     if (!options.stay()) {
       shop.shutDown();
-      screen.tell(
+      screen.event(
           "ended",
           "graceful shutdown of the gateway, then order, then stock, payment and shipping");
     }
@@ -225,9 +225,9 @@ final class Scenario {
       if (finding.holds()) {
         findings.add(finding);
       } else if (shop.isUnderManualControl()) {
-        screen.tell("not shown", finding.promise() + ": a visitor took control");
+        screen.event("not shown", finding.promise() + ": a visitor took control");
       } else if (isShort && finding.kind() == Finding.Kind.COVERAGE) {
-        screen.tell("not shown", finding.promise() + ": too few orders");
+        screen.event("not shown", finding.promise() + ": too few orders");
       } else {
         findings.add(finding);
       }
@@ -250,7 +250,7 @@ final class Scenario {
       status = shop.status();
     } while ((status.getUnfinished() > 0 || !isSettled)
         && ticker.nanos() - began < IDLE_TIMEOUT.toNanos());
-    screen.tell(
+    screen.event(
         "recovery",
         String.format(
             Locale.ROOT,

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.demo.database.Databases;
 import io.quorate.demo.database.Department;
 import io.quorate.demo.discovery.NamedServer;
-import io.quorate.demo.load.Opening;
+import io.quorate.demo.load.InitialData;
 import io.quorate.demo.load.OrderMix;
 import io.quorate.demo.load.Victim;
 import io.quorate.demo.order.OrderReplica;
@@ -75,7 +75,7 @@ public final class ServiceMain {
   private static int init(Databases databases) {
     try {
       databases.create();
-      Opening.fill(databases, new OrderMix(0, Options.ORDERS_DEFAULT));
+      InitialData.fill(databases, new OrderMix(0, Options.ORDERS_DEFAULT));
       System.out.println("the databases are ready");
       return 0;
     } catch (SQLException failed) {

@@ -50,7 +50,7 @@ final class VisitorControls implements Controls {
   public void kill(Node node) {
     takeControl();
     requireRunning(node, node.tryKill());
-    screen.tell("visitor", "killed " + node.name());
+    screen.event("visitor", "killed " + node.name());
     heal(RESTART_AFTER, node::start);
   }
 
@@ -58,7 +58,7 @@ final class VisitorControls implements Controls {
   public void pause(Node node) throws IOException {
     takeControl();
     requireRunning(node, node.tryPause());
-    screen.tell("visitor", "paused " + node.name());
+    screen.event("visitor", "paused " + node.name());
     heal(RESUME_AFTER, node::resume);
   }
 
@@ -70,14 +70,14 @@ final class VisitorControls implements Controls {
     } catch (CompletionException failed) {
       throw new IllegalStateException("etcd is unavailable", failed);
     }
-    screen.tell("visitor", "delays stock by %d ms".formatted(millis));
+    screen.event("visitor", "delays stock by %d ms".formatted(millis));
   }
 
   @Override
   public void canary(int percent) throws IOException, InterruptedException {
     takeControl();
     shop.canary(percent);
-    screen.tell("visitor", "moved the canary to %d %%".formatted(percent));
+    screen.event("visitor", "moved the canary to %d %%".formatted(percent));
   }
 
   private void takeControl() {
@@ -106,7 +106,7 @@ final class VisitorControls implements Controls {
             Thread.sleep(after);
             repair.run();
           } catch (IOException | InterruptedException | IllegalStateException failed) {
-            screen.tell("failed", failed.toString());
+            screen.event("failed", failed.toString());
           }
         });
   }

@@ -22,7 +22,7 @@ public record Finding(String promise, String figures, boolean holds, Kind kind) 
     this(promise, figures, holds, Kind.ALWAYS);
   }
 
-  /** Returns a copy that is marked as meaningful only "at rest": while no order is in flight. */
+  /** Returns a copy that is marked as meaningful only while no order is in flight. */
   Finding atRest() {
     return new Finding(promise, figures, holds, Kind.AT_REST);
   }

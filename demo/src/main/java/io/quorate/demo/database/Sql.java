@@ -27,7 +27,7 @@ public final class Sql {
     return texts;
   }
 
-  public static void each(Connection database, String query, RowTaker consumer)
+  public static void each(Connection database, String query, RowConsumer consumer)
       throws SQLException {
     try (Statement statement = database.createStatement();
         ResultSet rows = statement.executeQuery(query)) {
@@ -38,7 +38,7 @@ public final class Sql {
   }
 
   @FunctionalInterface
-  public interface RowTaker {
+  public interface RowConsumer {
     void take(ResultSet row) throws SQLException;
   }
 }

@@ -10,14 +10,14 @@ import java.util.Map;
  * The dynamic configuration, which all services share and which can be changed at runtime.
  *
  * @param connections the maximum size of a service's database connection pool
- * @param answerMax the timeout for calls from the order service to other services; by default
+ * @param callTimeout the timeout for calls from the order service to other services; by default
  *     shorter than the simulated delays of slow payments and shipments
- * @param outcomeMax how long a request waits for the outcome of an order before it returns {@code
+ * @param outcomeTimeout how long a request waits for the outcome of an order before it returns {@code
  *     PENDING}, after which the client may retry
  * @param stockDelay the artificial delay added to each call to the stock service
  */
 public record Settings(
-    int connections, Duration answerMax, Duration outcomeMax, Duration stockDelay) {
+    int connections, Duration callTimeout, Duration outcomeTimeout, Duration stockDelay) {
   /** The configuration key of {@link #connections}. */
   public static final String CONNECTIONS = "database-connections";
 
@@ -68,8 +68,8 @@ public record Settings(
     }
     return new Settings(
         number(entries, CONNECTIONS, 1, CONNECTIONS_MAX, DEFAULTS.connections),
-        millis(entries, ANSWER_MILLIS, 1, DEFAULTS.answerMax),
-        millis(entries, OUTCOME_MILLIS, 1, DEFAULTS.outcomeMax),
+        millis(entries, ANSWER_MILLIS, 1, DEFAULTS.callTimeout),
+        millis(entries, OUTCOME_MILLIS, 1, DEFAULTS.outcomeTimeout),
         millis(entries, STOCK_DELAY, 0, DEFAULTS.stockDelay));
   }
 

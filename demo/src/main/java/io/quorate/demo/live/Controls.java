@@ -13,7 +13,7 @@ import java.util.Optional;
 public interface Controls {
   List<Node> nodes();
 
-  /** Returns the status ("standing") of an order replica, or empty if it does not respond. */
+  /** Returns the status of an order replica, or empty if it does not respond. */
   Optional<StandingReply> standing(Node replica);
 
   int delayMillis();

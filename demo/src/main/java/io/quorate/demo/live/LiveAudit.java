@@ -28,7 +28,7 @@ final class LiveAudit {
   private final Answers answers;
   private volatile List<Finding> latestFindings = List.of();
 
-  /** The findings of the audit that ran "at rest": while no order was in flight. */
+  /** The findings of the audit that ran while no order was in flight. */
   private volatile List<Finding> atRest = List.of();
 
   LiveAudit(Databases databases, Answers answers) {

@@ -90,7 +90,7 @@ final class Activity implements TxObserver {
     takenOver.increment();
   }
 
-  /** Returns this observer's part of the replica's status ("standing"): takeovers and retries. */
+  /** Returns this observer's part of the replica's status: takeovers and retries. */
   StandingReply.Builder standing() {
     return StandingReply.newBuilder()
         .setRecovered(takenOver.sum())

@@ -159,7 +159,7 @@ final class PlaceOrder {
 
     Verdict invoke(StepContext saga, Function<S, MessageLite> call) {
       return participant.call(
-          saga.branch(), settings.get().answerMax(), stub -> call.apply(stub).toByteArray());
+          saga.branch(), settings.get().callTimeout(), stub -> call.apply(stub).toByteArray());
     }
   }
 

@@ -45,7 +45,7 @@ final class WalletPayment implements AutoCloseable {
                 (ref, charge) ->
                     payment.call(
                         ref,
-                        settings.get().answerMax(),
+                        settings.get().callTimeout(),
                         stub -> stub.giftCard(charge).toByteArray()))
             .guarded();
     points = Wallet.participant(Wallet.POINTS, database).guarded();

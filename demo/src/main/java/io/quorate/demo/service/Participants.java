@@ -25,7 +25,7 @@ public final class Participants {
   public static NamedServer serve(Department department, ServiceRuntime runtime)
       throws IOException {
     HikariDataSource database = runtime.pool(department, Settings.DEFAULTS.connections());
-    Counter calls = new Counter(database, Barrier.postgres(), runtime.telemetry());
+    IdempotentCalls calls = new IdempotentCalls(database, Barrier.postgres(), runtime.telemetry());
     BindableService service =
         switch (department) {
           case STOCK ->

@@ -4,7 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.remote.BranchHandler;
 import io.quorate.demo.database.Wallet;
-import io.quorate.demo.load.Opening;
+import io.quorate.demo.load.InitialData;
 import io.quorate.demo.wire.Ack;
 import io.quorate.demo.wire.AuthorizeReply;
 import io.quorate.demo.wire.Charge;
@@ -22,10 +22,10 @@ final class PaymentService extends PaymentGrpc.PaymentImplBase {
   /** Exceeds the coordinator's timeout, so that the capture commits but its response is lost. */
   private static final Duration SLOW_RESPONSE_DELAY = Duration.ofMillis(2_500);
 
-  private final Counter calls;
+  private final IdempotentCalls calls;
   private final BranchHandler giftCards;
 
-  PaymentService(Counter calls, DataSource database) {
+  PaymentService(IdempotentCalls calls, DataSource database) {
     this.calls = calls;
     this.giftCards = Wallet.participant(Wallet.GIFT_CARD, database).handler();
   }
@@ -79,7 +79,7 @@ final class PaymentService extends PaymentGrpc.PaymentImplBase {
   /** Credits the payment to a till, a row that accumulates payments for transfer to the bank. */
   @Override
   public void capture(PaymentRequest request, StreamObserver<Ack> client) {
-    boolean first = Counter.branch().attempt() == 1;
+    boolean first = IdempotentCalls.branch().attempt() == 1;
     calls.serve(
         client,
         Ack.parser(),
@@ -89,7 +89,7 @@ final class PaymentService extends PaymentGrpc.PaymentImplBase {
                 request,
                 "capture",
                 "update till set cents = cents + ? where number = ?",
-                request.getCustomer() % Opening.TILLS),
+                request.getCustomer() % InitialData.TILLS),
         first && request.getCard().equals("slow") ? SLOW_RESPONSE_DELAY : Duration.ZERO);
   }
 

@@ -19,16 +19,16 @@ final class ShippingService extends ShippingGrpc.ShippingImplBase {
    */
   private static final Duration SLOW_CARRIER_DELAY = Duration.ofMillis(2_300);
 
-  private final Counter calls;
+  private final IdempotentCalls calls;
 
-  ShippingService(Counter calls) {
+  ShippingService(IdempotentCalls calls) {
     this.calls = calls;
   }
 
   @Override
   public void ship(ShipRequest request, StreamObserver<ShipReply> client) {
-    if (request.getAddress().equals("mountains") && Counter.branch().attempt() == 1) {
-      Counter.sleep(SLOW_CARRIER_DELAY);
+    if (request.getAddress().equals("mountains") && IdempotentCalls.branch().attempt() == 1) {
+      IdempotentCalls.sleep(SLOW_CARRIER_DELAY);
     }
     calls.serve(client, ShipReply.parser(), sql -> ship(sql, request));
   }

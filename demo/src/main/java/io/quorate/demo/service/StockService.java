@@ -23,7 +23,7 @@ import javax.sql.DataSource;
  * sold.
  */
 final class StockService extends StockGrpc.StockImplBase {
-  private final Counter calls;
+  private final IdempotentCalls calls;
   private final DataSource database;
   private final Supplier<Duration> delay;
   private final String version;
@@ -33,7 +33,7 @@ final class StockService extends StockGrpc.StockImplBase {
    *
    * @param delay supplies the artificial delay that is added to each call
    */
-  StockService(Counter calls, DataSource database, Supplier<Duration> delay, String version) {
+  StockService(IdempotentCalls calls, DataSource database, Supplier<Duration> delay, String version) {
     this.version = version;
     this.calls = calls;
     this.database = database;
@@ -44,7 +44,7 @@ final class StockService extends StockGrpc.StockImplBase {
   public void viewProduct(ViewProductRequest request, StreamObserver<ViewProductReply> client) {
     try (Connection sql = database.getConnection();
         PreparedStatement item = sql.prepareStatement("select available from item where sku = ?")) {
-      Counter.sleep(delay.get());
+      IdempotentCalls.sleep(delay.get());
       item.setString(1, request.getSku());
       try (ResultSet found = item.executeQuery()) {
         long available = found.next() ? found.getLong(1) : 0;
@@ -63,7 +63,7 @@ final class StockService extends StockGrpc.StockImplBase {
         client,
         HoldReply.parser(),
         sql -> {
-          Counter.sleep(delay.get());
+          IdempotentCalls.sleep(delay.get());
           return hold(sql, request);
         });
   }
@@ -109,7 +109,7 @@ final class StockService extends StockGrpc.StockImplBase {
         client,
         Ack.parser(),
         sql -> {
-          Counter.sleep(delay.get());
+          IdempotentCalls.sleep(delay.get());
           for (Line line : request.getLinesList()) {
             move(sql, request.getOrderId(), line, kind, update, false);
           }

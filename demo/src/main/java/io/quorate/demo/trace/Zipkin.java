@@ -28,7 +28,7 @@ public record Zipkin(String url, String otlpUrl) {
       throws IOException, InterruptedException {
     Path jar = cache().resolve("zipkin-server-%s-slim.jar".formatted(VERSION));
     if (!Files.exists(jar)) {
-      screen.tell("zipkin", "Maven fetches 84 MB into " + jar.getParent());
+      screen.event("zipkin", "Maven fetches 84 MB into " + jar.getParent());
       fetch(jar);
     }
     Map<String, String> properties =
@@ -36,7 +36,7 @@ public record Zipkin(String url, String otlpUrl) {
             launcher.start("zipkin", CollectorMain.class, List.of(jar.toString()), Map.of()));
     Zipkin zipkin =
         new Zipkin(properties.getOrDefault("url", ""), properties.getOrDefault("otlp", ""));
-    screen.tell("zipkin", "traces at %s/zipkin/".formatted(zipkin.url));
+    screen.event("zipkin", "traces at %s/zipkin/".formatted(zipkin.url));
     return zipkin;
   }
 

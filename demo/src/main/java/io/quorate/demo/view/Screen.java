@@ -31,7 +31,7 @@ public final class Screen {
   }
 
   /** Prints an event with the elapsed time and a label. */
-  public void tell(String label, String text) {
+  public void event(String label, String text) {
     line("%s %s%s".formatted(clock(), Style.BOLD.on(padded(label), terminal), text));
   }
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("integration")
 final class AuditTest {
 
-  /** The status ("standing") of an idle order service, which has no unfinished transactions. */
+  /** The status of an idle order service, which has no unfinished transactions. */
   private static final StandingReply AT_REST = StandingReply.getDefaultInstance();
 
   private ShopFixture shop;

@@ -34,7 +34,7 @@ final class ScreenTest {
       screen.progress("orders", done, 1_000, "answered");
       advance(Duration.ofMillis(500));
     }
-    screen.tell("quiet", "nothing is left");
+    screen.event("quiet", "nothing is left");
     assertThat(shown().lines())
         .containsExactly(
             "  0.0s   orders     0 of 1,000, answered",

@@ -44,9 +44,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients of an etcd group. They read, write and compare registers, whose history has to be
- * linearizable; write several keys at once; renew leases, which must not end too early; compact;
- * and watch, at nodes that come and go. {@link LocalClients} use followers, and a {@link
+ * The clients of a simulated etcd cluster. They run gets, puts and compare-and-set operations, whose history must be linearizable. They also run multi-key transactions, renew leases, which must not expire early, compact the store, and watch keys while nodes crash and restart. {@link LocalClients} use followers, and a {@link
  * RestoreScenario} ends each run.
  */
 final class EtcdWorkload implements Workload {
@@ -56,32 +54,32 @@ final class EtcdWorkload implements Workload {
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   /**
-   * Clocks of nodes are up to three times as fast as time: so much of a second is left at least.
+   * The minimum lifetime of a one-second lease, given that a node's clock may run three times too fast.
    */
   private static final long LEASE_NANOS_MIN = 300_000_000;
 
   private final Map<Long, SimulatedEtcd> running = new HashMap<>();
   private final List<WatchSession> sessions = new ArrayList<>();
-  private final List<Watched> watched = new ArrayList<>();
-  private Consumer<String> broken = what -> {};
-  private final EventHistory happened = new EventHistory(what -> broken.accept(what));
-  private final LocalClients local = new LocalClients(running, what -> broken.accept(what));
+  private final List<WatchTranscript> transcripts = new ArrayList<>();
+  private Consumer<String> onViolation = what -> {};
+  private final EventHistory eventHistory = new EventHistory(what -> onViolation.accept(what));
+  private final LocalClients local = new LocalClients(running, what -> onViolation.accept(what));
   private long starts;
   private long restoreSeed;
   private long nowNanos;
   private final HistoryRecorder recorder = new HistoryRecorder(OPERATIONS_MAX, () -> nowNanos);
 
-  /** What transactions wanted to write that were refused. */
+  /** The values of rejected transactions, which must never be stored. */
   private final Set<Long> refused = new HashSet<>();
 
   private long operations;
   private long leases;
 
-  /** When the last successful renewal of each lease was asked for. */
+  /** When the last successful renewal of each lease was requested. */
   private final Map<Long, Long> renewals = new HashMap<>();
 
-  /** The latest revision that a client has been told. */
-  private long known = 1;
+  /** The latest revision that a client has received. */
+  private long latestRevision = 1;
 
   private EtcdWorkload() {}
 
@@ -91,12 +89,12 @@ final class EtcdWorkload implements Workload {
   }
 
   private SimulatedEtcd start(SimMember member) {
-    return new SimulatedEtcd(member, happened, running, new SplittableRandom(++starts).nextLong());
+    return new SimulatedEtcd(member, eventHistory, running, new SplittableRandom(++starts).nextLong());
   }
 
   @Override
-  public void begin(Consumer<String> told) {
-    broken = told;
+  public void begin(Consumer<String> listener) {
+    onViolation = listener;
   }
 
   @Override
@@ -104,7 +102,7 @@ final class EtcdWorkload implements Workload {
     nowNanos = client.nowNanos();
     SplittableRandom random = client.random();
     if (!sessions.isEmpty() && random.nextBoolean()) {
-      sessions.get(random.nextInt(sessions.size())).go();
+      sessions.get(random.nextInt(sessions.size())).step();
     }
     if (restoreSeed == 0) {
       restoreSeed = random.nextLong();
@@ -137,21 +135,21 @@ final class EtcdWorkload implements Workload {
   }
 
   private void record(
-      SimClient client, Call call, Outcome outcome, Function<byte[], @Nullable Object> answer) {
+      SimClient client, Call call, Outcome outcome, Function<byte[], @Nullable Object> decoder) {
     nowNanos = client.nowNanos();
     switch (outcome) {
-      case Outcome.Done done -> call.ok(answer.apply(done.result()));
+      case Outcome.Done done -> call.ok(decoder.apply(done.result()));
       case Outcome.NotDone no -> call.failed();
       case Outcome.Unknown unknown -> call.unknown();
     }
   }
 
-  /** An operation that began when a revision was known must not see an earlier one. */
-  private void learn(long before, long revision) {
+  /** Checks that a response is no older than the latest revision at the start of its operation. */
+  private void checkRevision(long before, long revision) {
     if (revision < before) {
-      broken.accept("an answer has revision %d, after %d was known".formatted(revision, before));
+      onViolation.accept("an answer has revision %d, after %d was known".formatted(revision, before));
     }
-    known = Math.max(known, revision);
+    latestRevision = Math.max(latestRevision, revision);
   }
 
   private <T> T read(byte[] result, Parser<T> parser) {
@@ -160,7 +158,7 @@ final class EtcdWorkload implements Workload {
 
   private void get(SimClient client) {
     int key = client.random().nextInt(REGISTERS);
-    long before = known;
+    long before = latestRevision;
     Call call = call(client, key, Register.GET, null, null);
     client.read(
         machine -> value(machine, key),
@@ -171,7 +169,7 @@ final class EtcdWorkload implements Workload {
                 outcome,
                 result -> {
                   ByteBuffer found = ByteBuffer.wrap(result);
-                  learn(before, found.getLong());
+                  checkRevision(before, found.getLong());
                   return found.hasRemaining() ? found.getLong() : null;
                 }));
   }
@@ -196,7 +194,7 @@ final class EtcdWorkload implements Workload {
   private void put(SimClient client) {
     int key = client.random().nextInt(REGISTERS);
     long value = ++operations;
-    long before = known;
+    long before = latestRevision;
     Call call = call(client, key, Register.PUT, value, null);
     client.propose(
         Command.of(put(register(key), value).getRequestPut()),
@@ -206,7 +204,7 @@ final class EtcdWorkload implements Workload {
                 call,
                 outcome,
                 result -> {
-                  learn(before + 1, read(result, PutResponse.parser()).getHeader().getRevision());
+                  checkRevision(before + 1, read(result, PutResponse.parser()).getHeader().getRevision());
                   return null;
                 }));
   }
@@ -237,7 +235,7 @@ final class EtcdWorkload implements Workload {
                 result -> read(result, TxnResponse.parser()).getSucceeded()));
   }
 
-  /** Some requests of a transaction fail: then none of its changes may be there. */
+  /** Runs a multi-key transaction. If one of its requests fails, none may take effect. */
   private void writeSeveral(SimClient client) {
     SplittableRandom random = client.random();
     long before = operations;
@@ -253,7 +251,7 @@ final class EtcdWorkload implements Workload {
       request
           .addSuccessBuilder()
           .setRequestRange(
-              RangeRequest.newBuilder().setKey(bytes("s")).setRevision(known - random.nextInt(9)));
+              RangeRequest.newBuilder().setKey(bytes("s")).setRevision(latestRevision - random.nextInt(9)));
     }
     long last = operations;
     client.propose(
@@ -275,16 +273,16 @@ final class EtcdWorkload implements Workload {
   }
 
   private void compact(SimClient client) {
-    long revision = known - client.random().nextInt(12);
+    long revision = latestRevision - client.random().nextInt(12);
     client.propose(
         Command.of(CompactionRequest.newBuilder().setRevision(revision).build()), outcome -> {});
   }
 
-  /** Grants a lease with a key, or renews it: at the leader without a command, if that can. */
+  /** Grants a lease, attaches a key to it, or renews it through the log or locally at the leader. */
   private void renew(SimClient client) {
     SplittableRandom random = client.random();
     long id = Math.max(1, leases - random.nextInt(3));
-    long asked = client.nowNanos();
+    long requestedNanos = client.nowNanos();
     switch (random.nextInt(6)) {
       case 0 ->
           client.propose(
@@ -300,7 +298,7 @@ final class EtcdWorkload implements Workload {
               outcome -> {
                 if (outcome instanceof Outcome.Done done
                     && read(done.result(), LeaseKeepAliveResponse.parser()).getTTL() > 0) {
-                  renewed(id, asked);
+                  renewed(id, requestedNanos);
                 }
               });
       default ->
@@ -309,15 +307,15 @@ final class EtcdWorkload implements Workload {
                   new byte[] {(byte) (((SimulatedEtcd) machine).machine().renewHere(id) ? 1 : 0)},
               outcome -> {
                 if (outcome instanceof Outcome.Done done && done.result()[0] == 1) {
-                  renewed(id, asked);
+                  renewed(id, requestedNanos);
                 }
               });
     }
   }
 
-  /** A lease that was renewed after a time lives on from there. */
-  private void renewed(long lease, long asked) {
-    renewals.merge(lease, asked, Math::max);
+  /** Records a successful renewal, whose TTL counts at the earliest from the time of its request. */
+  private void renewed(long lease, long requestedNanos) {
+    renewals.merge(lease, requestedNanos, Math::max);
   }
 
   private void watch(SimClient client) {
@@ -326,10 +324,10 @@ final class EtcdWorkload implements Workload {
     if (sessions.size() == SESSIONS_MAX) {
       WatchSession old = sessions.remove(random.nextInt(SESSIONS_MAX));
       from = old.end();
-      watched.add(old.told());
+      transcripts.add(old.transcript());
     }
     if (random.nextInt(8) == 0) {
-      from = Math.max(from, known + random.nextInt(20)); // It waits for a revision to come.
+      from = Math.max(from, latestRevision + random.nextInt(20)); // A future revision.
     }
     ByteString key = random.nextBoolean() ? ZERO : bytes("s");
     WatchCreateRequest.Builder request =
@@ -342,56 +340,56 @@ final class EtcdWorkload implements Workload {
     if (random.nextInt(4) == 0) {
       request.addFiltersValue(random.nextInt(2));
     }
-    SplittableRandom its = random.split();
+    SplittableRandom sessionRandom = random.split();
     client.read(
         machine -> {
-          sessions.add(new WatchSession((SimulatedEtcd) machine, request.build(), its));
+          sessions.add(new WatchSession((SimulatedEtcd) machine, request.build(), sessionRandom));
           return new byte[0];
         },
         outcome -> {});
   }
 
-  /** Called once, when the group has come to rest. */
+  /** Called once, after the nodes have converged. */
   @Override
   public History history() {
     for (WatchSession each : sessions) {
       each.finish();
-      watched.add(each.told());
+      transcripts.add(each.transcript());
     }
     sessions.clear();
-    happened.events().stream()
+    eventHistory.events().stream()
         .map(event -> event.getKv().getValue().toStringUtf8())
         .filter(value -> !value.isEmpty() && refused.contains(Long.parseLong(value)))
-        .forEach(value -> broken.accept("value %s was refused, and is there".formatted(value)));
-    WatchChecker checker = new WatchChecker(happened.events(), false);
-    for (Watched each : watched) {
-      Optional<Guarantee> breach = checker.check(each);
-      breach.ifPresent(
+        .forEach(value -> onViolation.accept("value %s was refused, and is there".formatted(value)));
+    WatchChecker checker = new WatchChecker(eventHistory.events(), false);
+    for (WatchTranscript each : transcripts) {
+      Optional<Guarantee> violated = checker.check(each);
+      violated.ifPresent(
           guarantee ->
-              broken.accept(
+              onViolation.accept(
                   "a watcher is not %s: %s".formatted(guarantee, checker.describe(each))));
       checkProgress(each);
     }
     renewals.forEach(
-        (lease, asked) -> {
-          Long end = happened.endOf(lease);
-          if (end != null && end < asked + LEASE_NANOS_MIN) {
-            broken.accept(
+        (lease, requestedNanos) -> {
+          Long end = eventHistory.endOf(lease);
+          if (end != null && end < requestedNanos + LEASE_NANOS_MIN) {
+            onViolation.accept(
                 "lease %d ended after %d ms, renewed after %d ms"
-                    .formatted(lease, end / 1_000_000, asked / 1_000_000));
+                    .formatted(lease, end / 1_000_000, requestedNanos / 1_000_000));
           }
         });
-    new RestoreScenario(restoreSeed).run().ifPresent(broken);
+    new RestoreScenario(restoreSeed).run().ifPresent(onViolation);
     return recorder.history();
   }
 
   /** A client resumes from a progress notification, so that must not precede its start. */
-  private void checkProgress(Watched watcher) {
+  private void checkProgress(WatchTranscript watcher) {
     long start = watcher.request().getStartRevision();
     for (WatchResponse each : watcher.responses()) {
       long revision = each.getHeader().getRevision();
       if (!each.getCreated() && each.getEventsCount() == 0 && revision < start - 1) {
-        broken.accept("a watcher from revision %d got progress %d".formatted(start, revision));
+        onViolation.accept("a watcher from revision %d got progress %d".formatted(start, revision));
       }
     }
   }

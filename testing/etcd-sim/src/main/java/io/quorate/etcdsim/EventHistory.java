@@ -17,8 +17,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All events of a run, and the lives of its leases, as the first node that applies a command sees
- * them. The others have to agree.
+ * Records the key events and lease expirations of a run from the first node that applies each command, and checks that the other nodes produce the same events.
  */
 final class EventHistory {
   private final List<Event> events = new ArrayList<>();
@@ -27,15 +26,15 @@ final class EventHistory {
   private final Map<Long, Long> ended = new HashMap<>();
 
   private final Set<Long> granted = new HashSet<>();
-  private final Consumer<String> broken;
+  private final Consumer<String> onViolation;
   private long revision = 1;
   private long lastIndex;
 
   /** The same events by revision. */
   private final Map<Long, List<Event>> byRevision = new HashMap<>();
 
-  EventHistory(Consumer<String> broken) {
-    this.broken = broken;
+  EventHistory(Consumer<String> onViolation) {
+    this.onViolation = onViolation;
   }
 
   List<Event> events() {
@@ -58,7 +57,7 @@ final class EventHistory {
       if (store.compacted() < store.revision()
           && !keys(changes(store, store.revision()))
               .equals(keys(byRevision.getOrDefault(store.revision(), List.of())))) {
-        broken.accept("revision %d differs between nodes".formatted(store.revision()));
+        onViolation.accept("revision %d differs between nodes".formatted(store.revision()));
       }
       return;
     }
@@ -75,7 +74,7 @@ final class EventHistory {
         .forEach(lease -> ended.putIfAbsent(lease, timeNanos));
   }
 
-  /** Without earlier values, which may be compacted on some nodes. */
+  /** Returns the key-value pairs without their previous values, which may be compacted on some nodes. */
   private static List<KeyValue> keys(List<Event> events) {
     return events.stream().map(Event::getKv).toList();
   }

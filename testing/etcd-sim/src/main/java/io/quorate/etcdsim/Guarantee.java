@@ -1,23 +1,23 @@
 package io.quorate.etcdsim;
 
-/** What etcd guarantees to the client of a watcher. */
+/** The guarantees of etcd's watch API. */
 public enum Guarantee {
-  /** Only events that the watcher wants. */
+  /** Every event matches the watcher's key range and filters. */
   FILTER,
-  /** No event comes before an earlier one. */
+  /** Events arrive in revision order. */
   ORDERED,
-  /** No event comes twice. */
+  /** No event is delivered twice. */
   UNIQUE,
-  /** The events of a revision are not divided, unless the client allows it. */
+  /** The events of a revision arrive in one response, unless the client allows fragments. */
   ATOMIC,
   /** A progress report comes after all events up to its revision, and before all others. */
   BOOKMARKABLE,
   /** A watcher from an earlier revision begins with the first event from there on. */
   RESUMABLE,
-  /** An event tells whether it created the key. */
+  /** An event shows whether it created the key. */
   IS_CREATE,
   /** No event between two others is missing. */
   RELIABLE,
-  /** The earlier value is the one that the event replaced. */
+  /** An event's previous value is the one that the event replaced. */
   PREVIOUS
 }

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class LocalClients {
   private final Map<Long, SimulatedEtcd> running;
-  private final Consumer<String> broken;
+  private final Consumer<String> onViolation;
 
   /** The highest revision that each node has served, in any of its starts. */
   private final Map<Long, Long> served = new HashMap<>();
 
-  LocalClients(Map<Long, SimulatedEtcd> running, Consumer<String> broken) {
+  LocalClients(Map<Long, SimulatedEtcd> running, Consumer<String> onViolation) {
     this.running = running;
-    this.broken = broken;
+    this.onViolation = onViolation;
   }
 
   /**
@@ -61,7 +61,7 @@ final class LocalClients {
     long revision = node.machine().keys().latest().revision();
     long highest = served.merge(node.id(), revision, Math::max);
     if (revision < highest) {
-      broken.accept(
+      onViolation.accept(
           "node %d serves revision %d, after it has served %d"
               .formatted(node.id(), revision, highest));
     }
@@ -75,7 +75,7 @@ final class LocalClients {
     if (result != null) {
       long revision = Result.read(result, PutResponse.parser()).getHeader().getRevision();
       if (store.revision() < revision) {
-        broken.accept(
+        onViolation.accept(
             "node %d acknowledges revision %d while it is at %d"
                 .formatted(node.id(), revision, store.revision()));
       }
@@ -85,7 +85,7 @@ final class LocalClients {
     if (found != null
         && ByteString.copyFrom(found.value()).equals(put.getValue())
         && node.hasApplied(found.modified())) {
-      broken.accept(
+      onViolation.accept(
           "node %d reports a failure for revision %d, which it has applied"
               .formatted(node.id(), found.modified()));
     }

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node of a {@link RestoreScenario}: a real replica and etcd's state on a simulated disk. Like
- * the gRPC transport, it exchanges messages only with nodes of its lineage.
+ * the gRPC transport, it exchanges messages only with nodes of its lineage, which identifies the backup that a cluster was restored from.
  */
 final class RestorableNode implements Endpoint {
   static final Duration ELECTION_TIMEOUT = Duration.ofMillis(50);
@@ -92,7 +92,7 @@ final class RestorableNode implements Endpoint {
             .electionTimeout(ELECTION_TIMEOUT)
             .heartbeatInterval(ELECTION_TIMEOUT.dividedBy(5))
             .build();
-    Executor lane = lane();
+    Executor eventLoop = eventLoop();
     Replica replica =
         new Replica(
             ReplicaConfig.of(core, 0),
@@ -101,7 +101,7 @@ final class RestorableNode implements Endpoint {
             opened.vault(),
             machine,
             new SimTransport(network, id, this::isAccepted, this::isAccepted),
-            new Lanes(lane, lane, lane),
+            new Lanes(eventLoop, eventLoop, eventLoop),
             world::nowNanos,
             world.stream("elections " + id + " " + starts),
             role -> {},
@@ -114,7 +114,7 @@ final class RestorableNode implements Endpoint {
   }
 
   /** Runs tasks in order until the node stops, each as one turn of the replica. */
-  private Executor lane() {
+  private Executor eventLoop() {
     long start = starts;
     return task ->
         world.after(
@@ -129,7 +129,7 @@ final class RestorableNode implements Endpoint {
   }
 
   private void onReplica(Consumer<Replica> task) {
-    lane().execute(() -> task.accept(requireNonNull(running).replica));
+    eventLoop().execute(() -> task.accept(requireNonNull(running).replica));
   }
 
   private void tick() {

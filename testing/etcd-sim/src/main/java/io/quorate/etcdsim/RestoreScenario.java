@@ -28,7 +28,7 @@ import java.util.stream.LongStream;
  * they are. A majority that has the same origin must accept writes, whenever the other nodes start,
  * and every node that serves a linearizable read must have exactly the majority's data.
  *
- * <p>It has a world of its own, because a restore discards committed entries, which the invariants
+ * <p>It runs in a separate simulation, because a restore discards committed entries, which the invariants
  * of the Raft simulation forbid.
  */
 final class RestoreScenario {
@@ -126,7 +126,7 @@ final class RestoreScenario {
       write(majority);
     }
     nodes.forEach(RestorableNode::start);
-    pass(4 * TIMEOUT_NANOS);
+    advance(4 * TIMEOUT_NANOS);
     if (majority.isEmpty()) {
       if (!read().isEmpty()) {
         throw new Violation("a node serves reads, although no majority has the same data");
@@ -137,7 +137,7 @@ final class RestoreScenario {
     }
   }
 
-  private void pass(long nanos) {
+  private void advance(long nanos) {
     world.runUntil(world.nowNanos() + nanos);
   }
 
@@ -154,7 +154,7 @@ final class RestoreScenario {
         for (RestorableNode node : at) {
           var unused = node.propose(put).thenRun(() -> acknowledged.add(key));
         }
-        pass(TIMEOUT_NANOS / 5);
+        advance(TIMEOUT_NANOS / 5);
       }
     }
   }
@@ -178,11 +178,11 @@ final class RestoreScenario {
 
   /** Reads at all nodes, once the repeated writes have ended, and returns the responses. */
   private List<Contents> read() {
-    pass(TIMEOUT_NANOS);
+    advance(TIMEOUT_NANOS);
     List<CompletableFuture<Contents>> reads =
         nodes.stream().map(node -> node.read(RestoreScenario::contents)).toList();
     for (int i = 0; i < 6 && !reads.stream().allMatch(CompletableFuture::isDone); i++) {
-      pass(TIMEOUT_NANOS);
+      advance(TIMEOUT_NANOS);
     }
     return reads.stream()
         .filter(each -> each.isDone() && !each.isCompletedExceptionally())

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** A node between a start and a crash: the machine that also runs in production. */
+/** Runs etcd's production state machine on a simulated node, from one start until the next crash. */
 final class SimulatedEtcd implements StateMachine {
   private static final long TICK_NANOS = 10_000_000;
 
@@ -28,22 +28,21 @@ final class SimulatedEtcd implements StateMachine {
   private final LocalResults results;
   private final Group group;
   private final SimMember member;
-  private final EventHistory happened;
+  private final EventHistory eventHistory;
 
   /** The revision of the last snapshot that replaced the state. */
   private long restoredRevision;
 
-  /**
-   * A node.
+  /** Creates the state machine of a node that is starting.
    *
    * @param running the latest start of each node, by id; proposals are forwarded to the leader
    *     there
    * @param origin different for each start of each node
    */
   SimulatedEtcd(
-      SimMember member, EventHistory happened, Map<Long, SimulatedEtcd> running, long origin) {
+      SimMember member, EventHistory eventHistory, Map<Long, SimulatedEtcd> running, long origin) {
     this.member = member;
-    this.happened = happened;
+    this.eventHistory = eventHistory;
     machine = new EtcdMachine(member::nowNanos, ELECTION_NANOS);
     results = new LocalResults(machine, origin);
     group = new Forwarding(member, running);
@@ -84,7 +83,7 @@ final class SimulatedEtcd implements StateMachine {
   @Override
   public byte[] apply(long index, long term, ByteBuffer command) {
     byte[] result = results.apply(index, term, command);
-    happened.applied(machine, index, member.timeNanos());
+    eventHistory.applied(machine, index, member.timeNanos());
     return result;
   }
 

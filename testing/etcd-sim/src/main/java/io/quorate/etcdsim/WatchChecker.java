@@ -14,35 +14,35 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 
-/** Compares what watchers were told with what has happened. */
+/** Checks the responses of a watcher against the store's event history and etcd's guarantees. */
 public final class WatchChecker {
-  private final List<Event> happened;
+  private final List<Event> history;
   private final boolean oneKeyEach;
 
   /**
-   * A checker.
+   * Creates a checker.
    *
-   * @param happened all events in order, with the earlier values
+   * @param history all events in order, with their previous values
    * @param oneKeyEach whether no revision has several events
    */
-  public WatchChecker(List<Event> happened, boolean oneKeyEach) {
-    this.happened = List.copyOf(happened);
+  public WatchChecker(List<Event> history, boolean oneKeyEach) {
+    this.history = List.copyOf(history);
     this.oneKeyEach = oneKeyEach;
   }
 
   /** The first guarantee that was broken; empty if none was. */
-  public Optional<Guarantee> check(Watched watched) {
+  public Optional<Guarantee> check(WatchTranscript transcript) {
     for (Guarantee each : Guarantee.values()) {
-      if (!holds(each, watched)) {
+      if (!holds(each, transcript)) {
         return Optional.of(each);
       }
     }
     return Optional.empty();
   }
 
-  /** What a watcher was told, and what has happened, in short. */
-  public String describe(Watched watched) {
-    WatchCreateRequest request = watched.request();
+  /** Summarizes the watcher's responses and the event history. */
+  public String describe(WatchTranscript transcript) {
+    WatchCreateRequest request = transcript.request();
     StringBuilder text =
         new StringBuilder(
             "%s..%s from %d %s, told"
@@ -51,7 +51,7 @@ public final class WatchChecker {
                     request.getRangeEnd().toStringUtf8(),
                     request.getStartRevision(),
                     request.getFiltersList()));
-    for (WatchResponse each : watched.responses()) {
+    for (WatchResponse each : transcript.responses()) {
       text.append(each.getCreated() ? " created@" : each.getEventsCount() == 0 ? " progress@" : "");
       if (each.getEventsCount() == 0) {
         text.append(each.getHeader().getRevision());
@@ -59,7 +59,7 @@ public final class WatchChecker {
         text.append(' ').append(describe(each.getEventsList()));
       }
     }
-    return text.append(", happened ").append(describe(happened)).toString();
+    return text.append(", happened ").append(describe(history)).toString();
   }
 
   private static List<String> describe(List<Event> events) {
@@ -74,38 +74,38 @@ public final class WatchChecker {
         .toList();
   }
 
-  private boolean holds(Guarantee guarantee, Watched watched) {
+  private boolean holds(Guarantee guarantee, WatchTranscript transcript) {
     return switch (guarantee) {
-      case FILTER -> events(watched).stream().allMatch(each -> wants(watched.request(), each));
-      case ORDERED -> isOrdered(events(watched));
-      case UNIQUE -> isUnique(events(watched));
-      case ATOMIC -> isAtomic(watched);
-      case BOOKMARKABLE -> isBookmarkable(watched);
-      case RESUMABLE -> isResumable(watched);
-      case IS_CREATE -> agree(watched, (told, event) -> isCreate(told) == isCreate(event));
-      case RELIABLE -> isReliable(watched);
+      case FILTER -> events(transcript).stream().allMatch(each -> matches(transcript.request(), each));
+      case ORDERED -> isOrdered(events(transcript));
+      case UNIQUE -> isUnique(events(transcript));
+      case ATOMIC -> isAtomic(transcript);
+      case BOOKMARKABLE -> isBookmarkable(transcript);
+      case RESUMABLE -> isResumable(transcript);
+      case IS_CREATE -> matchesHistory(transcript, (received, event) -> isCreate(received) == isCreate(event));
+      case RELIABLE -> isReliable(transcript);
       case PREVIOUS ->
-          agree(
-              watched,
-              (told, event) ->
-                  !told.hasPrevKv()
-                      || (event.hasPrevKv() && isSame(told.getPrevKv(), event.getPrevKv())));
+          matchesHistory(
+              transcript,
+              (received, event) ->
+                  !received.hasPrevKv()
+                      || (event.hasPrevKv() && isSame(received.getPrevKv(), event.getPrevKv())));
     };
   }
 
-  private static List<Event> events(Watched watched) {
-    return watched.responses().stream().flatMap(each -> each.getEventsList().stream()).toList();
+  private static List<Event> events(WatchTranscript transcript) {
+    return transcript.responses().stream().flatMap(each -> each.getEventsList().stream()).toList();
   }
 
   private static long revision(Event event) {
     return event.getKv().getModRevision();
   }
 
-  private static boolean wants(WatchCreateRequest request, Event event) {
-    FilterType left = event.getType() == EventType.PUT ? FilterType.NOPUT : FilterType.NODELETE;
+  private static boolean matches(WatchCreateRequest request, Event event) {
+    FilterType excluding = event.getType() == EventType.PUT ? FilterType.NOPUT : FilterType.NODELETE;
     return KeyRange.of(request.getKey().toByteArray(), request.getRangeEnd().toByteArray())
             .contains(event.getKv().getKey().toByteArray())
-        && !request.getFiltersList().contains(left);
+        && !request.getFiltersList().contains(excluding);
   }
 
   private static boolean isOrdered(List<Event> events) {
@@ -117,28 +117,28 @@ public final class WatchChecker {
     return true;
   }
 
-  private record Place(long revision, ByteString key) {}
+  private record EventId(long revision, ByteString key) {}
 
   private boolean isUnique(List<Event> events) {
-    Set<Place> seen = new HashSet<>();
+    Set<EventId> seen = new HashSet<>();
     return events.stream()
         .allMatch(
             each ->
                 seen.add(
-                    new Place(
+                    new EventId(
                         revision(each), oneKeyEach ? ByteString.EMPTY : each.getKv().getKey())));
   }
 
-  private static boolean isAtomic(Watched watched) {
+  private static boolean isAtomic(WatchTranscript transcript) {
     long last = 0;
-    boolean mayGoOn = false;
-    for (WatchResponse each : watched.responses()) {
+    boolean isFragment = false;
+    for (WatchResponse each : transcript.responses()) {
       if (each.getEventsCount() > 0) {
-        if (revision(each.getEvents(0)) == last && !mayGoOn) {
+        if (revision(each.getEvents(0)) == last && !isFragment) {
           return false;
         }
         last = revision(each.getEvents(each.getEventsCount() - 1));
-        mayGoOn = each.getFragment();
+        isFragment = each.getFragment();
       }
     }
     return true;
@@ -148,18 +148,18 @@ public final class WatchChecker {
     return response.getEventsCount() == 0 && !response.getCanceled();
   }
 
-  private static boolean isBookmarkable(Watched watched) {
+  private static boolean isBookmarkable(WatchTranscript transcript) {
     long reported = 0;
     long last = 0;
-    for (WatchResponse each : watched.responses()) {
+    for (WatchResponse each : transcript.responses()) {
       for (Event event : each.getEventsList()) {
         if (revision(event) <= reported) {
           return false;
         }
         last = revision(event);
       }
-      // A watcher of the past is created with the present revision: that reports no progress.
-      boolean isPast = each.getCreated() && watched.request().getStartRevision() != 0;
+      // With a start revision, the creation response has the current revision but implies no progress.
+      boolean isPast = each.getCreated() && transcript.request().getStartRevision() != 0;
       if (isProgress(each) && !isPast) {
         long now = each.getHeader().getRevision();
         if (now < Math.max(reported, last)) {
@@ -171,16 +171,16 @@ public final class WatchChecker {
     return true;
   }
 
-  private boolean isResumable(Watched watched) {
-    long from = watched.request().getStartRevision();
-    List<Event> told = events(watched);
-    if (from == 0 || told.isEmpty()) {
+  private boolean isResumable(WatchTranscript transcript) {
+    long from = transcript.request().getStartRevision();
+    List<Event> received = events(transcript);
+    if (from == 0 || received.isEmpty()) {
       return true;
     }
-    return happened.stream()
-        .filter(each -> revision(each) >= from && wants(watched.request(), each))
+    return history.stream()
+        .filter(each -> revision(each) >= from && matches(transcript.request(), each))
         .findFirst()
-        .filter(first -> isSame(first, told.getFirst()))
+        .filter(first -> isSame(first, received.getFirst()))
         .isPresent();
   }
 
@@ -199,23 +199,23 @@ public final class WatchChecker {
         && event.getKv().getCreateRevision() == event.getKv().getModRevision();
   }
 
-  /** Compares each event that was told with the one that happened. */
-  private boolean agree(Watched watched, BiPredicate<Event, Event> comparison) {
-    return events(watched).stream()
+  /** Compares each received event with its counterpart in the history. */
+  private boolean matchesHistory(WatchTranscript transcript, BiPredicate<Event, Event> comparison) {
+    return events(transcript).stream()
         .allMatch(
-            told ->
-                happened.stream()
+            received ->
+                history.stream()
                     .filter(
                         each ->
-                            revision(each) == revision(told)
-                                && each.getKv().getKey().equals(told.getKv().getKey()))
-                    .allMatch(event -> comparison.test(told, event)));
+                            revision(each) == revision(received)
+                                && each.getKv().getKey().equals(received.getKv().getKey()))
+                    .allMatch(event -> comparison.test(received, event)));
   }
 
-  private boolean isReliable(Watched watched) {
-    long from = watched.request().getStartRevision();
+  private boolean isReliable(WatchTranscript transcript) {
+    long from = transcript.request().getStartRevision();
     long to = 0;
-    for (WatchResponse each : watched.responses()) {
+    for (WatchResponse each : transcript.responses()) {
       boolean isProgress = isProgress(each) && !(each.getCreated() && from != 0);
       long first =
           each.getEventsCount() > 0
@@ -231,19 +231,19 @@ public final class WatchChecker {
     long begin = from;
     long end = to;
     List<Event> expected =
-        happened.stream()
+        history.stream()
             .filter(
                 each ->
                     revision(each) >= begin
                         && revision(each) <= end
-                        && wants(watched.request(), each))
+                        && matches(transcript.request(), each))
             .toList();
-    List<Event> told = events(watched);
-    if (begin == 0 || told.size() != expected.size()) {
-      return told.isEmpty() && (begin == 0 || expected.isEmpty());
+    List<Event> received = events(transcript);
+    if (begin == 0 || received.size() != expected.size()) {
+      return received.isEmpty() && (begin == 0 || expected.isEmpty());
     }
-    for (int i = 0; i < told.size(); i++) {
-      if (!isSame(told.get(i), expected.get(i))) {
+    for (int i = 0; i < received.size(); i++) {
+      if (!isSame(received.get(i), expected.get(i))) {
         return false;
       }
     }

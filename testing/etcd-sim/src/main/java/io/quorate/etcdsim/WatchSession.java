@@ -19,7 +19,7 @@ final class WatchSession implements WatchStream.Outlet {
   private boolean isReady = true;
 
   /** Whether it was cancelled, or its node has crashed. */
-  private boolean isOver;
+  private boolean isClosed;
 
   WatchSession(SimulatedEtcd node, WatchCreateRequest request, SplittableRandom random) {
     this.request = request;
@@ -29,9 +29,9 @@ final class WatchSession implements WatchStream.Outlet {
     stream.request(WatchRequest.newBuilder().setCreateRequest(request).build());
   }
 
-  /** The client reads again, or stops reading, or asks for the progress. */
-  void go() {
-    if (isOver) {
+  /** Randomly stops reading, resumes reading, or requests a progress notification. */
+  void step() {
+    if (isClosed) {
       return;
     }
     switch (random.nextInt(3)) {
@@ -48,18 +48,18 @@ final class WatchSession implements WatchStream.Outlet {
     }
   }
 
-  /** Ends it; returns the revision that the next one begins with. */
+  /** Closes the watch, and returns the revision from which a new one resumes. */
   long end() {
-    if (!isOver) {
-      isOver = true;
+    if (!isClosed) {
+      isClosed = true;
       stream.close();
     }
     return next;
   }
 
-  /** At the end of a run, when nothing happens any more. */
+  /** Reads the remaining events at the end of a run. */
   void finish() {
-    if (!isOver) {
+    if (!isClosed) {
       isReady = true;
       stream.send();
       stream.request(
@@ -69,8 +69,8 @@ final class WatchSession implements WatchStream.Outlet {
     }
   }
 
-  Watched told() {
-    return new Watched(request, responses);
+  WatchTranscript transcript() {
+    return new WatchTranscript(request, responses);
   }
 
   @Override
@@ -80,12 +80,12 @@ final class WatchSession implements WatchStream.Outlet {
 
   @Override
   public void send(WatchResponse response) {
-    if (isOver) {
+    if (isClosed) {
       return; // Progress of a stream without watchers.
     }
     if (response.getCanceled()) {
       next = Math.max(next, response.getCompactRevision());
-      isOver = true;
+      isClosed = true;
       return;
     }
     responses.add(response);

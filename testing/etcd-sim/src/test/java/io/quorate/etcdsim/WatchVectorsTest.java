@@ -86,9 +86,9 @@ class WatchVectorsTest {
     WatchChecker checker = new WatchChecker(happened.events(), oneKeyEach);
     for (JsonNode report : history.get("reports")) {
       for (JsonNode watch : report.path("watch")) {
-        Optional<Guarantee> broken = checker.check(watched(watch));
-        if (broken.isPresent()) {
-          return broken;
+        Optional<Guarantee> onViolation = checker.check(watched(watch));
+        if (onViolation.isPresent()) {
+          return onViolation;
         }
       }
     }
@@ -122,7 +122,7 @@ class WatchVectorsTest {
     return ByteString.copyFrom(json.path(field).asString(""), ISO_8859_1);
   }
 
-  private static Watched watched(JsonNode watch) {
+  private static WatchTranscript watched(JsonNode watch) {
     JsonNode request = watch.get("request");
     List<WatchResponse> responses = new ArrayList<>();
     for (JsonNode each : watch.get("responses")) {
@@ -134,7 +134,7 @@ class WatchVectorsTest {
       }
       responses.add(response.build());
     }
-    return new Watched(
+    return new WatchTranscript(
         WatchCreateRequest.newBuilder()
             .setKey(bytes(request, "key"))
             .setRangeEnd(bytes(request, "range_end"))

@@ -100,7 +100,7 @@ final class Client implements SimClient {
 
   /**
    * Returns a node that believes it is the leader, or any node if there is none. Of several such
-   * nodes {@code oldest} selects the one with the oldest term, whose answers are the likeliest to
+   * nodes {@code oldest} selects the one with the oldest term, whose responses are the likeliest to
    * be stale.
    */
   private SimNode leader(boolean oldest) {

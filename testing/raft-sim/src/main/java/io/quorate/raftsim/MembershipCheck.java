@@ -46,12 +46,12 @@ final class MembershipCheck {
    */
   private static @Nullable String unrecordedStart(
       List<SimNode> nodes, Membership members, SimNode node) {
-    long boot = node.promised().starts().own().getLast();
+    long startNumber = node.promised().starts().own().getLast();
     for (SimNode other : nodes) {
       Starts.Known known = other.promised().starts().others().get(node.id());
       if (other != node
           && members.voters().contains(other.id())
-          && (known == null || known.boot() != boot)) {
+          && (known == null || known.boot() != startNumber)) {
         return "node %d does not know the last start of node %d".formatted(other.id(), node.id());
       }
     }

@@ -30,7 +30,7 @@ public final class RaftSimulation {
   private long seed = 1;
   private long faultyNanos = 4_000_000_000L;
   private @Nullable Faults faults;
-  private @Nullable Consumer<String> reader;
+  private @Nullable Consumer<String> traceOutput;
   private boolean lyingDisks;
   private @Nullable RegisterWorkload builtIn;
 
@@ -120,7 +120,7 @@ public final class RaftSimulation {
 
   /** Sets a consumer that receives one line of text per event. By default there is none. */
   public RaftSimulation trace(Consumer<String> value) {
-    reader = requireNonNull(value, "trace");
+    traceOutput = requireNonNull(value, "trace");
     return this;
   }
 
@@ -205,8 +205,8 @@ public final class RaftSimulation {
     return faults;
   }
 
-  @Nullable Consumer<String> reader() {
-    return reader;
+  @Nullable Consumer<String> traceOutput() {
+    return traceOutput;
   }
 
   boolean areDisksLying() {

@@ -58,7 +58,7 @@ final class Run {
   Run(RaftSimulation plan, Function<SimMember, StateMachine> machines, Workload workload) {
     this.workload = workload;
     this.plan = plan;
-    world = new World(plan.seed(), plan.reader());
+    world = new World(plan.seed(), plan.traceOutput());
     randomConfig = new RandomConfig(world.stream("shape"));
     electionNanos = randomConfig.electionNanos();
     Faults faults =
@@ -145,14 +145,14 @@ final class Run {
   }
 
   /**
-   * Runs at most one scenario with groups of its own, in a world where this group costs nothing.
+   * Runs at most one scripted scenario. It has its own event queue, so that this group's nodes are no longer simulated.
    */
   private void runScenario() {
-    World scenario = new World(plan.seed(), plan.reader());
+    World scenario = new World(plan.seed(), plan.traceOutput());
     switch (world.stream("scenario").nextInt(8)) {
       case 0 -> new TwoGroups(scenario, counts).run();
-      case 1 -> new Forks(scenario, counts).run();
-      case 2, 3 -> new Slips(scenario, counts).run();
+      case 1 -> new DisasterRecovery(scenario, counts).run();
+      case 2, 3 -> new RecoveryMistakes(scenario, counts).run();
       default -> {}
     }
     world.note("scenario", scenario.trace().hash(), 0, 0);

@@ -100,7 +100,7 @@ final class ScriptedGroup {
   }
 
   /** Writes a few times, with snapshots and new terms in between. */
-  String work() {
+  String writeSeveral() {
     for (int i = random.nextInt(4); i > 0; i--) {
       write();
       if (random.nextBoolean()) {

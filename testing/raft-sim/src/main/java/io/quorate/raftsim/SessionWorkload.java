@@ -28,7 +28,7 @@ final class SessionWorkload implements Workload {
   private final int sessionsMax;
   private final Map<Integer, Session> sessions = new HashMap<>();
   private final IdentityHashMap<StateMachine, StateMachine> wrapped = new IdentityHashMap<>();
-  private Consumer<String> broken = what -> {};
+  private Consumer<String> onViolation = what -> {};
 
   SessionWorkload(Workload inner, int sessionsMax) {
     this.inner = inner;
@@ -46,7 +46,7 @@ final class SessionWorkload implements Workload {
 
   @Override
   public void begin(Consumer<String> onViolation) {
-    broken = onViolation;
+    this.onViolation = onViolation;
     inner.begin(onViolation);
   }
 
@@ -121,7 +121,7 @@ final class SessionWorkload implements Workload {
         return new Outcome.Done(SessionMachine.plainResult(reply));
       }
       if (reply[0] != NO_SESSION) {
-        broken.accept(
+        onViolation.accept(
             "call %d of session %d is refused with code %d".formatted(number, id, reply[0]));
       }
       id = 0;

@@ -18,73 +18,73 @@ import java.util.SplittableRandom;
  *   <li>If only the leader's state machine is stuck, writes still complete.
  *   <li>A node that is moved from one group into the other is rejected: its state does not change,
  *       and it causes no election.
- *   <li>If it had no final identity yet, it joins, and brings nothing of its group along.
+ *   <li>If it had no final identity yet, it joins, and discards the entries of its former group.
  * </ul>
  */
 final class TwoGroups {
-  private static final String APART = "histories-apart";
+  private static final String HISTORIES_APART = "histories-apart";
 
   private final World world;
   private final Counts counts;
   private final SplittableRandom random;
-  private final ScriptedGroup home;
+  private final ScriptedGroup group;
 
   TwoGroups(World world, Counts counts) {
     this.world = world;
     this.counts = counts;
     random = world.stream("two groups");
-    home = new ScriptedGroup(world, random, Membership.of(1, 2, 3));
+    group = new ScriptedGroup(world, random, Membership.of(1, 2, 3));
   }
 
   void run() {
-    home.work();
+    group.writeSeveral();
     switch (random.nextInt(3)) {
       case 0 -> stallMachines();
-      case 1 -> transplant(new ScriptedGroup(world, random, Membership.of(1, 2, 3)));
-      default -> transplantEarly(new ScriptedGroup(world, random, Membership.of(1, 2, 3)));
+      case 1 -> moveForeignNode(new ScriptedGroup(world, random, Membership.of(1, 2, 3)));
+      default -> moveDiskWithoutIdentity(new ScriptedGroup(world, random, Membership.of(1, 2, 3)));
     }
   }
 
   private void stallMachines() {
-    long term = home.term();
-    home.nodes.forEach(node -> node.stallMachine(12 * ScriptedGroup.ELECTION_NANOS));
-    home.advance(14);
-    home.require(
-        home.term() == term, "stable-leader", "a delay on every node has caused an election");
-    home.leader().stallMachine(100 * ScriptedGroup.ELECTION_NANOS);
-    home.write();
+    long term = group.term();
+    group.nodes.forEach(node -> node.stallMachine(12 * ScriptedGroup.ELECTION_NANOS));
+    group.advance(14);
+    group.require(
+        group.term() == term, "stable-leader", "a delay on every node has caused an election");
+    group.leader().stallMachine(100 * ScriptedGroup.ELECTION_NANOS);
+    group.write();
   }
 
   /** Replaces a follower with the node that has its id in the other group. */
-  private void transplant(ScriptedGroup other) {
-    other.work();
+  private void moveForeignNode(ScriptedGroup other) {
+    other.writeSeveral();
     other.advance(1);
-    SimNode foreign = other.node(home.leader().id() % 3 + 1);
-    home.node(foreign.id()).crash();
+    SimNode foreign = other.node(group.leader().id() % 3 + 1);
+    group.node(foreign.id()).crash();
     other.nodes.stream()
         .filter(node -> !node.equals(foreign) || random.nextBoolean())
         .forEach(SimNode::crash);
     foreign.start();
-    home.connectTo(other);
-    other.connectTo(home);
+    group.connectTo(other);
+    other.connectTo(group);
     counts.fault("foreign");
     Status before = foreign.status();
-    long term = home.term();
-    home.advance(5);
-    home.write();
+    long term = group.term();
+    group.advance(5);
+    group.write();
     Status after = foreign.status();
-    home.require(
+    group.require(
         after.lastIndex() == before.lastIndex()
             && after.hardState().equals(before.hardState())
             && !after.inDoubt(),
-        APART,
+        HISTORIES_APART,
         "a node of another group has changed from %s to %s".formatted(before, after));
-    home.require(home.term() == term, APART, "a node of another group has caused an election");
+    group.require(group.term() == term, HISTORIES_APART, "a node of another group has caused an election");
   }
 
   /** Gives a follower the disk of a group that crashed whenever its leader had stored an entry. */
-  private void transplantEarly(ScriptedGroup other) {
-    SimNode follower = home.node(home.leader().id() % 3 + 1);
+  private void moveDiskWithoutIdentity(ScriptedGroup other) {
+    SimNode follower = group.node(group.leader().id() % 3 + 1);
     SimNode foreign = other.node(follower.id());
     other.advance(1);
     for (int entries = random.nextInt(4); entries > 0; entries--) {
@@ -103,14 +103,14 @@ final class TwoGroups {
     }
     counts.fault("foreign-early");
     follower.crash();
-    home.judge.lost(follower, Set.of(), true);
+    group.judge.lost(follower, Set.of(), true);
     follower.storage().swap(foreign.storage());
     follower.start();
-    home.advance(5);
-    String text = home.write();
-    for (SimNode node : home.nodes) {
-      home.require(
-          home.read(node).startsWith(text), APART, "node " + node.id() + " has another history");
+    group.advance(5);
+    String text = group.write();
+    for (SimNode node : group.nodes) {
+      group.require(
+          group.read(node).startsWith(text), HISTORIES_APART, "node " + node.id() + " has another history");
     }
   }
 }

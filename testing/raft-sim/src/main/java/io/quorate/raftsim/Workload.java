@@ -12,10 +12,10 @@ public interface Workload {
   /**
    * Called once at the start of the run.
    *
-   * @param broken accepts the description of an incorrect result, and fails the run with a {@code
+   * @param onViolation accepts the description of an incorrect result, and fails the run with a {@code
    *     workload} violation
    */
-  default void begin(Consumer<String> broken) {}
+  default void begin(Consumer<String> onViolation) {}
 
   /**
    * Starts a client's next operation with {@link SimClient#propose} or {@link SimClient#read}. When

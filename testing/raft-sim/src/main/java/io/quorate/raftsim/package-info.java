@@ -4,7 +4,7 @@
  * seed reproduces the run. {@link io.quorate.raftsim.Simulate} is the command line tool for many
  * seeds.
  *
- * <p>For terminology, see {@link io.quorate.raft.core}.
+ * <p>For terminology, see the package {@code io.quorate.raft.core}.
  */
 @NullMarked
 package io.quorate.raftsim;

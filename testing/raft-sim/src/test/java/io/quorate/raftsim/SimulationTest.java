@@ -140,7 +140,7 @@ final class SimulationTest {
       if (seed % 3 == 0) {
         new TwoGroups(world, new Counts()).run();
       } else {
-        new Forks(world, new Counts()).run();
+        new DisasterRecovery(world, new Counts()).run();
       }
       assertThat(world.found()).as("seed " + seed).isEmpty();
     }
@@ -151,7 +151,7 @@ final class SimulationTest {
   void an_operators_slips_mix_no_histories_and_are_reported() {
     for (long seed = 1; seed <= Scaled.count(60, 2_000); seed++) {
       World world = new World(seed, null);
-      new Slips(world, new Counts()).run();
+      new RecoveryMistakes(world, new Counts()).run();
       assertThat(world.found()).as("seed " + seed).isEmpty();
     }
   }

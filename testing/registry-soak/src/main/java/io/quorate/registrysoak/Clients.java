@@ -22,25 +22,25 @@ import java.util.stream.LongStream;
 
 /** A process with many consumers, each with a registry and a channel of its own. */
 final class Clients {
-  /** A call is idempotent: it is repeated until it is answered, for ten seconds. */
+  /** Calls are idempotent, so they are retried for up to ten seconds. */
   private static final int ATTEMPTS = 20;
 
-  private static final Duration LIMIT = Duration.ofMillis(500);
+  private static final Duration TIMEOUT = Duration.ofMillis(500);
 
   /**
-   * Calls since the last report by their time: eight buckets for each power of two of microseconds.
+   * The latency histogram since the last report, with eight buckets for each power of two of microseconds.
    */
-  private final AtomicLongArray times = new AtomicLongArray(8 * 40);
+  private final AtomicLongArray latencies = new AtomicLongArray(8 * 40);
 
   private final AtomicLong repeated = new AtomicLong();
   private final AtomicLong failed = new AtomicLong();
 
   private Clients() {}
 
-  /** Arguments: etcd's URL, the number of consumers, and of all their calls in a second. */
+  /** Arguments: etcd's URL, the number of consumers, and their total calls per second. */
   public static void main(String[] arguments) throws Exception {
     int consumers = Integer.parseInt(arguments[1]);
-    long pauseNanos = Duration.ofSeconds(consumers).toNanos() / Integer.parseInt(arguments[2]);
+    long intervalNanos = Duration.ofSeconds(consumers).toNanos() / Integer.parseInt(arguments[2]);
     Clients clients = new Clients();
     for (int i = 0; i < consumers; i++) {
       Registry registry = Registry.connect(EtcdAddress.of(arguments[0]));
@@ -50,24 +50,24 @@ final class Clients {
               .setNameResolverArg(RegistryNameResolverProvider.REGISTRY, registry)
               .build();
       KVGrpc.KVBlockingStub stub = KVGrpc.newBlockingStub(channel);
-      long first = System.nanoTime() + pauseNanos * i / consumers;
-      Thread.ofVirtual().start(() -> clients.callAll(stub, first, pauseNanos));
+      long first = System.nanoTime() + intervalNanos * i / consumers;
+      Thread.ofVirtual().start(() -> clients.callAll(stub, first, intervalNanos));
     }
-    Worker.serve(clients::figures);
+    Worker.serve(clients::metrics);
   }
 
-  /** Calls at fixed times, so that a slow answer does not hide the wait of those behind it. */
-  private void callAll(KVGrpc.KVBlockingStub stub, long firstNanos, long pauseNanos) {
+  /** Calls on a fixed schedule, and measures from the scheduled time to avoid coordinated omission. */
+  private void callAll(KVGrpc.KVBlockingStub stub, long firstNanos, long intervalNanos) {
     // The first one waits until the channel is connected.
     var unused = stub.withWaitForReady().range(RangeRequest.getDefaultInstance());
-    long missed = Math.max(0, System.nanoTime() - firstNanos) / pauseNanos + 1;
-    for (long next = firstNanos + missed * pauseNanos; true; next += pauseNanos) {
+    long missed = Math.max(0, System.nanoTime() - firstNanos) / intervalNanos + 1;
+    for (long next = firstNanos + missed * intervalNanos; true; next += intervalNanos) {
       for (long left = next - System.nanoTime(); left > 0; left = next - System.nanoTime()) {
         LockSupport.parkNanos(left);
       }
       call(stub);
       long micros = Math.max(1, (System.nanoTime() - next) / 1_000);
-      times.incrementAndGet(bucket(micros));
+      latencies.incrementAndGet(bucket(micros));
     }
   }
 
@@ -75,7 +75,7 @@ final class Clients {
     for (int attempt = 1; true; attempt++) {
       try {
         var unused =
-            stub.withDeadlineAfter(LIMIT.toNanos(), NANOSECONDS)
+            stub.withDeadlineAfter(TIMEOUT.toNanos(), NANOSECONDS)
                 .range(RangeRequest.getDefaultInstance());
         return;
       } catch (StatusRuntimeException failure) {
@@ -100,10 +100,10 @@ final class Clients {
     return ((9L + (bucket % 8)) << (bucket / 8)) / 8;
   }
 
-  private static long percentile(long[] times, double share) {
-    long left = (long) Math.ceil(LongStream.of(times).sum() * share);
-    for (int i = 0; i < times.length; i++) {
-      left -= times[i];
+  private static long percentile(long[] latencies, double fraction) {
+    long left = (long) Math.ceil(LongStream.of(latencies).sum() * fraction);
+    for (int i = 0; i < latencies.length; i++) {
+      left -= latencies[i];
       if (left <= 0) {
         return micros(i);
       }
@@ -111,16 +111,16 @@ final class Clients {
     return 0;
   }
 
-  private Map<String, Long> figures() {
-    Map<String, Long> figures = new TreeMap<>(Resources.now());
-    long[] taken = new long[times.length()];
-    Arrays.setAll(taken, each -> times.getAndSet(each, 0));
-    figures.put("calls", LongStream.of(taken).sum());
-    figures.put("repeated", repeated.getAndSet(0));
-    figures.put("failed", failed.getAndSet(0));
-    figures.put("p50", percentile(taken, 0.5));
-    figures.put("p99", percentile(taken, 0.99));
-    figures.put("p999", percentile(taken, 0.999));
-    return figures;
+  private Map<String, Long> metrics() {
+    Map<String, Long> metrics = new TreeMap<>(ResourceUsage.now());
+    long[] taken = new long[latencies.length()];
+    Arrays.setAll(taken, each -> latencies.getAndSet(each, 0));
+    metrics.put("calls", LongStream.of(taken).sum());
+    metrics.put("repeated", repeated.getAndSet(0));
+    metrics.put("failed", failed.getAndSet(0));
+    metrics.put("p50", percentile(taken, 0.5));
+    metrics.put("p99", percentile(taken, 0.99));
+    metrics.put("p999", percentile(taken, 0.999));
+    return metrics;
   }
 }

@@ -49,20 +49,20 @@ final class Servers {
     if (Boolean.parseBoolean(arguments[2])) {
       Thread.ofPlatform().daemon().start(servers::replaceAll);
     }
-    Contender jobs = Contender.start(() -> registry.lock("jobs"), "soak/jobs");
-    Contender leader = Contender.start(() -> registry.campaign("leader", "me"), "soak/leader");
+    LockContender jobs = LockContender.start(() -> registry.lock("jobs"), "soak/jobs");
+    LockContender leader = LockContender.start(() -> registry.campaign("leader", "me"), "soak/leader");
     Worker.serve(
         () -> {
-          Map<String, Long> figures = new TreeMap<>(Resources.now());
-          figures.put("replaced", servers.replaced.get());
-          figures.put("answered", servers.answered.getAndSet(0));
-          figures.put("writes", jobs.writes() + leader.writes());
-          figures.put("refused", jobs.refused() + leader.refused());
-          return figures;
+          Map<String, Long> metrics = new TreeMap<>(ResourceUsage.now());
+          metrics.put("replaced", servers.replaced.get());
+          metrics.put("answered", servers.answered.getAndSet(0));
+          metrics.put("writes", jobs.writes() + leader.writes());
+          metrics.put("refused", jobs.refused() + leader.refused());
+          return metrics;
         });
   }
 
-  private final class Answers extends KVGrpc.KVImplBase {
+  private final class EmptyService extends KVGrpc.KVImplBase {
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> caller) {
       answered.incrementAndGet();
@@ -76,7 +76,7 @@ final class Servers {
     Server server =
         Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
             .addStreamTracerFactory(drain)
-            .addService(new Answers())
+            .addService(new EmptyService())
             .build()
             .start();
     Registration registration =
@@ -84,7 +84,7 @@ final class Servers {
     instances.add(new Running(server, drain, registration));
   }
 
-  /** Replaces one instance after the other, in good order. */
+  /** Runs an endless rolling restart, in which each instance shuts down gracefully. */
   private void replaceAll() {
     try {
       while (true) {

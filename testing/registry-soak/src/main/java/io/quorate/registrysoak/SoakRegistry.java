@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 /**
  * Command line tool that calls the instances of a service, while these, their processes and etcd
  * are killed, suspended and replaced. Exit code 0: no call has failed, no lock was held twice, and
- * no process has grown.
+ * no process has leaked memory or threads.
  */
 public final class SoakRegistry {
   private static final int PROCESSES = 4;
@@ -43,18 +43,18 @@ public final class SoakRegistry {
   }
 
   /**
-   * How much happens.
+   * The size of the load.
    *
-   * @param calmSeconds before the first fault and after the last one
+   * @param faultFreeSeconds before the first fault and after the last one
    */
-  record Size(int instances, int consumers, int callsPerSecond, int calmSeconds) {}
+  record Size(int instances, int consumers, int callsPerSecond, int faultFreeSeconds) {}
 
   private final long seconds;
   private final Random random;
   private final Size size;
   private final List<String> violations = new ArrayList<>();
   private final Map<Fault, Integer> faults = new TreeMap<>();
-  private final Map<String, Long> ended = new TreeMap<>();
+  private final Map<String, Long> totals = new TreeMap<>();
 
   SoakRegistry(long seconds, long seed, Size size) {
     this.seconds = seconds;
@@ -98,30 +98,30 @@ public final class SoakRegistry {
               size.consumers,
               size.callsPerSecond)) {
         long end = System.nanoTime() + SECONDS.toNanos(seconds);
-        SECONDS.sleep(size.calmSeconds);
+        SECONDS.sleep(size.faultFreeSeconds);
         Worker.Report clientsBefore = clients.report();
-        judgeCalls("warming up", clientsBefore);
-        // The first process of servers is never killed: it must not grow.
+        checkCalls("warming up", clientsBefore);
+        // The first server process is never killed, so it can reveal leaks.
         Worker.Report serversBefore = servers.getFirst().report();
         for (int i = 0; System.nanoTime() - end < 0; i++) {
-          makeFault(Fault.values()[i < 4 ? i : random.nextInt(4)], nodes, servers, directory);
+          injectFault(Fault.values()[i < 4 ? i : random.nextInt(4)], nodes, servers, directory);
         }
-        SECONDS.sleep(size.calmSeconds);
+        SECONDS.sleep(size.faultFreeSeconds);
         Worker.Report clientsAfter = clients.report();
         Worker.Report serversAfter = servers.getFirst().report();
-        judgeCalls("with faults", clientsAfter);
+        checkCalls("with faults", clientsAfter);
         if (clientsAfter.of("calls") < seconds * size.callsPerSecond / 2) {
           violations.add("too few calls to prove anything");
         }
-        compare("clients", clientsBefore, clientsAfter);
-        compare("servers", serversBefore, serversAfter);
+        checkForLeaks("clients", clientsBefore, clientsAfter);
+        checkForLeaks("servers", serversBefore, serversAfter);
         for (Worker each : servers) {
           count(each.report());
         }
       } finally {
         servers.forEach(Worker::close);
       }
-      judgeTokens(nodes);
+      checkTokens(nodes);
     }
     violations.forEach(System.out::println);
     System.out.println(
@@ -139,61 +139,61 @@ public final class SoakRegistry {
         true);
   }
 
-  /** Makes one fault and ends it; together that takes 15 s. */
-  private void makeFault(Fault fault, Nodes nodes, List<Worker> servers, Path directory)
+  /** Injects one fault and heals it, which takes 15 s in total. */
+  private void injectFault(Fault fault, Nodes nodes, List<Worker> servers, Path directory)
       throws IOException, InterruptedException {
     faults.merge(fault, 1, Integer::sum);
-    // Leases live for 10 s: some survive and some do not.
-    int lasts = 2 + random.nextInt(FAULT_EVERY_SECONDS - 3);
+    // The TTL is 10 s, so only some faults make leases expire.
+    int faultSeconds = 2 + random.nextInt(FAULT_EVERY_SECONDS - 3);
     int process = 1 + random.nextInt(PROCESSES - 1);
     switch (fault) {
       case KILL_ETCD -> {
         nodes.kill(0);
-        SECONDS.sleep(lasts);
+        SECONDS.sleep(faultSeconds);
         nodes.restart(0);
       }
       case SUSPEND_ETCD -> {
         nodes.signal(0, "STOP");
-        SECONDS.sleep(lasts);
+        SECONDS.sleep(faultSeconds);
         nodes.signal(0, "CONT");
       }
       case KILL_SERVERS -> {
         count(servers.get(process).report());
         servers.get(process).kill();
-        SECONDS.sleep(lasts);
+        SECONDS.sleep(faultSeconds);
         servers.set(process, startServers(nodes, directory));
       }
       case SUSPEND_SERVERS -> {
         servers.get(process).suspend();
-        SECONDS.sleep(lasts);
+        SECONDS.sleep(faultSeconds);
         servers.get(process).resume();
       }
     }
-    SECONDS.sleep(FAULT_EVERY_SECONDS - lasts);
+    SECONDS.sleep(FAULT_EVERY_SECONDS - faultSeconds);
   }
 
-  private void count(Worker.Report figures) {
-    figures.figures().forEach((name, value) -> ended.merge(name, value, Long::sum));
+  private void count(Worker.Report metrics) {
+    metrics.metrics().forEach((name, value) -> totals.merge(name, value, Long::sum));
   }
 
-  private void judgeCalls(String when, Worker.Report figures) {
+  private void checkCalls(String when, Worker.Report metrics) {
     System.out.printf(
         Locale.ROOT,
         "%s: %,d calls, %,d failed, %,d attempts repeated; p50 %.1f ms, p99 %.1f ms, p99.9 %.1f"
             + " ms%n",
         when,
-        figures.of("calls"),
-        figures.of("failed"),
-        figures.of("repeated"),
-        figures.of("p50") / 1e3,
-        figures.of("p99") / 1e3,
-        figures.of("p999") / 1e3);
-    if (figures.of("failed") > 0) {
-      violations.add(figures.of("failed") + " calls have failed although instances lived");
+        metrics.of("calls"),
+        metrics.of("failed"),
+        metrics.of("repeated"),
+        metrics.of("p50") / 1e3,
+        metrics.of("p99") / 1e3,
+        metrics.of("p999") / 1e3);
+    if (metrics.of("failed") > 0) {
+      violations.add(metrics.of("failed") + " calls have failed although instances lived");
     }
   }
 
-  private void compare(String who, Worker.Report before, Worker.Report after) {
+  private void checkForLeaks(String who, Worker.Report before, Worker.Report after) {
     System.out.printf(
         "%s: heap %d → %d MiB, threads %d → %d%n",
         who, before.of("heapMiB"), after.of("heapMiB"), before.of("threads"), after.of("threads"));
@@ -203,9 +203,9 @@ public final class SoakRegistry {
     }
   }
 
-  private void judgeTokens(Nodes nodes) throws Exception {
+  private void checkTokens(Nodes nodes) throws Exception {
     for (String key : List.of("soak/jobs", "soak/leader")) {
-      List<Long> tokens = Tokens.read(nodes.channel(0), key);
+      List<Long> tokens = FencingTokens.read(nodes.channel(0), key);
       for (int i = 1; i < tokens.size(); i++) {
         if (tokens.get(i) < tokens.get(i - 1)) {
           violations.add(
@@ -227,7 +227,7 @@ public final class SoakRegistry {
         Locale.ROOT,
         "faults: %s; %,d instances replaced in good order, %,d writes with an old token refused%n",
         faults,
-        ended.getOrDefault("replaced", 0L),
-        ended.getOrDefault("refused", 0L));
+        totals.getOrDefault("replaced", 0L),
+        totals.getOrDefault("refused", 0L));
   }
 }

@@ -15,12 +15,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A process of this soak. It answers each line of its input with a line of figures, and ends with
- * its input: so none outlives this process.
+ * A child process of the soak test. It prints its metrics for each line on standard input, and exits when that is closed, so it never outlives its parent.
  */
 final class Worker implements AutoCloseable {
   private static final String READY = "ready";
-  private static final String FIGURES = "figures ";
+  private static final String METRICS_PREFIX = "figures ";
   private static final Duration REPORT_MAX = Duration.ofMinutes(5);
 
   private final ChildProcess process;
@@ -30,7 +29,7 @@ final class Worker implements AutoCloseable {
   }
 
   /**
-   * Starts one, and waits until it is ready.
+   * Starts a process, and waits until it is ready.
    *
    * @param log receives its output
    */
@@ -45,42 +44,42 @@ final class Worker implements AutoCloseable {
     return new Worker(process);
   }
 
-  /** Figures, by name. */
-  record Report(Map<String, Long> figures) {
+  /** The values of the metrics, by name. */
+  record Report(Map<String, Long> metrics) {
     long of(String name) {
-      return figures.getOrDefault(name, 0L);
+      return metrics.getOrDefault(name, 0L);
     }
   }
 
-  /** Asks for its figures. */
+  /** Requests the process's current metrics. */
   Report report() throws IOException, InterruptedException {
     process.send("report");
     String line =
         process
-            .readLine(FIGURES, REPORT_MAX)
+            .readLine(METRICS_PREFIX, REPORT_MAX)
             .orElseThrow(() -> new IOException("process " + process.pid() + " has not reported"));
-    Map<String, Long> figures = new TreeMap<>();
+    Map<String, Long> metrics = new TreeMap<>();
     for (String each : line.split(" ")) {
       String[] parts = each.split("=", 2);
-      figures.put(parts[0], Long.parseLong(parts[1]));
+      metrics.put(parts[0], Long.parseLong(parts[1]));
     }
-    return new Report(figures);
+    return new Report(metrics);
   }
 
-  /** The part of the process itself: prints figures when it is asked, until its input ends. */
-  static void serve(Figures figures) throws IOException {
+  /** Runs in the child process, and prints its metrics on request until standard input is closed. */
+  static void serve(MetricSource metrics) throws IOException {
     System.out.println(READY);
-    BufferedReader questions = new BufferedReader(new InputStreamReader(System.in, UTF_8));
-    while (questions.readLine() != null) {
+    BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+    while (requests.readLine() != null) {
       List<String> words = new ArrayList<>();
-      figures.now().forEach((name, value) -> words.add(name + "=" + value));
-      System.out.println(FIGURES + String.join(" ", words));
+      metrics.now().forEach((name, value) -> words.add(name + "=" + value));
+      System.out.println(METRICS_PREFIX + String.join(" ", words));
     }
     Runtime.getRuntime().halt(0);
   }
 
-  /** What a process tells of itself. */
-  interface Figures {
+  /** Supplies the metrics of a child process. */
+  interface MetricSource {
     Map<String, Long> now();
   }
 

@@ -1,6 +1,5 @@
 /**
- * Services, clients and holders of locks in processes of their own, while these and etcd are killed
- * and suspended. See {@code ./quorate soak --help}.
+ * The registry's soak test. It runs services, clients and lock holders as separate processes, and kills and suspends the services and etcd. See {@code ./quorate soak --help}.
  */
 @NullMarked
 package io.quorate.registrysoak;

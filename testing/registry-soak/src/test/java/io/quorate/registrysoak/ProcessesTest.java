@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Holders of locks and members of etcd that are killed and suspended as processes. */
+/** Tests the registry while the processes of lock holders and etcd members are killed or suspended. */
 @Timeout(300)
 @Tag("long")
 class ProcessesTest {
@@ -36,24 +36,24 @@ class ProcessesTest {
   }
 
   private Worker holder(Nodes etcd) throws Exception {
-    return Worker.start(Holder.class, directory.resolve("holder.log"), etcd.endpoints().getFirst());
+    return Worker.start(LockHolder.class, directory.resolve("holder.log"), etcd.endpoints().getFirst());
   }
 
   private static Registry connect(Nodes etcd) {
-    return Registry.connect(EtcdAddress.of(etcd.endpoints().getFirst()), Holder.CONFIG);
+    return Registry.connect(EtcdAddress.of(etcd.endpoints().getFirst()), LockHolder.CONFIG);
   }
 
   @Test
-  void an_owner_that_was_suspended_knows_at_once_that_it_has_lost_the_lock() throws Exception {
+  void a_suspended_owner_detects_the_loss_of_its_lock_when_it_resumes() throws Exception {
     try (Nodes etcd = start(1);
         Worker holder = holder(etcd);
         Registry other = connect(etcd)) {
-      assertThat(holder.report().figures()).containsEntry("held", 1L).containsEntry("written", 1L);
+      assertThat(holder.report().metrics()).containsEntry("held", 1L).containsEntry("written", 1L);
       holder.suspend();
-      HeldLock next = other.lock(Holder.LOCK).join();
+      HeldLock next = other.lock(LockHolder.LOCK).join();
       holder.resume();
       Worker.Report late = holder.report();
-      assertThat(late.figures()).containsEntry("held", 0L).containsEntry("written", 0L);
+      assertThat(late.metrics()).containsEntry("held", 0L).containsEntry("written", 0L);
       assertThat(late.of("token")).isLessThan(next.token());
     }
   }
@@ -65,7 +65,7 @@ class ProcessesTest {
         Registry other = connect(etcd)) {
       long token = holder.report().of("token");
       holder.kill();
-      assertThat(other.lock(Holder.LOCK).join().token()).isGreaterThan(token);
+      assertThat(other.lock(LockHolder.LOCK).join().token()).isGreaterThan(token);
     }
   }
 
@@ -80,14 +80,14 @@ class ProcessesTest {
       try (Worker cold = Worker.start(Servers.class, log, etcd.endpoints().getFirst(), 1, false)) {
         long others = awaitCalls(warm, 1_500);
         Worker.Report after = clients.report();
-        double share = (double) cold.report().of("answered") / others;
+        double fraction = (double) cold.report().of("answered") / others;
         System.out.printf(
             Locale.ROOT,
             "p99 %.1f ms, and %.1f ms with a new process that has %.0f %% of the calls%n",
             before.of("p99") / 1e3,
             after.of("p99") / 1e3,
-            100 * share);
-        assertThat(share).isLessThan(0.15);
+            100 * fraction);
+        assertThat(fraction).isLessThan(0.15);
         assertThat(before.of("failed") + after.of("failed")).isZero();
       }
     }
@@ -102,7 +102,7 @@ class ProcessesTest {
   }
 
   @Test
-  void a_view_outlives_members_and_a_time_without_a_leader() throws Exception {
+  void a_view_survives_suspended_members_and_the_loss_of_the_leader() throws Exception {
     RegistryConfig config =
         RegistryConfig.defaults()
             .watchTimeout(Duration.ofSeconds(1))
@@ -125,7 +125,7 @@ class ProcessesTest {
         }
         view.when(seen -> seen.instances().size() == 50).join();
 
-        etcd.signal(leader, "STOP"); // Now there is none.
+        etcd.signal(leader, "STOP"); // The cluster has lost its quorum.
         await().until(() -> view.current().freshness() instanceof Freshness.Stale);
         assertThat(view.current().instances()).hasSize(50);
         etcd.signal(leader, "CONT");

@@ -32,7 +32,7 @@ final class Booking {
   private final boolean isBroken;
 
   private Instant startedAt = Instant.MAX;
-  private boolean isConfirmedByHand;
+  private boolean isConfirmedManually;
 
   Booking(TxId tx, Simulation sim) {
     this.sim = sim;
@@ -59,8 +59,8 @@ final class Booking {
   }
 
   /** A sweeper must find such a transaction in the log, or it would cancel the branch's row. */
-  boolean isConfirmedByHand() {
-    return isConfirmedByHand;
+  boolean isConfirmedManually() {
+    return isConfirmedManually;
   }
 
   /** Acts as the operator, who does the work by hand where no retry can. */
@@ -80,7 +80,7 @@ final class Booking {
     }
     boolean confirms = node.actions().contains(Timeline.Action.TAKE_AS_DONE);
     sim.events.note("operator", Occurrence.REPAIRED_BY_HAND, history.tx + " " + node.name());
-    isConfirmedByHand |= confirms;
+    isConfirmedManually |= confirms;
     branches.computeIfPresent(
         node.name(),
         (name, last) -> last != Phase.TRY ? last : confirms ? Phase.CONFIRM : Phase.CANCEL);

@@ -243,7 +243,7 @@ final class Client {
     }
   }
 
-  /** Only a failover or a purge excuses a coordinator that does not find a saga. */
+  /** Rethrows the exception unless a failover or a purge explains why the saga was not found. */
   private boolean isLost(IllegalArgumentException unknownId) {
     if (!checker.hasLostRecords() && !sim.purger.isPurged(tx)) {
       throw unknownId;

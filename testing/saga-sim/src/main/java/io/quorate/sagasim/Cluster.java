@@ -77,7 +77,7 @@ final class Cluster {
         .toList();
   }
 
-  /** Frees what the run has left in the JVM. */
+  /** Closes the coordinators that the run has left open. */
   void discard() {
     launched.forEach(Replica::discard);
   }

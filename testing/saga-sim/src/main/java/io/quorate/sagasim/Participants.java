@@ -106,7 +106,7 @@ final class Participants {
       checker.onSuperseded(ref.epoch().number(), newest);
       verdict = new Verdict.Unknown("superseded by token " + newest);
     } else {
-      barrier.perhapsCleanUp(() -> Instant.MAX);
+      barrier.maybeCleanUp(() -> Instant.MAX);
       verdict =
           barrier
               .barrier()

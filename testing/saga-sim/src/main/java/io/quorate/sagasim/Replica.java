@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A process with a production coordinator, and its faulty link to the database. */
 final class Replica implements Platform, DatabaseLink {
-  /** The message of a read that fails singly. */
+  /** The message of an injected failure of one read, while the log stays available. */
   static final String BAD_READ = "bad read";
 
   private static final Duration LAZY_FLUSH = Duration.ofMillis(300);
@@ -184,12 +184,12 @@ final class Replica implements Platform, DatabaseLink {
       case "inventory" -> events.count(Occurrence.INVENTORY);
       case "page" -> events.count(Occurrence.BACKLOG_PAGE);
       case "send" -> events.count(Occurrence.INBOX_REQUEST);
-      case "read", "head" -> perhapsFailRead(statement);
+      case "read", "head" -> maybeFailRead(statement);
       default -> {}
     }
   }
 
-  private void perhapsFailRead(String statement) {
+  private void maybeFailRead(String statement) {
     if (events.fails(scenario.badReadRate())) {
       events.note(process.name, Occurrence.READ_FAILED, statement);
       throw events.random.chance(0.5)
@@ -224,7 +224,7 @@ final class Replica implements Platform, DatabaseLink {
   }
 
   /** Injects an armed fault or a delay before or after a statement. */
-  void perhapsDelay(String statement, boolean isWrite) {
+  void maybeDelay(String statement, boolean isWrite) {
     if (events.isStalled()) {
       return;
     }
@@ -244,7 +244,7 @@ final class Replica implements Platform, DatabaseLink {
 
   private void transmit(String statement, Occurrence loss) {
     process.requireAlive();
-    perhapsDelay(statement, WRITES.contains(statement));
+    maybeDelay(statement, WRITES.contains(statement));
     process.requireAlive();
     if (events.fails(scenario.lossRate())) {
       events.note(process.name, loss, statement);

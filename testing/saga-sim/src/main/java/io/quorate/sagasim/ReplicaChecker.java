@@ -8,8 +8,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Checks that a replica skips a transaction, reports it as parked or repeats a call only with
- * reason.
+ * Checks that a replica never skips a transaction, reports it as parked or repeats a call unless an injected fault justifies that.
  */
 final class ReplicaChecker {
   private final Simulation sim;
@@ -21,7 +20,7 @@ final class ReplicaChecker {
     this.replica = replica;
   }
 
-  /** A failed read excuses only the skipping of a transaction that was not running. */
+  /** A failed read justifies only the skipping of a transaction that was not running. */
   void onSkipped(TxId tx, String cause, Collection<BranchRef> inFlight) {
     if (!tx.value().startsWith(Simulation.ID_PREFIX)) {
       return; // The backlog has no definition.

@@ -430,7 +430,7 @@ final class SagaChecker {
     }
   }
 
-  /** A saga that has turned back, or whose version lacks the step, has no use for a signal. */
+  /** A saga that is rolling back, or whose version lacks the step, has no use for a signal. */
   private boolean isOutstanding(Signal signal) {
     return timeline.course() == State.RUNNING
         && timeline.nodes().stream()

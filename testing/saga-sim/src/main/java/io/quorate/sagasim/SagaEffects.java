@@ -53,7 +53,7 @@ final class SagaEffects {
   /**
    * Completes a call that no retry can, unless it has taken effect. Returns whether it is complete.
    */
-  boolean repairByHand(String step, Phase phase) {
+  boolean repairManually(String step, Phase phase) {
     String base = Release.baseName(step);
     String branch = tooOld.get(base + phase);
     if (phase == Phase.CANCEL && (branch != null || compensatedSteps.contains(base))) {

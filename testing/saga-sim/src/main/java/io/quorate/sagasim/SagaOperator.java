@@ -11,7 +11,7 @@ import java.time.Duration;
 /** Repairs the parked steps of one saga, as the runbook describes, and perhaps abandons it. */
 record SagaOperator(Simulation sim, SagaChecker checker) {
   /** Until this time into a run, a wait that has timed out may be restarted. */
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration RETRY_PERIOD = Duration.ofMinutes(3);
 
   void schedule() {
     if (checker.hasOperator) {
@@ -54,12 +54,12 @@ record SagaOperator(Simulation sim, SagaChecker checker) {
   /** Does the work by hand where the participant can no longer do it. */
   private Action decide(String step) {
     Phase phase = checker.phase();
-    if (checker.effects.repairByHand(step, phase)) {
+    if (checker.effects.repairManually(step, phase)) {
       return phase == Phase.TRY ? Action.TAKE_AS_DONE : Action.TAKE_AS_UNDONE;
     }
     // A signal that was never sent does not arrive after another wait either.
     return checker.hasTimedOut(step)
-            && (sim.events.random.chance(0.6) || sim.events.world.nanos() > PATIENCE.toNanos())
+            && (sim.events.random.chance(0.6) || sim.events.world.nanos() > RETRY_PERIOD.toNanos())
         ? Action.TAKE_AS_DONE
         : Action.RETRY;
   }

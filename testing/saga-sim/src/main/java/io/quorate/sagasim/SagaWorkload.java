@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Orders that run through the releases of one saga. */
+/** The workload of {@code sim saga}: runs order sagas while releases with different versions of their definition are deployed. */
 final class SagaWorkload implements Workload {
   private final Simulation sim;
   private final Participants participants;

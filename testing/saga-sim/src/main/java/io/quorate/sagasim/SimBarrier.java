@@ -49,7 +49,7 @@ final class SimBarrier {
   }
 
   /** Deletes old rows now and then, but none that is newer than {@code keepFrom}. */
-  void perhapsCleanUp(Supplier<Instant> keepFrom) {
+  void maybeCleanUp(Supplier<Instant> keepFrom) {
     if (!events.random.chance(0.1)) {
       return;
     }

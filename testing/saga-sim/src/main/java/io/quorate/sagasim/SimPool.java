@@ -116,7 +116,7 @@ final class SimPool {
     private List<List<@Nullable Object>> send(String sql, String parameter) throws SQLException {
       requireOpen();
       boolean isDecisive = sql.contains("commit") || sql.contains("prepare transaction");
-      replica.perhapsDelay(server.name, isDecisive);
+      replica.maybeDelay(server.name, isDecisive);
       requireOpen();
       if (sim.events.fails(sim.scenario.lossRate())) {
         // The statement may still arrive, for as long as the server keeps the session.
@@ -124,7 +124,7 @@ final class SimPool {
         throw lost(Occurrence.LATE_CALL, sql);
       }
       List<List<@Nullable Object>> rows = execute(sql, parameter);
-      replica.perhapsDelay(server.name, isDecisive);
+      replica.maybeDelay(server.name, isDecisive);
       if (isBroken || sim.events.fails(sim.scenario.lossRate())) {
         throw lost(Occurrence.RESPONSE_LOST, sql);
       }
@@ -144,7 +144,7 @@ final class SimPool {
         if (backend.isAlive()) {
           execute(sql, parameter);
         }
-      } catch (SQLException nobodyListens) {
+      } catch (SQLException ignored) {
         // The connection is gone.
       }
     }

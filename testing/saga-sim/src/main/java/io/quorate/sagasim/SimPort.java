@@ -23,7 +23,7 @@ final class SimPort implements RuntimePort {
   private final Duration evictAfter;
   private final Runnable beforeCall;
   private final ReplicaChecker checker;
-  private final List<BranchRef> unanswered = new ArrayList<>();
+  private final List<BranchRef> callsInFlight = new ArrayList<>();
 
   /** The number of unfinished calls and jobs. */
   private int inFlight;
@@ -79,8 +79,8 @@ final class SimPort implements RuntimePort {
       return () -> {};
     }
     inFlight++;
-    checker.onCall(call.ref(), unanswered);
-    unanswered.add(call.ref());
+    checker.onCall(call.ref(), callsInFlight);
+    callsInFlight.add(call.ref());
     beforeCall.run();
     if (events.fails(2 * scenario.lossRate())) {
       // The call runs before or after its timeout, and its verdict is discarded.
@@ -112,7 +112,7 @@ final class SimPort implements RuntimePort {
     process.after(
         delay,
         () -> {
-          unanswered.remove(call.ref());
+          callsInFlight.remove(call.ref());
           handler.run();
           inFlight--;
         });
@@ -129,7 +129,7 @@ final class SimPort implements RuntimePort {
   @Override
   public Logger logger(Class<?> source) {
     return new TraceLogger(
-        events, process, (tx, cause) -> checker.onSkipped(tx, cause, unanswered));
+        events, process, (tx, cause) -> checker.onSkipped(tx, cause, callsInFlight));
   }
 
   @Override

@@ -24,7 +24,7 @@ final class Simulation {
   static final int TRANSACTIONS = 12;
 
   /** Leaves time for the last failover and the late calls. */
-  private static final Duration AFTERMATH = Duration.ofSeconds(10);
+  private static final Duration SETTLING_TIME = Duration.ofSeconds(10);
 
   /** Longer than all waits of a saga together. */
   private static final Instant END = SimWorld.ORIGIN.plus(Duration.ofMinutes(20));
@@ -102,7 +102,7 @@ final class Simulation {
     isFinished =
         now.isAfter(END)
             || (isSettled
-                && now.isAfter(healthySince.plus(AFTERMATH))
+                && now.isAfter(healthySince.plus(SETTLING_TIME))
                 && !cluster.hasOpenRequests()
                 && retained().isEmpty());
     if (!isFinished) {

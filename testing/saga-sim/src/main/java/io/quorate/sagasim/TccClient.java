@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Runs one TCC transaction in one of the coordinator's ways, repeats it, and perhaps cancels it.
+ * A client that runs one TCC transaction through a random method of the coordinator, and may repeat or cancel it.
  */
 final class TccClient {
   private final Simulation sim;
@@ -90,14 +90,13 @@ final class TccClient {
     if (events.random.chance(0.3)) {
       sim.cluster.request(events.millis(0, 3_000), this::run);
     } else {
-      sim.purger.allow(tx, () -> !booking.isConfirmedByHand());
+      sim.purger.allow(tx, () -> !booking.isConfirmedManually());
     }
     return true;
   }
 
   /**
-   * Gives up like a caller with a timeout of its own, which knows nothing and so repeats the
-   * request.
+   * Waits with a client-side timeout. After a timeout the outcome is unknown, so the request is repeated.
    */
   private static Outcome<?> await(
       Replica replica, CompletableFuture<? extends Outcome<?>> future, Duration timeout) {

@@ -77,7 +77,7 @@ final class TccWorkload implements Workload {
    * With a lease, the retention must also last until the sweeper has found an orphaned reservation.
    */
   private void cleanUp() {
-    sim.barrier.perhapsCleanUp(
+    sim.barrier.maybeCleanUp(
         () ->
             bookings.values().stream()
                 .filter(booking -> isLeased)

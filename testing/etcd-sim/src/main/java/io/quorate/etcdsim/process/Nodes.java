@@ -21,7 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 /** The nodes of one cluster, each a process. Not thread-safe, except for {@link #channel}. */
 public final class Nodes implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
-  private static final int PATIENCE_SECONDS = 120;
+  private static final int TIMEOUT_SECONDS = 120;
   private static final long POLL_NANOS = 20_000_000;
 
   private final Program program;
@@ -90,28 +90,28 @@ public final class Nodes implements AutoCloseable {
             .redirectTo(directory.resolve("n" + node + ".log")));
   }
 
-  /** How many there are. */
+  /** Returns the number of nodes. */
   public int size() {
     return processes.size();
   }
 
-  /** Where clients reach the nodes. */
+  /** Returns the client URLs of the nodes. */
   public List<String> endpoints() {
     return clientPorts.stream().map(Nodes::url).toList();
   }
 
-  /** A connection to a node, from 0 on; closed with this. */
+  /** Returns the channel to a node, numbered from 0. It is closed with the cluster. */
   public ManagedChannel channel(int node) {
     return channels.get(node);
   }
 
   /**
-   * The node that leads.
+   * Waits for a leader, and returns its number.
    *
    * @throws IOException if there is none after two minutes
    */
   public int leader() throws IOException {
-    long end = System.nanoTime() + SECONDS.toNanos(PATIENCE_SECONDS);
+    long end = System.nanoTime() + SECONDS.toNanos(TIMEOUT_SECONDS);
     while (System.nanoTime() - end < 0) {
       for (int node = 0; node < size(); node++) {
         if (processes.get(node).isAlive() && leads(node)) {
@@ -149,7 +149,7 @@ public final class Nodes implements AutoCloseable {
     processes.get(node).signal(name);
   }
 
-  /** Starts a node again that was killed. */
+  /** Restarts a killed node. */
   public void restart(int node) throws IOException {
     processes.set(node, launch(node));
   }

@@ -1,4 +1,4 @@
-/** Nodes that are processes of this machine, for tests that kill them and for benchmarks. */
+/** Runs etcd nodes as local processes, for tests that kill them and for benchmarks. */
 @NullMarked
 package io.quorate.etcdsim.process;
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * Command line tool that kills the leader of three etcd processes again and again. Exit code 0:
+ * Command line tool that kills the leader of three etcd processes repeatedly. Exit code 0:
  * nothing acknowledged was lost, and watchers have seen each event once.
  */
 public final class SoakEtcd {
@@ -35,7 +35,7 @@ public final class SoakEtcd {
   private static final int CATCH_UP_SECONDS = 60;
 
   private final long seconds;
-  private final List<String> faults = new ArrayList<>();
+  private final List<String> violations = new ArrayList<>();
 
   private static final class Flags {
     @Option(names = "--seconds")
@@ -73,10 +73,10 @@ public final class SoakEtcd {
     try (Nodes nodes = Nodes.start(Program.quorate(), NODES, directory, List.of());
         StubWatcher first = new StubWatcher(nodes, 0);
         StubWatcher second = new StubWatcher(nodes, 1);
-        Renewal renewal = new Renewal(nodes.endpoints())) {
+        LeaseKeepAlive renewal = new LeaseKeepAlive(nodes.endpoints())) {
       renewal.begin();
-      ToolWatcher tool =
-          etcdctl.isPresent() ? new ToolWatcher(etcdctl.get(), nodes.endpoints()) : null;
+      EtcdctlWatcher tool =
+          etcdctl.isPresent() ? new EtcdctlWatcher(etcdctl.get(), nodes.endpoints()) : null;
       List<Writer> writers = new ArrayList<>();
       List<Thread> threads = new ArrayList<>();
       for (int i = 0; i < WRITERS; i++) {
@@ -89,7 +89,7 @@ public final class SoakEtcd {
       for (Thread each : threads) {
         each.join();
       }
-      judge(nodes, writers, List.of(first, second), tool);
+      verify(nodes, writers, List.of(first, second), tool);
       long acknowledged = writers.stream().mapToLong(each -> each.acknowledged().size()).sum();
       System.out.printf(
           Locale.ROOT,
@@ -107,14 +107,14 @@ public final class SoakEtcd {
           tool == null
               ? "no etcdctl"
               : String.format(Locale.ROOT, "%,d with etcdctl", tool.revisions().size()));
-      faults.forEach(System.out::println);
-      System.out.println(faults.isEmpty() ? "sound" : faults.size() + " faults, see " + directory);
+      violations.forEach(System.out::println);
+      System.out.println(violations.isEmpty() ? "sound" : violations.size() + " faults, see " + directory);
       writers.forEach(Writer::close);
       if (tool != null) {
         tool.close();
       }
     }
-    return faults.isEmpty();
+    return violations.isEmpty();
   }
 
   private int killLeaders(Nodes nodes) throws IOException, InterruptedException {
@@ -132,44 +132,44 @@ public final class SoakEtcd {
   }
 
   /** Compares writers and watchers with what a new watcher reads from the first revision on. */
-  private void judge(
-      Nodes nodes, List<Writer> writers, List<StubWatcher> watchers, @Nullable ToolWatcher tool)
+  private void verify(
+      Nodes nodes, List<Writer> writers, List<StubWatcher> watchers, @Nullable EtcdctlWatcher tool)
       throws IOException, InterruptedException {
     try (StubWatcher all = new StubWatcher(nodes, nodes.leader())) {
-      settle(() -> all.events().size());
-      List<Event> happened = all.events();
+      awaitStable(() -> all.events().size());
+      List<Event> history = all.events();
       Set<String> written = new HashSet<>();
-      for (Event each : happened) {
+      for (Event each : history) {
         String key = each.getKv().getKey().toStringUtf8();
         written.add(key + "=" + each.getKv().getValue().toStringUtf8());
-        if (key.equals(Renewal.KEY) && each.getType() == EventType.DELETE) {
-          faults.add("the lease has ended at revision " + each.getKv().getModRevision());
+        if (key.equals(LeaseKeepAlive.KEY) && each.getType() == EventType.DELETE) {
+          violations.add("the lease has ended at revision " + each.getKv().getModRevision());
         }
       }
       for (Writer writer : writers) {
         for (long value : writer.acknowledged()) {
           if (!written.contains(writer.key + "=" + value)) {
-            faults.add("lost: %s=%d was acknowledged".formatted(writer.key, value));
+            violations.add("lost: %s=%d was acknowledged".formatted(writer.key, value));
           }
         }
       }
       for (StubWatcher each : watchers) {
-        settle(() -> each.events().size());
-        if (!each.events().equals(happened)) {
-          faults.add(
+        awaitStable(() -> each.events().size());
+        if (!each.events().equals(history)) {
+          violations.add(
               "a watcher with stubs has seen %d events (expected: the %d that happened)"
-                  .formatted(each.events().size(), happened.size()));
+                  .formatted(each.events().size(), history.size()));
         }
       }
       if (tool != null) {
-        settle(() -> tool.revisions().size());
+        awaitStable(() -> tool.revisions().size());
         List<Long> expected =
-            happened.stream()
+            history.stream()
                 .filter(each -> each.getKv().getKey().toStringUtf8().startsWith("w/"))
                 .map(each -> each.getKv().getModRevision())
                 .toList();
         if (!tool.revisions().equals(expected)) {
-          faults.add(
+          violations.add(
               "etcdctl has seen %d events (expected: the %d that happened)"
                   .formatted(tool.revisions().size(), expected.size()));
         }
@@ -178,7 +178,7 @@ public final class SoakEtcd {
   }
 
   /** Waits until a number has not changed for some seconds. */
-  private static void settle(Supplier<Integer> number) throws InterruptedException {
+  private static void awaitStable(Supplier<Integer> number) throws InterruptedException {
     long end = System.nanoTime() + SECONDS.toNanos(CATCH_UP_SECONDS);
     int last = -1;
     while (System.nanoTime() - end < 0 && last != number.get()) {

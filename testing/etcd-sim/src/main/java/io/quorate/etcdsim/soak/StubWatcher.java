@@ -15,8 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Watches all keys with the plain stubs; goes on at another node when one is gone. Only one
- * connection at a time calls.
+ * Watches all keys through the generated gRPC stubs, and resumes on the next node when its stream fails. Only one stream is open at a time.
  */
 final class StubWatcher implements AutoCloseable {
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
@@ -26,7 +25,7 @@ final class StubWatcher implements AutoCloseable {
   private final AtomicInteger reconnections = new AtomicInteger();
   private final int first;
   private volatile long next = 2;
-  private volatile boolean isOver;
+  private volatile boolean isClosed;
 
   StubWatcher(Nodes nodes, int node) {
     this.nodes = nodes;
@@ -35,7 +34,7 @@ final class StubWatcher implements AutoCloseable {
   }
 
   private void connect() {
-    if (isOver) {
+    if (isClosed) {
       return;
     }
     StreamObserver<WatchRequest> stream =
@@ -54,20 +53,20 @@ final class StubWatcher implements AutoCloseable {
   }
 
   private final class Connection implements StreamObserver<WatchResponse> {
-    private final List<Event> part = new ArrayList<>();
+    private final List<Event> fragments = new ArrayList<>();
 
     @Override
     public void onNext(WatchResponse response) {
-      part.addAll(response.getEventsList());
-      if (!response.getFragment() && !part.isEmpty()) {
-        events.addAll(part);
-        next = part.getLast().getKv().getModRevision() + 1;
-        part.clear();
+      fragments.addAll(response.getEventsList());
+      if (!response.getFragment() && !fragments.isEmpty()) {
+        events.addAll(fragments);
+        next = fragments.getLast().getKv().getModRevision() + 1;
+        fragments.clear();
       }
     }
 
     @Override
-    public void onError(Throwable gone) {
+    public void onError(Throwable failure) {
       reconnections.incrementAndGet();
       connect();
     }
@@ -88,6 +87,6 @@ final class StubWatcher implements AutoCloseable {
 
   @Override
   public void close() {
-    isOver = true;
+    isClosed = true;
   }
 }

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
-/** Writes a key with jetcd, one value after the other, each once. */
+/** Writes increasing values to one key with jetcd, without retries. */
 final class Writer implements Runnable, AutoCloseable {
-  private static final int PATIENCE_SECONDS = 15;
+  private static final int TIMEOUT_SECONDS = 15;
 
   final String key;
   private final Client client;
@@ -20,7 +20,7 @@ final class Writer implements Runnable, AutoCloseable {
   /** The values that were acknowledged. */
   private final List<Long> acknowledged = new ArrayList<>();
 
-  private volatile boolean isOver;
+  private volatile boolean isClosed;
   private long failures;
 
   Writer(List<String> endpoints, int number) {
@@ -31,12 +31,12 @@ final class Writer implements Runnable, AutoCloseable {
   @Override
   public void run() {
     ByteSequence name = ByteSequence.from(key, UTF_8);
-    for (long value = 1; !isOver; value++) {
+    for (long value = 1; !isClosed; value++) {
       try {
         client
             .getKVClient()
             .put(name, ByteSequence.from(Long.toString(value), UTF_8))
-            .get(PATIENCE_SECONDS, SECONDS);
+            .get(TIMEOUT_SECONDS, SECONDS);
         acknowledged.add(value);
       } catch (ExecutionException | TimeoutException unknown) {
         failures++;
@@ -47,10 +47,10 @@ final class Writer implements Runnable, AutoCloseable {
   }
 
   void stop() {
-    isOver = true;
+    isClosed = true;
   }
 
-  /** Once its thread has ended. */
+  /** Returns the acknowledged values. Call it only after the writer's thread has ended. */
   List<Long> acknowledged() {
     return acknowledged;
   }

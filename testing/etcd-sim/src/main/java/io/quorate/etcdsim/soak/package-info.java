@@ -1,5 +1,5 @@
 /**
- * Real processes under load, whose leader is killed again and again: nothing acknowledged may be
+ * Real processes under load, whose leader is killed repeatedly: nothing acknowledged may be
  * lost, and watchers must see each event once.
  */
 @NullMarked

@@ -53,8 +53,8 @@ final class Programs implements AutoCloseable {
 
   private final Nodes real;
   private final EtcdFake ours;
-  private final Side expected;
-  private final Side found;
+  private final ServerClient expected;
+  private final ServerClient found;
   private final Coverage coverage;
   private final List<String> differences;
   private final List<String> steps = new ArrayList<>();
@@ -73,8 +73,8 @@ final class Programs implements AutoCloseable {
       throws IOException {
     real = Nodes.start(etcd, 1, directory, List.of("--unsafe-no-fsync"));
     ours = EtcdFake.start();
-    expected = new Side(real.channel(0));
-    found = new Side(ours.channel());
+    expected = new ServerClient(real.channel(0));
+    found = new ServerClient(ours.channel());
     this.coverage = coverage;
     this.differences = differences;
   }
@@ -95,8 +95,8 @@ final class Programs implements AutoCloseable {
       // Compact only before watching: the effect on a lagging watcher depends on timing.
       compact(seed);
     }
-    Side.@Nullable WatchRecorder expectedWatch = watches ? expected.watch(arrivals) : null;
-    Side.@Nullable WatchRecorder foundWatch = watches ? found.watch(arrivals) : null;
+    ServerClient.@Nullable WatchRecorder expectedWatch = watches ? expected.watch(arrivals) : null;
+    ServerClient.@Nullable WatchRecorder foundWatch = watches ? found.watch(arrivals) : null;
     if (expectedWatch != null && foundWatch != null) {
       create(Requests.watchSentinel(), expectedWatch, foundWatch);
     }
@@ -104,7 +104,7 @@ final class Programs implements AutoCloseable {
       if (expectedWatch != null && foundWatch != null && requests.oneIn(3)) {
         WatchRequest request = requests.watch(fromPast);
         coverage.add(request);
-        steps.add("watch " + Side.text(request));
+        steps.add("watch " + ServerClient.text(request));
         if (request.hasCancelRequest()) {
           settle(seed, expectedWatch, foundWatch);
         }
@@ -132,7 +132,7 @@ final class Programs implements AutoCloseable {
 
   /** Sends a watch request to both servers, and waits until all creations are acknowledged. */
   private void create(
-      WatchRequest request, Side.WatchRecorder expectedWatch, Side.WatchRecorder foundWatch) {
+      WatchRequest request, ServerClient.WatchRecorder expectedWatch, ServerClient.WatchRecorder foundWatch) {
     expectedWatch.send(request);
     foundWatch.send(request);
     while (!expectedWatch.isAcknowledged() || !foundWatch.isAcknowledged()) {
@@ -143,7 +143,7 @@ final class Programs implements AutoCloseable {
   /**
    * Writes a sentinel key, and waits until the synced watchers have received all earlier events.
    */
-  private void settle(long seed, Side.WatchRecorder expectedWatch, Side.WatchRecorder foundWatch) {
+  private void settle(long seed, ServerClient.WatchRecorder expectedWatch, ServerClient.WatchRecorder foundWatch) {
     PutRequest last = PutRequest.newBuilder().setKey(Requests.SENTINEL_KEY).build();
     // The first sentinel event may overtake pending events of other watchers; the second cannot.
     for (int round = 0; round < 2; round++) {
@@ -164,7 +164,7 @@ final class Programs implements AutoCloseable {
 
   /** Waits until both streams have delivered the same responses, or records a difference. */
   private void awaitEqual(
-      long seed, Side.WatchRecorder expectedWatch, Side.WatchRecorder foundWatch) {
+      long seed, ServerClient.WatchRecorder expectedWatch, ServerClient.WatchRecorder foundWatch) {
     long end = System.nanoTime() + WATCH_TIMEOUT_NANOS;
     while (!expectedWatch.isAcknowledged()
         || !foundWatch.isAcknowledged()
@@ -343,7 +343,7 @@ final class Programs implements AutoCloseable {
       long seed, MethodDescriptor<Q, R> method, Q request) {
     coverage.add(request);
     String name = method.getBareMethodName();
-    steps.add(name + " " + Side.text(request));
+    steps.add(name + " " + ServerClient.text(request));
     return check(
         seed, String.valueOf(name), expected.call(method, request), found.call(method, request));
   }
@@ -357,7 +357,7 @@ final class Programs implements AutoCloseable {
     Object ourResult = ourCall.join();
     coverage.recordOutcome(method, result);
     if (!result.equals(ourResult)) {
-      recordDifference(seed, Side.text(result), Side.text(ourResult));
+      recordDifference(seed, ServerClient.text(result), ServerClient.text(ourResult));
     }
     if (result instanceof Message message) {
       var header = message.getDescriptorForType().findFieldByName("header");

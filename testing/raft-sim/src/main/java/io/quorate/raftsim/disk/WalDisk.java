@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class WalDisk implements NodeDisk {
 
   /** A copy of the disk's contents. */
-  record Contents(Directories files, LargeBatches large, boolean suspect) implements Copy {}
+  record Contents(Directories files, LargeBatches large, boolean mayLackEntries) implements Copy {}
 
   /** An offline change, as a command line tool makes it. */
   @FunctionalInterface
@@ -72,12 +72,16 @@ public final class WalDisk implements NodeDisk {
 
   private long stalledUntilNanos;
   private long opens;
-  private boolean pumpDue;
+
+  /** Whether a flush has scheduled the store's I/O. A crash clears it; the other flags describe the disk and survive crashes. */
+  private boolean isIoScheduled;
 
   /** Whether the log may have lost acknowledged entries and has not been repaired yet. */
-  private boolean suspect;
+  private boolean mayLackEntries;
 
   private boolean full;
+
+  /** Whether {@link #full} is reported even while a preallocated segment has space. */
   private boolean fillsAtOnce;
 
   /**
@@ -127,17 +131,17 @@ public final class WalDisk implements NodeDisk {
       files = files.afterProcessDeath();
       throw new IOException(e);
     }
-    PumpedStore pumped = new PumpedStore(replica, this, large, random);
+    SteppedStore stepped = new SteppedStore(replica, this, large, random);
     files.log().plan(this::logFault);
     long openedNanos = world.nowNanos();
     files
         .snapshots()
         .plan(
             operation ->
-                world.nowNanos() == openedNanos ? Fault.NONE : snapshotFault(operation, pumped));
-    suspect = replica.restored().inDoubt();
-    schedulePeriodicPump(opens);
-    return new Opened(replica.restored(), pumped, replica);
+                world.nowNanos() == openedNanos ? Fault.NONE : snapshotFault(operation, stepped));
+    mayLackEntries = replica.restored().inDoubt();
+    schedulePeriodicIo(opens);
+    return new Opened(replica.restored(), stepped, replica);
   }
 
   private RaftStore openLog() {
@@ -167,7 +171,7 @@ public final class WalDisk implements NodeDisk {
     } catch (IOException | StorageException | WalException e) {
       world.trace().say(world.nowNanos(), () -> "interrupted: " + e);
     }
-    suspect |= mayTear;
+    mayLackEntries |= mayTear;
     files =
         random.nextBoolean() ? files.afterProcessDeath() : files.afterPowerLoss(random, mayTear);
   }
@@ -188,7 +192,7 @@ public final class WalDisk implements NodeDisk {
         : Fault.NONE;
   }
 
-  private Fault snapshotFault(Operation operation, PumpedStore running) {
+  private Fault snapshotFault(Operation operation, SteppedStore running) {
     boolean isRead = operation.kind() == Operation.Kind.READ;
     if (random.nextDouble() * SAVE_OPERATIONS * (isRead ? 10 : 1) >= habits.failedSave()) {
       return Fault.NONE;
@@ -207,7 +211,7 @@ public final class WalDisk implements NodeDisk {
   }
 
   void repaired() {
-    suspect = false;
+    mayLackEntries = false;
   }
 
   /** Makes a full disk report so before its preallocated segment is used up. */
@@ -226,21 +230,21 @@ public final class WalDisk implements NodeDisk {
 
   void flushed() {
     long generation = opens;
-    if (!pumpDue) {
-      pumpDue = true;
+    if (!isIoScheduled) {
+      isIoScheduled = true;
       long mean =
           random.nextDouble() < habits.slowForce() ? habits.slowNanos() : habits.forceNanos();
       long durationNanos = (long) (-Math.log(1 - random.nextDouble()) * mean) + 1_000;
       world.after(
           Math.max(durationNanos, stalledUntilNanos - world.nowNanos()),
           () -> {
-            pumpDue = false;
+            isIoScheduled = false;
             pump(generation);
           });
     }
   }
 
-  private void schedulePeriodicPump(long generation) {
+  private void schedulePeriodicIo(long generation) {
     world.after(
         IDLE_NANOS,
         () -> {
@@ -248,7 +252,7 @@ public final class WalDisk implements NodeDisk {
             if (world.nowNanos() >= stalledUntilNanos) {
               pump(generation);
             }
-            schedulePeriodicPump(generation);
+            schedulePeriodicIo(generation);
           }
         });
   }
@@ -295,11 +299,11 @@ public final class WalDisk implements NodeDisk {
     boolean damage = mayDamage.getAsBoolean();
     if (damage && random.nextBoolean()) {
       injectTornWrite(open);
-      suspect = true;
+      mayLackEntries = true;
     }
     store = null;
     opens++;
-    pumpDue = false;
+    isIoScheduled = false;
     files = isPowerLoss ? files.afterPowerLoss(random, damage) : files.afterProcessDeath();
   }
 
@@ -314,7 +318,7 @@ public final class WalDisk implements NodeDisk {
 
   @Override
   public Copy copy() {
-    return new Contents(files.copy(), large, suspect);
+    return new Contents(files.copy(), large, mayLackEntries);
   }
 
   @Override
@@ -324,7 +328,7 @@ public final class WalDisk implements NodeDisk {
     }
     replace(contents.files.copy());
     large = contents.large;
-    suspect = contents.suspect;
+    mayLackEntries = contents.mayLackEntries;
   }
 
   @Override
@@ -351,25 +355,25 @@ public final class WalDisk implements NodeDisk {
 
   private void replace(Directories next) {
     files = next;
-    suspect = false;
+    mayLackEntries = false;
     full(full);
   }
 
   @Override
   public boolean canRot() {
-    return !suspect;
+    return !mayLackEntries;
   }
 
   @Override
   public boolean inDoubt() {
-    return suspect;
+    return mayLackEntries;
   }
 
   @Override
   public void rot() {
     try {
       for (String name : files.corrupt(random)) {
-        suspect = true;
+        mayLackEntries = true;
         world.note("corrupt " + name, 0, 0, 0);
       }
     } catch (IOException e) {

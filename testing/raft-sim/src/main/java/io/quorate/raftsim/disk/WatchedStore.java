@@ -22,7 +22,7 @@ public final class WatchedStore implements ReplicaStore {
   private final ReplicaStore store;
   private final StoreWatcher watcher;
   private final StoredLog written;
-  private final DiskState promised;
+  private final DiskState durable;
   private final Deque<DiskOp> pending = new ArrayDeque<>();
   private boolean dead;
 
@@ -31,14 +31,14 @@ public final class WatchedStore implements ReplicaStore {
    *
    * @param store the store
    * @param written the entries that were found at the start; updated by each write
-   * @param promised the contents that the disk must have; updated when writes become durable
+   * @param durable the contents that the disk must have; updated when writes become durable
    */
   public WatchedStore(
-      ReplicaStore store, StoreWatcher watcher, StoredLog written, DiskState promised) {
+      ReplicaStore store, StoreWatcher watcher, StoredLog written, DiskState durable) {
     this.store = store;
     this.watcher = watcher;
     this.written = written;
-    this.promised = promised;
+    this.durable = durable;
   }
 
   /** The entries as written, durable or not. */
@@ -76,7 +76,7 @@ public final class WatchedStore implements ReplicaStore {
 
   private void markDurable(long upTo) {
     while (!pending.isEmpty() && pending.peek().write() <= upTo) {
-      pending.remove().effect().accept(promised);
+      pending.remove().effect().accept(durable);
     }
   }
 

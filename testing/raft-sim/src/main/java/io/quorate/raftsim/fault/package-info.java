@@ -3,7 +3,7 @@
  * io.quorate.raftsim.fault.OperatorFaults} hold the fault rates, which by default are generated
  * from the seed.
  *
- * <p>For terminology, see {@link io.quorate.raft.core}.
+ * <p>For terminology, see the package {@code io.quorate.raft.core}.
  */
 @NullMarked
 package io.quorate.raftsim.fault;

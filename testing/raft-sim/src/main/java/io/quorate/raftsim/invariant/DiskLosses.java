@@ -189,7 +189,7 @@ public final class DiskLosses implements Invariant {
    * not yet durable.
    */
   @Override
-  public void onStart(GroupView group, NodeView node, DiskState promised, StoredLog found) {
+  public void onStart(GroupView group, NodeView node, DiskState durable, StoredLog recovered) {
     updateWitness(node, node.status().membership());
   }
 

@@ -22,11 +22,11 @@ final class DurableBeforeSend implements Invariant {
     DiskState disk = node.promised();
     boolean durable =
         switch (message) {
-          case Message.PreVote ask -> true;
+          case Message.PreVote request -> true;
           case Message.PreVoteReply reply ->
               reply.granted() || disk.hardState().term() >= reply.term();
           case Message.VoteReply reply when reply.granted() -> disk.voteIn(reply.term()) == to;
-          case Message.RequestVote ask -> disk.voteIn(ask.term()) == node.id();
+          case Message.RequestVote request -> disk.voteIn(request.term()) == node.id();
           case Message.AppendAck ack -> isStored(group, node, to, ack);
           default -> disk.hardState().term() >= message.term();
         };

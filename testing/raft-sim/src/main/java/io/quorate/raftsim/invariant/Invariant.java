@@ -18,9 +18,9 @@ public interface Invariant {
   String name();
 
   /**
-   * A node has started: {@code promised} was durable before, {@code found} was read from the disk.
+   * Called when a node has started, with its durable state before the crash and the log that it has recovered.
    */
-  default void onStart(GroupView group, NodeView node, DiskState promised, StoredLog found) {}
+  default void onStart(GroupView group, NodeView node, DiskState durable, StoredLog recovered) {}
 
   /** A node's disk was wiped or replaced, so it may have lost votes and acknowledged entries. */
   default void onLost(GroupView group, NodeView node) {}

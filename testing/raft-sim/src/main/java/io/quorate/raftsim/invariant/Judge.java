@@ -52,11 +52,11 @@ public final class Judge implements GroupView {
         new MonotonicIndexes(),
         new OneVotePerTerm(),
         new DurableBeforeSend(),
-        new PromisesKept(),
+        new DurableWritesSurvive(),
         new OneChangeAtATime(),
         new SnapshotsEqual(),
         new LeaderAppendsOnly(),
-        new StartKnownFirst(),
+        new StartRecordedBeforeSend(),
         losses);
   }
 
@@ -92,8 +92,8 @@ public final class Judge implements GroupView {
   }
 
   /** See {@link Invariant#onStart}. */
-  public void started(NodeView node, DiskState promised, StoredLog found) {
-    invariants.forEach(each -> each.onStart(this, node, promised, found));
+  public void started(NodeView node, DiskState durable, StoredLog recovered) {
+    invariants.forEach(each -> each.onStart(this, node, durable, recovered));
   }
 
   /** See {@link Invariant#onStep}. */

@@ -10,11 +10,11 @@ import java.util.Map;
  * a batch of this index and term. Source: the Raft paper, figure 3, Log Matching.
  */
 final class LogMatching implements Invariant {
-  private record Place(long index, long term) {}
+  private record Position(long index, long term) {}
 
   private record Seen(EntryBatch batch, long previousTerm) {}
 
-  private final Map<Place, Seen> seen = new HashMap<>();
+  private final Map<Position, Seen> seen = new HashMap<>();
 
   @Override
   public String name() {
@@ -24,7 +24,7 @@ final class LogMatching implements Invariant {
   @Override
   public void onAppend(GroupView group, NodeView node, EntryBatch batch) {
     Seen now = new Seen(batch, node.written().lastTerm());
-    Seen before = seen.putIfAbsent(new Place(batch.firstIndex(), batch.term()), now);
+    Seen before = seen.putIfAbsent(new Position(batch.firstIndex(), batch.term()), now);
     if (before != null && !before.equals(now)) {
       group.violate(
           name(),

@@ -16,12 +16,12 @@ final class MonotonicIndexes implements Invariant {
   }
 
   @Override
-  public void onStart(GroupView group, NodeView node, DiskState promised, StoredLog found) {
-    if (node.status().hardState().term() < promised.hardState().term()) {
+  public void onStart(GroupView group, NodeView node, DiskState durable, StoredLog recovered) {
+    if (node.status().hardState().term() < durable.hardState().term()) {
       group.violate(
           name(),
           "node %d starts in term %d, after term %d"
-              .formatted(node.id(), node.status().hardState().term(), promised.hardState().term()));
+              .formatted(node.id(), node.status().hardState().term(), durable.hardState().term()));
     }
   }
 

@@ -27,8 +27,8 @@ final class OneVotePerTerm implements Invariant {
   public void onSend(GroupView group, NodeView node, long to, Message message) {
     if (message instanceof Message.VoteReply reply && reply.granted()) {
       voted(group, node, reply.term(), to);
-    } else if (message instanceof Message.RequestVote ask) {
-      voted(group, node, ask.term(), node.id());
+    } else if (message instanceof Message.RequestVote request) {
+      voted(group, node, request.term(), node.id());
     }
   }
 

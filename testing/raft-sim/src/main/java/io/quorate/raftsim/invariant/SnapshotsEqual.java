@@ -9,9 +9,9 @@ import java.util.Map;
  * and cover only committed entries. Source: the contract of {@code StateMachine.View.writeTo}.
  */
 final class SnapshotsEqual implements Invariant {
-  private record Kept(SnapshotMark mark, long hash) {}
+  private record Snapshot(SnapshotMark mark, long hash) {}
 
-  private final Map<Long, Kept> snapshots = new HashMap<>();
+  private final Map<Long, Snapshot> snapshots = new HashMap<>();
 
   @Override
   public String name() {
@@ -20,8 +20,8 @@ final class SnapshotsEqual implements Invariant {
 
   @Override
   public void onSnapshot(GroupView group, NodeView node, SnapshotMark mark, long hash) {
-    Kept now = new Kept(mark, hash);
-    Kept before = snapshots.putIfAbsent(mark.index(), now);
+    Snapshot now = new Snapshot(mark, hash);
+    Snapshot before = snapshots.putIfAbsent(mark.index(), now);
     if (before != null && !before.equals(now)) {
       group.violate(
           name(),

@@ -21,7 +21,7 @@ final class StateMachineSafety implements Invariant {
   }
 
   @Override
-  public void onStart(GroupView group, NodeView node, DiskState promised, StoredLog found) {
+  public void onStart(GroupView group, NodeView node, DiskState durable, StoredLog recovered) {
     last.remove(node.id());
   }
 

@@ -3,7 +3,7 @@
  * is one property from the papers; the {@link io.quorate.raftsim.invariant.Judge} passes each event
  * to all of them.
  *
- * <p>For terminology, see {@link io.quorate.raft.core}.
+ * <p>For terminology, see the package {@code io.quorate.raft.core}.
  */
 @NullMarked
 package io.quorate.raftsim.invariant;

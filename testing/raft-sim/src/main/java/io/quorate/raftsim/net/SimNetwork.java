@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden
  */
 public final class SimNetwork {
-  private static final int PIECE_BYTES = 256;
+  private static final int CHUNK_BYTES = 256;
 
   private final World world;
   private final SplittableRandom random;
@@ -224,10 +224,10 @@ public final class SimNetwork {
         end(false);
         return;
       }
-      piece(target, sink);
+      chunk(target, sink);
     }
 
-    private void piece(Endpoint target, SnapshotSink sink) {
+    private void chunk(Endpoint target, SnapshotSink sink) {
       boolean disconnected = target.starts() != startOfTarget || !links.isOpen(from, to);
       if (disconnected || random.nextDouble() < habits.brokenTransfer()) {
         sink.abort();
@@ -242,16 +242,16 @@ public final class SimNetwork {
           end(true);
           return;
         }
-        ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
-        offset += bytes.read(piece, offset);
-        piece.flip();
-        sink.write(piece, offset - piece.remaining());
+        ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
+        offset += bytes.read(chunk, offset);
+        chunk.flip();
+        sink.write(chunk, offset - chunk.remaining());
       } catch (IOException e) {
         sink.abort();
         end(false);
         return;
       }
-      world.after(delay(), () -> piece(target, sink));
+      world.after(delay(), () -> chunk(target, sink));
     }
 
     private void end(boolean delivered) {

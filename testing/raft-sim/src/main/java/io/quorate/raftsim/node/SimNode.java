@@ -88,24 +88,24 @@ public final class SimNode implements NodeView, Endpoint {
             () -> randomDelay(habits.laneNanos()),
             () -> 1 + schedulingRandom.nextInt(habits.tasksMax()),
             new LoopTurn(this));
-    private final QuietTurn quiet = new QuietTurn(world, id(), () -> running == this);
+    private final BackgroundTaskRunner background = new BackgroundTaskRunner(world, id(), () -> running == this);
     private final SimThread apply =
-        new SimThread(world, () -> randomDelay(habits.applyNanos()), () -> 1, quiet);
+        new SimThread(world, () -> randomDelay(habits.applyNanos()), () -> 1, background);
     private final SimThread fileIo =
-        new SimThread(world, () -> randomDelay(habits.fileNanos()), () -> 1, quiet);
+        new SimThread(world, () -> randomDelay(habits.fileNanos()), () -> 1, background);
     private final LocalMember member = new LocalMember(SimNode.this, world, clock, apply);
     private final WatchedMachine machine = WatchedMachine.of(machines.apply(member), storage, this);
     private final WatchedStore store;
-    private final WatchedVault vault;
+    private final WatchedSnapshotStore vault;
     private final Replica replica;
     private final List<Proposal> proposals = new ArrayList<>();
     private boolean tickPending;
 
     Incarnation(NodeDisk.Opened opened, StoredLog found) {
-      store = new WatchedStore(opened.store(), this, found, storage.promised());
+      store = new WatchedStore(opened.store(), this, found, storage.durable());
       storage.machineStore().onWrite(this::beforeEffect);
       vault =
-          new WatchedVault(
+          new WatchedSnapshotStore(
               opened.vault(),
               (mark, hash) ->
                   judge.snapshot(
@@ -581,7 +581,7 @@ public final class SimNode implements NodeView, Endpoint {
 
   @Override
   public DiskState promised() {
-    return storage.promised();
+    return storage.durable();
   }
 
   /** Returns the health of the running node. */

@@ -23,7 +23,7 @@ public final class Storage {
   /** A copy that was made while the node was down. */
   private record Copy(
       NodeDisk.Copy contents,
-      DiskState promised,
+      DiskState durable,
       Map<String, byte[]> machine,
       boolean isRestoring) {}
 
@@ -33,7 +33,7 @@ public final class Storage {
   private int replacements;
   private final Deque<Copy> copies = new ArrayDeque<>();
   private SnapshotMark beginning;
-  private DiskState promised;
+  private DiskState durable;
   private boolean keepsCopies;
 
   /**
@@ -44,7 +44,7 @@ public final class Storage {
   Storage(NodeDisk disk, SnapshotMark beginning) {
     this.disk = disk;
     this.beginning = beginning;
-    promised = new DiskState(beginning);
+    durable = new DiskState(beginning);
   }
 
   SimStore machineStore() {
@@ -70,8 +70,8 @@ public final class Storage {
     return disk;
   }
 
-  DiskState promised() {
-    return promised;
+  DiskState durable() {
+    return durable;
   }
 
   NodeDisk.Opened open() throws IOException {
@@ -85,7 +85,7 @@ public final class Storage {
   }
 
   private Copy copy() {
-    return new Copy(disk.copy(), promised.copy(), Map.copyOf(machineStore.entries()), isRestoring);
+    return new Copy(disk.copy(), durable.copy(), Map.copyOf(machineStore.entries()), isRestoring);
   }
 
   /** Starts the recovery of the node, and crashes in the middle of it. */
@@ -105,7 +105,7 @@ public final class Storage {
 
   /** Returns the state of each older copy, oldest first. */
   public List<DiskState> copies() {
-    return copies.stream().map(Copy::promised).toList();
+    return copies.stream().map(Copy::durable).toList();
   }
 
   /** Replaces the contents by a copy. */
@@ -152,11 +152,11 @@ public final class Storage {
     disk.restore(copy.contents);
     machineStore.replace(copy.machine);
     isRestoring = copy.isRestoring;
-    replaceExpected(copy.promised.copy());
+    replaceExpected(copy.durable.copy());
   }
 
   private void replaceExpected(DiskState next) {
-    next.replaced(promised);
-    promised = next;
+    next.replaced(durable);
+    durable = next;
   }
 }

@@ -33,7 +33,7 @@ public final class RegisterWorkload implements Workload {
   private static final int OPERATIONS_MAX = 1_000_000;
 
   private final Map<Long, Long> values = new HashMap<>();
-  private final long[] known = new long[KEYS];
+  private final long[] latestVersions = new long[KEYS];
   private final Set<Long> notDone = new HashSet<>();
   private final Set<Long> applied = new HashSet<>();
   private Consumer<String> onViolation = what -> {};
@@ -46,8 +46,8 @@ public final class RegisterWorkload implements Workload {
   private final HistoryRecorder recorder = new HistoryRecorder(OPERATIONS_MAX, () -> nowNanos);
 
   @Override
-  public void begin(Consumer<String> told) {
-    onViolation = told;
+  public void begin(Consumer<String> listener) {
+    onViolation = listener;
   }
 
   /** Creates a state machine whose operations this workload checks. */
@@ -73,7 +73,7 @@ public final class RegisterWorkload implements Workload {
     boolean read = client.random().nextInt(3) == 0;
     // Read the register of the last write often: a stale read is detected there.
     int key = read && client.random().nextBoolean() ? written : client.random().nextInt(KEYS);
-    long before = known[key];
+    long before = latestVersions[key];
     if (read) {
       Call call = call(client, key, Register.GET, null, null);
       client.read(
@@ -110,10 +110,10 @@ public final class RegisterWorkload implements Workload {
   }
 
   private void record(
-      SimClient client, Call call, Outcome outcome, Function<ByteBuffer, @Nullable Object> answer) {
+      SimClient client, Call call, Outcome outcome, Function<ByteBuffer, @Nullable Object> decoder) {
     nowNanos = client.nowNanos();
     switch (outcome) {
-      case Outcome.Done done -> call.ok(answer.apply(ByteBuffer.wrap(done.result())));
+      case Outcome.Done done -> call.ok(decoder.apply(ByteBuffer.wrap(done.result())));
       case Outcome.NotDone no -> call.failed();
       case Outcome.Unknown unknown -> call.unknown();
     }
@@ -179,7 +179,7 @@ public final class RegisterWorkload implements Workload {
   }
 
   private void observe(int key, long version, long value) {
-    known[key] = Math.max(known[key], version);
+    latestVersions[key] = Math.max(latestVersions[key], version);
     Long other = values.putIfAbsent(version * KEYS + key, value);
     if (other != null && other != value) {
       onViolation.accept(

@@ -22,16 +22,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Reports an error if two nodes lead the same term, or have different digests at the same index.
  */
 final class ClusterMonitor implements AutoCloseable {
-  private static final int EVERY_MILLIS = 100;
+  private static final int POLL_MILLIS = 100;
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  private record Seen(
-      boolean leads, long term, long leader, long index, String digest, long askedNanos) {}
+  private record NodeState(
+      boolean leads, long term, long leader, long index, String digest, long polledNanos) {}
 
   private final ClientEndpoints endpoints;
   private final Ticker ticker;
   private final Findings findings;
-  private final Map<Long, Seen> latest = new ConcurrentHashMap<>();
+  private final Map<Long, NodeState> latest = new ConcurrentHashMap<>();
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Queue<Thread> threads = new ConcurrentLinkedQueue<>();
   private final ReentrantLock lock = new ReentrantLock();
@@ -64,7 +64,7 @@ final class ClusterMonitor implements AutoCloseable {
     NodeConnection connection = null;
     Path connectedTo = null;
     try {
-      while (!closed.await(EVERY_MILLIS, TimeUnit.MILLISECONDS)
+      while (!closed.await(POLL_MILLIS, TimeUnit.MILLISECONDS)
           && endpoints.nodeIds().contains(node)) {
         Path socketPath = endpoints.socketPath(node);
         if (socketPath == null) {
@@ -75,8 +75,8 @@ final class ClusterMonitor implements AutoCloseable {
             connection = reconnect(connection, socketPath);
             connectedTo = socketPath;
           }
-          long asked = ticker.nanos();
-          recordState(node, socketPath, connection.ask("state"), asked);
+          long polledNanos = ticker.nanos();
+          recordState(node, socketPath, connection.request("state"), polledNanos);
         } catch (IOException e) {
           connectedTo = null; // It has just ended, or is paused: try again later.
         }
@@ -101,30 +101,31 @@ final class ClusterMonitor implements AutoCloseable {
     return new NodeConnection(socketPath, TIMEOUT);
   }
 
-  private void recordState(long node, Path socketPath, String[] words, long asked) {
-    Seen seen =
-        new Seen(
+  private void recordState(long node, Path socketPath, String[] words, long polledNanos) {
+    // The response is: state ROLE TERM LEADER INDEX DIGEST SNAPSHOTS RESTORED
+    NodeState state =
+        new NodeState(
             words[1].equals("LEADER"),
             Long.parseLong(words[2]),
             Long.parseLong(words[3]),
             Long.parseLong(words[4]),
             words[5],
-            asked);
-    latest.put(node, seen);
+            polledNanos);
+    latest.put(node, state);
     lock.lock();
     try {
       snapshots.put(socketPath, new int[] {Integer.parseInt(words[6]), Integer.parseInt(words[7])});
-      if (seen.leads) {
-        Long other = leaders.putIfAbsent(seen.term, node);
+      if (state.leads) {
+        Long other = leaders.putIfAbsent(state.term, node);
         if (other != null && other != node) {
-          findings.add("nodes %d and %d lead term %d".formatted(other, node, seen.term));
+          findings.add("nodes %d and %d lead term %d".formatted(other, node, state.term));
         }
       }
-      String other = digests.putIfAbsent(seen.index, seen.digest);
-      if (other != null && !other.equals(seen.digest)) {
+      String other = digests.putIfAbsent(state.index, state.digest);
+      if (other != null && !other.equals(state.digest)) {
         findings.add(
             "node %d has digest %s at index %d, and another had %s"
-                .formatted(node, seen.digest, seen.index, other));
+                .formatted(node, state.digest, state.index, other));
       }
     } finally {
       lock.unlock();
@@ -135,7 +136,7 @@ final class ClusterMonitor implements AutoCloseable {
   long leader() {
     long term = -1;
     long leader = 0;
-    for (Map.Entry<Long, Seen> each : latest.entrySet()) {
+    for (Map.Entry<Long, NodeState> each : latest.entrySet()) {
       if (each.getValue().leads && each.getValue().term > term) {
         term = each.getValue().term;
         leader = each.getKey();
@@ -169,14 +170,14 @@ final class ClusterMonitor implements AutoCloseable {
     }
   }
 
-  /** Waits until all nodes have the same index and digest; returns false on a time-out. */
+  /** Waits until all nodes have the same index and digest; returns false on a timeout. */
   boolean awaitConvergence(Duration timeout) throws InterruptedException {
     long began = ticker.nanos();
     while (ticker.nanos() - began < timeout.toNanos()) {
       if (hasConvergedSince(began)) {
         return true;
       }
-      if (closed.await(EVERY_MILLIS, TimeUnit.MILLISECONDS)) {
+      if (closed.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
         return false;
       }
     }
@@ -186,19 +187,19 @@ final class ClusterMonitor implements AutoCloseable {
   private boolean hasConvergedSince(long nanos) {
     Collection<Long> nodes = endpoints.nodeIds();
     return latest.keySet().equals(Set.copyOf(nodes))
-        && latest.values().stream().allMatch(seen -> seen.askedNanos - nanos > 0)
-        && latest.values().stream().mapToLong(Seen::index).distinct().count() == 1
-        && latest.values().stream().map(Seen::digest).distinct().count() == 1;
+        && latest.values().stream().allMatch(state -> state.polledNanos - nanos > 0)
+        && latest.values().stream().mapToLong(NodeState::index).distinct().count() == 1
+        && latest.values().stream().map(NodeState::digest).distinct().count() == 1;
   }
 
   /** The last observed state of each node. */
-  String words() {
+  String describe() {
     StringBuilder words = new StringBuilder();
     latest.forEach(
-        (node, seen) ->
+        (node, state) ->
             words.append(
                 "node %d: term %d, leader %d, index %d, digest %s; "
-                    .formatted(node, seen.term, seen.leader, seen.index, seen.digest)));
+                    .formatted(node, state.term, state.leader, state.index, state.digest)));
     return words.toString();
   }
 

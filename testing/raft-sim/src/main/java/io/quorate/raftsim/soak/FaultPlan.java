@@ -12,8 +12,8 @@ import java.util.SplittableRandom;
  * seed. Membership changes always coincide with another fault; of the other kinds one in four does.
  */
 final class FaultPlan implements Iterator<Fault> {
-  private static final int LASTS_MILLIS_MIN = 300;
-  private static final int LASTS_MILLIS_MAX = 5_000;
+  private static final int DURATION_MILLIS_MIN = 300;
+  private static final int DURATION_MILLIS_MAX = 5_000;
 
   /** Longer than the keep-alive of gRPC needs to detect a dead connection. */
   private static final int LONG_MILLIS_MIN = 21_000;
@@ -46,7 +46,7 @@ final class FaultPlan implements Iterator<Fault> {
   @Override
   public Fault next() {
     Kind first = draw();
-    Duration lasts = Duration.ofMillis(random.nextInt(LASTS_MILLIS_MIN, LASTS_MILLIS_MAX));
+    Duration lasts = Duration.ofMillis(random.nextInt(DURATION_MILLIS_MIN, DURATION_MILLIS_MAX));
     if (first.changesMembership() || random.nextInt(4) == 0) {
       Kind second = draw();
       if (first.corruptsLog() && second.corruptsLog()) {

@@ -15,8 +15,8 @@ import java.util.function.Predicate;
  * restores the links.
  */
 final class LinkFaults {
-  private static final int LATE_MILLIS_MIN = 10;
-  private static final int LATE_MILLIS_MAX = 200;
+  private static final int DELAY_MILLIS_MIN = 10;
+  private static final int DELAY_MILLIS_MAX = 200;
 
   private final SoakGroup group;
   private final Random random;
@@ -27,7 +27,7 @@ final class LinkFaults {
   }
 
   /** Sets the state of the given nodes' outbound links, inbound links, or both. */
-  Healing around(List<Long> which, LinkState state, boolean out, boolean in) throws IOException {
+  Healing partition(List<Long> which, LinkState state, boolean out, boolean in) throws IOException {
     return breakLinks(
         link -> (out && which.contains(link.from())) || (in && which.contains(link.to())), state);
   }
@@ -56,8 +56,8 @@ final class LinkFaults {
         LinkState.CUT);
   }
 
-  Healing late(List<String> description) throws IOException {
-    int millis = random.nextInt(LATE_MILLIS_MIN, LATE_MILLIS_MAX);
+  Healing delay(List<String> description) throws IOException {
+    int millis = random.nextInt(DELAY_MILLIS_MIN, DELAY_MILLIS_MAX);
     description.add("links late by %d ms".formatted(millis));
     return breakLinks(link -> true, new LinkState.Late(Duration.ofMillis(millis)));
   }

@@ -146,15 +146,15 @@ final class Load {
     long began = ticker.nanos();
     for (long node : endpoints.nodeIds()) {
       for (int key = 0; key < config.keys(); key++) {
-        String[] words = read(node, key);
-        while (!words[0].equals("done")) {
+        String[] response = read(node, key);
+        while (!response[LoadClient.STATUS].equals("done")) {
           if (ticker.nanos() - began > timeout.toNanos()) {
             return false;
           }
           new CountDownLatch(1).await(20, TimeUnit.MILLISECONDS);
-          words = read(node, key);
+          response = read(node, key);
         }
-        writeChecker.checkFinalVersion(key, Long.parseLong(words[1]));
+        writeChecker.checkFinalVersion(key, Long.parseLong(response[LoadClient.VERSION]));
       }
     }
     return true;
@@ -163,13 +163,13 @@ final class Load {
   private String[] read(long node, int key) {
     try (NodeConnection connection = connect(node)) {
       Timed timed = invoke(-node, key, "get", null, null);
-      String[] words = connection.ask("get " + key);
-      if (words[0].equals("done")) {
-        timed.ok(LoadClient.number(words[2]));
+      String[] response = connection.request("get " + key);
+      if (response[LoadClient.STATUS].equals("done")) {
+        timed.ok(LoadClient.number(response[LoadClient.VALUE]));
       } else {
         timed.call().failed();
       }
-      return words;
+      return response;
     } catch (IOException e) {
       return new String[] {"unknown"};
     }

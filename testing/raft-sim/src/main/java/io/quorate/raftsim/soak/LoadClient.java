@@ -15,8 +15,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class LoadClient implements Runnable {
   private static final int OPERATIONS_PER_CONNECTION_MAX = 30;
-  private static final int PAUSE_MILLIS_MAX = 10;
+  private static final int THINK_MILLIS_MAX = 10;
   private static final int FAILURE_BACKOFF_MILLIS = 50;
+
+  // The positions of the fields in a node's response.
+  static final int STATUS = 0;
+  static final int VERSION = 1;
+  static final int VALUE = 2;
+  private static final int WRITTEN = 3;
 
   private final Load load;
   private final SplittableRandom random;
@@ -46,7 +52,7 @@ final class LoadClient implements Runnable {
     try {
       boolean succeeded = true;
       while (!load.shouldStopAfter(
-          succeeded ? random.nextInt(PAUSE_MILLIS_MAX + 1) : FAILURE_BACKOFF_MILLIS)) {
+          succeeded ? random.nextInt(THINK_MILLIS_MAX + 1) : FAILURE_BACKOFF_MILLIS)) {
         succeeded = step();
       }
     } catch (InterruptedException e) {
@@ -70,11 +76,11 @@ final class LoadClient implements Runnable {
       operationsUntilReconnect = random.nextInt(OPERATIONS_PER_CONNECTION_MAX);
     }
     int key = random.nextInt(load.config().keys());
-    int dice = random.nextInt(100);
-    if (dice < 40) {
+    int percent = random.nextInt(100);
+    if (percent < 40) {
       return read(connection, key);
     }
-    return write(connection, key, dice < 75);
+    return write(connection, key, percent < 75);
   }
 
   private void disconnect() {
@@ -88,14 +94,14 @@ final class LoadClient implements Runnable {
   /** Reads a key and records the response. */
   boolean read(NodeConnection at, int key) {
     Load.Timed timed = load.invoke(clientId, key, Register.GET, null, null);
-    String[] words = ask(at, "get " + key);
-    if (words[0].equals("done")) {
-      Long value = number(words[2]);
+    String[] response = request(at, "get " + key);
+    if (response[STATUS].equals("done")) {
+      Long value = number(response[VALUE]);
       timed.ok(value);
-      observe(key, Long.parseLong(words[1]), value);
+      observe(key, Long.parseLong(response[VERSION]), value);
       return true;
     }
-    recordFailure(timed.call(), words);
+    recordFailure(timed.call(), response);
     return false;
   }
 
@@ -104,24 +110,24 @@ final class LoadClient implements Runnable {
     Long expected = put ? null : known.get(key);
     Load.Timed timed =
         load.invoke(clientId, key, put ? Register.PUT : Register.CAS, value, expected);
-    String[] words =
-        ask(
+    String[] response =
+        request(
             at,
             put
                 ? String.format(Locale.ROOT, "put %d %d", key, value)
                 : String.format(
                     Locale.ROOT, "cas %d %s %d", key, expected == null ? "-" : expected, value));
-    if (words[0].equals("done")) {
-      boolean written = words[3].equals("true");
+    if (response[STATUS].equals("done")) {
+      boolean written = response[WRITTEN].equals("true");
       timed.ok(put ? null : written);
-      long version = Long.parseLong(words[1]);
+      long version = Long.parseLong(response[VERSION]);
       if (written) {
         load.writeChecker().wrote(key, version, value);
       }
-      observe(key, version, number(words[2]));
+      observe(key, version, number(response[VALUE]));
       return true;
     }
-    if (recordFailure(timed.call(), words)) {
+    if (recordFailure(timed.call(), response)) {
       load.writeChecker().refused(key, value);
     } else {
       load.writeChecker().unknown(key);
@@ -129,9 +135,9 @@ final class LoadClient implements Runnable {
     return false;
   }
 
-  private String[] ask(NodeConnection at, String line) {
+  private String[] request(NodeConnection at, String line) {
     try {
-      return at.ask(line);
+      return at.request(line);
     } catch (IOException e) {
       disconnect();
       return new String[] {"unknown"};
@@ -139,8 +145,8 @@ final class LoadClient implements Runnable {
   }
 
   /** Records a failed operation; returns whether it was certainly not applied. */
-  private boolean recordFailure(HistoryRecorder.Call call, String[] words) {
-    if (words[0].equals("refused")) {
+  private boolean recordFailure(HistoryRecorder.Call call, String[] response) {
+    if (response[STATUS].equals("refused")) {
       call.failed();
       return true;
     }

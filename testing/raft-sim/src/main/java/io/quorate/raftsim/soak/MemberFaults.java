@@ -31,7 +31,7 @@ final class MemberFaults {
   private final int nodesMin;
   private final Duration timeout;
 
-  /** Never counted down; used to wait with a time-out. */
+  /** Never counted down; used to wait with a timeout. */
   private final CountDownLatch never = new CountDownLatch(1);
 
   /**

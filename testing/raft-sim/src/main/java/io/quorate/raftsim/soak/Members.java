@@ -6,18 +6,38 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
  * Queries and changes the membership of the group. Thread-safe.
- *
- * <p>A node responds to the request {@code members} with {@code members ROLE DOUBT JOINT VOTERS
- * LEARNERS}. DOUBT is true if its log may lack acknowledged entries, and JOINT is true during joint
- * consensus.
  */
 final class Members {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final String[] NO_RESPONSE = {"unknown"};
+
+  /** A node's view of the membership. */
+  private record View(
+      boolean isLeader, boolean mayLackEntries, boolean isJoint, String voters, String learners) {
+    /** Parses the response to {@code members}; returns empty if the request has failed. */
+    static Optional<View> parse(String[] fields) {
+      if (!fields[0].equals("members")) {
+        return Optional.empty();
+      }
+      boolean isLeader = fields[1].equals("LEADER");
+      boolean mayLackEntries = Boolean.parseBoolean(fields[2]);
+      boolean isJoint = Boolean.parseBoolean(fields[3]);
+      return Optional.of(new View(isLeader, mayLackEntries, isJoint, fields[4], fields[5]));
+    }
+
+    boolean hasVoter(long node) {
+      return List.of(voters.split(",")).contains(Long.toString(node));
+    }
+
+    boolean hasConvergedOn(String ids) {
+      return !mayLackEntries && !isJoint && voters.equals(ids) && learners.equals(SoakNode.NOBODY);
+    }
+  }
 
   private final ClientEndpoints endpoints;
   private final ClusterMonitor monitor;
@@ -27,13 +47,13 @@ final class Members {
     this.monitor = monitor;
   }
 
-  private String[] ask(long node, String line) {
+  private String[] request(long node, String line) {
     Path socketPath = endpoints.socketPath(node);
     if (socketPath == null) {
       return NO_RESPONSE;
     }
     try (NodeConnection connection = new NodeConnection(socketPath, TIMEOUT)) {
-      return connection.ask(line);
+      return connection.request(line);
     } catch (IOException e) {
       return NO_RESPONSE;
     }
@@ -43,26 +63,23 @@ final class Members {
    * Requests a change from the leader, once.
    *
    * @param change {@code join NODE} or {@code remove NODE}
-   * @return whether the change is committed: now, or by an earlier request whose answer was lost
+   * @return whether the change is committed: now, or by an earlier request whose response was lost
    */
   boolean tryChange(String change) {
-    String[] words = ask(monitor.leader(), change);
-    return words[0].equals("done") || (words[0].equals("refused") && words[1].equals("BAD_CHANGE"));
+    String[] response = request(monitor.leader(), change);
+    return response[0].equals("done") || (response[0].equals("refused") && response[1].equals("BAD_CHANGE"));
   }
 
   /** Whether a node is a voter according to the leader, and the group is not in joint consensus. */
   boolean isVoter(long node) {
-    String[] words = ask(monitor.leader(), "members");
-    return words[0].equals("members")
-        && words[1].equals("LEADER")
-        && words[3].equals("false")
-        && List.of(words[4].split(",")).contains(Long.toString(node));
+    return View.parse(request(monitor.leader(), "members"))
+        .filter(view -> view.isLeader() && !view.isJoint() && view.hasVoter(node))
+        .isPresent();
   }
 
   /** Whether a node reports that its log is complete. */
   boolean hasCompleteLog(long node) {
-    String[] words = ask(node, "members");
-    return words[0].equals("members") && words[2].equals("false");
+    return View.parse(request(node, "members")).filter(view -> !view.mayLackEntries()).isPresent();
   }
 
   /** Adds a finding for each node whose membership differs from the set of running nodes. */
@@ -70,10 +87,9 @@ final class Members {
     Collection<Long> nodes = endpoints.nodeIds();
     String all = nodes.stream().map(node -> "" + node).collect(Collectors.joining(","));
     for (long node : nodes) {
-      String[] words = ask(node, "members");
-      String seen = String.join(" ", words);
-      if (!seen.endsWith(" false false " + all + " " + SoakNode.NOBODY)) {
-        findings.add("node %d says '%s', and %s are there".formatted(node, seen, all));
+      String[] response = request(node, "members");
+      if (View.parse(response).filter(view -> view.hasConvergedOn(all)).isEmpty()) {
+        findings.add("node %d reports the membership '%s', but the running nodes are %s".formatted(node, String.join(" ", response), all));
       }
     }
   }

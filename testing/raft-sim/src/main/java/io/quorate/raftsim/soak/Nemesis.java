@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 final class Nemesis {
   /**
    * How long it may take until operations succeed after the end of a fault; much longer than all of
-   * the group's time-outs.
+   * the group's timeouts.
    */
   private static final Duration RECOVERY_MAX = Duration.ofSeconds(60);
 
@@ -56,7 +56,7 @@ final class Nemesis {
   private int doubts;
   private int injected;
 
-  /** Never counted down; used to wait with a time-out. */
+  /** Never counted down; used to wait with a timeout. */
   private final CountDownLatch never = new CountDownLatch(1);
 
   Nemesis(
@@ -233,13 +233,13 @@ final class Nemesis {
       case KILL_ALL -> processes.kill(targets.some(group.nodeIds().size()), description);
       case PAUSE_ONE -> processes.pause(targets.some(1), lasts, description);
       case PAUSE_LEADER -> processes.pause(targets.leader(), lasts, description);
-      case ISOLATE_LEADER -> around("cut off", LinkState.CUT, true, true, description);
-      case STALL_LEADER -> around("stalled", LinkState.STALLED, true, true, description);
-      case MUTE_LEADER -> around("mute", LinkState.CUT, true, false, description);
-      case DEAFEN_LEADER -> around("deaf", LinkState.STALLED, false, true, description);
+      case ISOLATE_LEADER -> partition("cut off", LinkState.CUT, true, true, description);
+      case STALL_LEADER -> partition("stalled", LinkState.STALLED, true, true, description);
+      case MUTE_LEADER -> partition("mute", LinkState.CUT, true, false, description);
+      case DEAFEN_LEADER -> partition("deaf", LinkState.STALLED, false, true, description);
       case ONE_WAY -> links.oneWay(description);
       case RING -> links.ring(description);
-      case LATE -> links.late(description);
+      case LATE -> links.delay(description);
       case SLOW_DISK -> processes.slow(targets.some(1), description);
       case SLOW_LEADER_DISK -> processes.slow(targets.leader(), description);
       case LOSE_END -> processes.damage(LogDamage::loseEnd, this::awaitRepair, description);
@@ -249,11 +249,11 @@ final class Nemesis {
     };
   }
 
-  private Healing around(
+  private Healing partition(
       String name, LinkState state, boolean out, boolean in, List<String> description)
       throws IOException {
     List<Long> leader = targets.leader();
     description.add(name + " " + leader);
-    return links.around(leader, state, out, in);
+    return links.partition(leader, state, out, in);
   }
 }

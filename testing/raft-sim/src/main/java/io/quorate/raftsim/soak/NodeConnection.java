@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client's connection to a node, over a Unix domain socket, so that network faults between nodes
- * do not affect clients. Not thread-safe; must be closed after a time-out.
+ * do not affect clients. Not thread-safe; must be closed after a timeout.
  */
 final class NodeConnection implements AutoCloseable {
   /** Marks the end of the connection. A real response is never empty. */
@@ -67,7 +67,7 @@ final class NodeConnection implements AutoCloseable {
    * @return the response, split at spaces
    * @throws IOException if no response arrives in time; the request may have been executed
    */
-  String[] ask(String line) throws IOException {
+  String[] request(String line) throws IOException {
     ByteBuffer request = ByteBuffer.wrap((line + "\n").getBytes(US_ASCII));
     while (request.hasRemaining()) {
       channel.write(request);

@@ -37,7 +37,7 @@ final class NodeProcess {
           "--enable-native-access=ALL-UNNAMED",
           "-Dslf4j.internal.verbosity=ERROR");
 
-  private record Child(Process process, AtomicBoolean mayEnd) {}
+  private record Child(Process process, AtomicBoolean isExitExpected) {}
 
   /**
    * The result of a start.
@@ -123,7 +123,7 @@ final class NodeProcess {
   }
 
   private void ended(Child ended) {
-    if (!ended.mayEnd.get()) {
+    if (!ended.isExitExpected.get()) {
       findings.add(
           "node %d (pid %d) ended by itself with exit code %d: see node-%d.log"
               .formatted(node, ended.process.pid(), ended.process.exitValue(), node));
@@ -160,7 +160,7 @@ final class NodeProcess {
     Child killed = child;
     child = null;
     if (killed != null) {
-      killed.mayEnd.set(true);
+      killed.isExitExpected.set(true);
       killed.process.destroyForcibly().onExit().join();
     }
     if (closed != null) {

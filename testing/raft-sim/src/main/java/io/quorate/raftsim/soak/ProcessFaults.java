@@ -81,7 +81,7 @@ final class ProcessFaults {
 
   /** Waits for the repair of a node whose log was corrupted. */
   interface RepairWaiter {
-    /** Returns when the node's log is complete again, or a time-out has been reported. */
+    /** Returns when the node's log is complete again, or a timeout has been reported. */
     void await(long node, boolean startedInDoubt) throws InterruptedException;
   }
 }

@@ -32,7 +32,7 @@ final class SoakGroup implements ClientEndpoints, AutoCloseable {
   private final Map<Long, NodeProcess> nodes = new ConcurrentSkipListMap<>();
 
   /** The nodes that started in doubt and are not known to have a complete log again. */
-  private final Collection<Long> doubtful = new ConcurrentSkipListSet<>();
+  private final Collection<Long> possiblyIncomplete = new ConcurrentSkipListSet<>();
 
   /** The directory of the client sockets; null before the first start. */
   private volatile @Nullable Path socketDirectory;
@@ -112,7 +112,7 @@ final class SoakGroup implements ClientEndpoints, AutoCloseable {
       NodeProcess.Started started = node(number).start();
       links.listens(number, started.port());
       if (started.inDoubt()) {
-        doubtful.add(number);
+        possiblyIncomplete.add(number);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -121,7 +121,7 @@ final class SoakGroup implements ClientEndpoints, AutoCloseable {
 
   /** Returns whether a node detected possible data loss at its last start, and clears that flag. */
   boolean startedInDoubt(long node) {
-    return doubtful.remove(node);
+    return possiblyIncomplete.remove(node);
   }
 
   /**

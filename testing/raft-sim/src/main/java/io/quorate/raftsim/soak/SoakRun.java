@@ -35,33 +35,33 @@ public final class SoakRun {
 
   private final SoakConfig config;
   private final @Nullable Iterator<Fault> plan;
-  private final Consumer<String> says;
+  private final Consumer<String> output;
   private final Ticker ticker = Ticker.system();
   private final Findings findings;
   private final WriteChecker writeChecker;
 
-  private SoakRun(SoakConfig config, @Nullable Iterator<Fault> plan, Consumer<String> says) {
+  private SoakRun(SoakConfig config, @Nullable Iterator<Fault> plan, Consumer<String> output) {
     this.config = config;
     this.plan = plan;
-    this.says = says;
-    findings = new Findings(says);
+    this.output = output;
+    findings = new Findings(output);
     writeChecker = new WriteChecker(findings);
   }
 
   /**
    * Creates a soak test whose faults are generated from the seed. Progress messages go to {@code
-   * says}.
+   * output}.
    */
-  public static SoakRun of(SoakConfig config, Consumer<String> says) {
-    return new SoakRun(config, null, says);
+  public static SoakRun of(SoakConfig config, Consumer<String> output) {
+    return new SoakRun(config, null, output);
   }
 
   /**
    * Creates a soak test with the given faults; the load stops after the last one. Progress messages
-   * go to {@code says}.
+   * go to {@code output}.
    */
-  public static SoakRun of(SoakConfig config, Iterable<Fault> faults, Consumer<String> says) {
-    return new SoakRun(config, faults.iterator(), says);
+  public static SoakRun of(SoakConfig config, Iterable<Fault> faults, Consumer<String> output) {
+    return new SoakRun(config, faults.iterator(), output);
   }
 
   /**
@@ -72,7 +72,7 @@ public final class SoakRun {
   public SoakReport run() throws IOException, InterruptedException {
     Files.createDirectories(config.directory());
     Links links = links();
-    says.accept(
+    output.accept(
         "network: "
             + links.describe()
             + (links.canBeLate() ? "" : "; late links are left to proxies"));
@@ -94,7 +94,7 @@ public final class SoakRun {
         try {
           yield NamespaceLinks.make();
         } catch (IOException e) {
-          says.accept("no network namespaces here: " + e);
+          output.accept("no network namespaces here: " + e);
           yield new ProxyLinks();
         }
       }
@@ -116,9 +116,9 @@ public final class SoakRun {
       group.begin(config.nodes());
       group.nodeIds().forEach(monitor::follow);
       if (!monitor.awaitConvergence(STARTUP_MAX)) {
-        throw new IOException("the nodes do not respond: " + monitor.words());
+        throw new IOException("the nodes do not respond: " + monitor.describe());
       }
-      Nemesis nemesis = new Nemesis(group, monitor, load, ticker, findings, says);
+      Nemesis nemesis = new Nemesis(group, monitor, load, ticker, findings, output);
       load.begin();
       try {
         nemesis.run(plan == null ? randomPlan(group.links()) : plan);
@@ -129,34 +129,34 @@ public final class SoakRun {
         load.end();
       }
       long longestGap = Gaps.longestNanos(load.history());
-      says.accept("load has ended; waiting until all nodes have converged");
+      output.accept("load has ended; waiting until all nodes have converged");
       group.heal();
       boolean converged =
           monitor.awaitConvergence(CONVERGENCE_MAX)
               && load.readAll(CONVERGENCE_MAX)
               && monitor.awaitConvergence(CONVERGENCE_MAX);
       new Members(group, monitor).requireAgreement(findings);
-      says.accept(monitor.words());
+      output.accept(monitor.describe());
       int[] snapshots = monitor.snapshots();
-      says.accept("snapshots: %d taken, %d restored".formatted(snapshots[0], snapshots[1]));
-      Seen seen = new Seen(monitor.elections(), Duration.ofNanos(longestGap), converged);
+      output.accept("snapshots: %d taken, %d restored".formatted(snapshots[0], snapshots[1]));
+      Observation seen = new Observation(monitor.elections(), Duration.ofNanos(longestGap), converged);
       return report(load, nemesis, group.links().describe(), seen);
     }
   }
 
-  private record Seen(int elections, Duration longestGap, boolean converged) {}
+  private record Observation(int elections, Duration longestGap, boolean converged) {}
 
-  private SoakReport report(Load load, Nemesis nemesis, String network, Seen seen)
+  private SoakReport report(Load load, Nemesis nemesis, String network, Observation seen)
       throws IOException {
     History history = load.history();
     Path file = config.directory().resolve("history.jsonl");
     HistoryWriter.write(history, file);
-    says.accept("checking %d operations".formatted(history.operations().size()));
+    output.accept("checking %d operations".formatted(history.operations().size()));
     Verdict verdict = Linearizability.of(new Register()).check(history);
     if (verdict instanceof Verdict.Violation violation) {
       Path page = config.directory().resolve("violation.html");
       Files.writeString(page, ViolationPage.render(file.toString(), violation));
-      says.accept("picture: " + page);
+      output.accept("picture: " + page);
     }
     SoakReport report =
         new SoakReport(

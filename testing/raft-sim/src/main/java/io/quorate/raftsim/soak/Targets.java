@@ -61,7 +61,7 @@ final class Targets {
     joining.add(node);
   }
 
-  /** Marks a node as leaving, for good. */
+  /** Marks a node as leaving permanently. */
   void leave(long node) {
     leaving.add(node);
   }

@@ -2,7 +2,7 @@
  * Soak tests: a Raft group of real processes on real disks, under load, with injected faults.
  * {@link io.quorate.raftsim.soak.Soak} is the command line tool.
  *
- * <p>For terminology, see {@link io.quorate.raft.core}.
+ * <p>For terminology, see the package {@code io.quorate.raft.core}.
  */
 @NullMarked
 package io.quorate.raftsim.soak;

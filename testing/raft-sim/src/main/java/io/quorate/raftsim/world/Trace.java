@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The trace of a run: a hash of all events and, if a consumer for text (the reader) is set, a line
+ * The trace of a run: a hash of all events and, if an output is set, a line
  * of text for each. Runs with the same hash are identical, except with negligible probability.
  *
  * <pre>
@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class Trace {
-  private final @Nullable Consumer<String> reader;
+  private final @Nullable Consumer<String> output;
   private long hash = 0xCBF29CE484222325L;
 
-  Trace(@Nullable Consumer<String> reader) {
-    this.reader = reader;
+  Trace(@Nullable Consumer<String> output) {
+    this.output = output;
   }
 
   void add(long atNanos, String kind, long a, long b, long c) {
@@ -27,7 +27,7 @@ public final class Trace {
     mix(a);
     mix(b);
     mix(c);
-    if (reader != null) {
+    if (output != null) {
       say(atNanos, String.format(Locale.ROOT, "%s %d %d %d", kind, a, b, c));
     }
   }
@@ -37,22 +37,22 @@ public final class Trace {
     hash = mixed ^ (mixed >>> 32);
   }
 
-  /** Whether there is a reader for text. */
+  /** Whether there is an output for text. */
   public boolean isRead() {
-    return reader != null;
+    return output != null;
   }
 
   /** Writes text that is not part of the hash. */
-  public void say(long atNanos, String words) {
-    if (reader != null) {
-      reader.accept(String.format(Locale.ROOT, "%12.6f  %s", atNanos / 1e9, words));
+  public void say(long atNanos, String text) {
+    if (output != null) {
+      output.accept(String.format(Locale.ROOT, "%12.6f  %s", atNanos / 1e9, text));
     }
   }
 
-  /** Writes text that is not part of the hash, and computes it only if there is a reader. */
-  public void say(long atNanos, Supplier<String> words) {
-    if (reader != null) {
-      say(atNanos, words.get());
+  /** Writes text that is not part of the hash, and computes it only if there is an output. */
+  public void say(long atNanos, Supplier<String> text) {
+    if (output != null) {
+      say(atNanos, text.get());
     }
   }
 

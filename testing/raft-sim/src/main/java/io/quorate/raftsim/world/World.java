@@ -32,11 +32,11 @@ public final class World {
    * Creates a world at time 0.
    *
    * @param seed the seed of all random numbers
-   * @param reader receives a line of text for each event; null for none, which is much faster
+   * @param output receives a line of text for each event; null for none, which is much faster
    */
-  public World(long seed, @Nullable Consumer<String> reader) {
+  public World(long seed, @Nullable Consumer<String> output) {
     this.seed = seed;
-    trace = new Trace(reader);
+    trace = new Trace(output);
   }
 
   /** The seed of all random numbers. */
@@ -58,12 +58,12 @@ public final class World {
    * The random numbers for one purpose. Streams are independent: drawing from one does not change
    * the others.
    *
-   * @param concern the name of the purpose
+   * @param purpose the name of the purpose
    */
-  public SplittableRandom stream(String concern) {
+  public SplittableRandom stream(String purpose) {
     long mixed = seed * 0x9E3779B97F4A7C15L;
-    for (int i = 0; i < concern.length(); i++) {
-      mixed = (mixed ^ concern.charAt(i)) * 0x100000001B3L;
+    for (int i = 0; i < purpose.length(); i++) {
+      mixed = (mixed ^ purpose.charAt(i)) * 0x100000001B3L;
       mixed ^= mixed >>> 29;
     }
     return new SplittableRandom(mixed);

@@ -178,7 +178,7 @@ final class InvariantsCanFailTest {
 
   @Test
   void losing_a_committed_entry_across_a_restart_is_detected() {
-    Invariant invariant = new PromisesKept();
+    Invariant invariant = new DurableWritesSurvive();
     group.agreed.append(batch(1, 1));
     one.disk(1, 0, batch(1, 1));
     invariant.onStart(group, one, one.promised, one.promised.log());
@@ -189,7 +189,7 @@ final class InvariantsCanFailTest {
 
   @Test
   void losing_a_vote_across_a_restart_is_detected() {
-    Invariant invariant = new PromisesKept();
+    Invariant invariant = new DurableWritesSurvive();
     one.disk(7, 2);
     invariant.onStart(group, one, one.promised, new StoredLog());
     assertViolated(invariant);
@@ -256,7 +256,7 @@ final class InvariantsCanFailTest {
 
   @Test
   void sending_before_the_peer_has_recorded_the_start_is_detected() {
-    Invariant invariant = new StartKnownFirst();
+    Invariant invariant = new StartRecordedBeforeSend();
     one.promised.starts(starts(7, Map.of()));
     two.promised.starts(starts(8, Map.of(1L, new Starts.Known(7, 0))));
     three.promised.starts(starts(9, Map.of(1L, new Starts.Known(6, 0))));

@@ -49,7 +49,7 @@ final class LoadTest {
       Load load =
           new Load(
               new SoakConfig(3, 1, 20, LONG, LONG, 1, SoakConfig.Network.AUTO, directory),
-              new OneDoor(socketPath),
+              new SingleNode(socketPath),
               Ticker.system(),
               writeChecker,
               findings);
@@ -64,7 +64,7 @@ final class LoadTest {
   }
 
   /** A cluster with a single node, which listens on the given socket file. */
-  private record OneDoor(Path path) implements ClientEndpoints {
+  private record SingleNode(Path path) implements ClientEndpoints {
     @Override
     public Collection<Long> nodeIds() {
       return List.of(1L);

@@ -29,7 +29,7 @@ final class SimMembership implements Membership {
   private final Epoch epoch;
   private final AtomicLong newest = new AtomicLong();
 
-  /** Joins the group, or founds it. Must be called within a statement. */
+  /** Joins the group, or creates it. Must be called within a statement. */
   SimMembership(Session session, Runnable flush, String owner, Duration lease)
       throws EpochHeldException {
     this.session = session;

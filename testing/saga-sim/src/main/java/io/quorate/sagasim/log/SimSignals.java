@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** The signal slots of a {@link SimLog}. */
+/** The signal table of a {@link SimLog}. Each slot keeps the first value that is written to it. */
 record SimSignals(Session session) implements SignalStore {
   @Override
   public void requireTable() {}

@@ -28,14 +28,14 @@ final class CorrectProtocolTest {
   private static final byte[] INPUT = {};
 
   /** Uses participants that forget refusals, which is the hardest case for late calls. */
-  private static CrashPoints of(Relay relay) {
+  private static CrashPoints of(ToyProtocol relay) {
     return CrashPoints.of(relay, INPUT).forgettingRefusals();
   }
 
   @Test
   @Tag("integration")
   void three_branches_in_a_row_survive_every_pair_of_faults() {
-    CrashReport report = of(Relay.chain("a", "b", "c")).exhaust();
+    CrashReport report = of(ToyProtocol.chain("a", "b", "c")).exhaust();
     assertThat(report.runs()).isGreaterThan(3_000);
     assertThat(report.crashPoints()).isGreaterThan(30);
     assertThat(report.ends()).containsOnlyKeys("done", "undone", "never begun");
@@ -47,7 +47,7 @@ final class CorrectProtocolTest {
   @Tag("long")
   @Test
   void two_branches_in_a_row_survive_every_triple_of_faults() {
-    CrashReport report = of(Relay.chain("a", "b")).faultsMax(3).exhaust();
+    CrashReport report = of(ToyProtocol.chain("a", "b")).faultsMax(3).exhaust();
     assertThat(report.runs()).isGreaterThan(20_000);
     assertThat(report.ends()).containsOnlyKeys("done", "undone", "never begun");
   }
@@ -55,7 +55,7 @@ final class CorrectProtocolTest {
   @Tag("integration")
   @Test
   void parallel_branches_survive_in_every_order() {
-    CrashReport report = of(Relay.fan("a", "b")).exhaust();
+    CrashReport report = of(ToyProtocol.parallel("a", "b")).exhaust();
     assertThat(report.ends()).containsOnlyKeys("done", "undone", "never begun");
     assertThat(report.runs()).isGreaterThan(5_000);
   }
@@ -63,21 +63,21 @@ final class CorrectProtocolTest {
   @Tag("integration")
   @Test
   void a_two_phase_protocol_survives_faults() {
-    CrashReport report = of(Relay.reserving("a", "b")).twoPhase(true).crashesMax(1).exhaust();
+    CrashReport report = of(ToyProtocol.reserving("a", "b")).twoPhase(true).crashesMax(1).exhaust();
     assertThat(report.ends()).containsOnlyKeys("done", "undone", "never begun");
     assertThat(report.runs()).isGreaterThan(5_000);
   }
 
   @Test
   void a_pivot_is_safe_if_participants_remember_refusals() {
-    CrashReport report = CrashPoints.of(Relay.chain("a", "b").pivot("b"), INPUT).exhaust();
+    CrashReport report = CrashPoints.of(ToyProtocol.chain("a", "b").pivot("b"), INPUT).exhaust();
     assertThat(report.ends()).containsOnlyKeys("done", "undone", "never begun");
   }
 
   @Test
   @Tag("integration")
   void a_deadline_races_with_responses_and_outages() {
-    CrashReport report = of(Relay.chain("a", "b").deadline(Duration.ofMillis(70))).exhaust();
+    CrashReport report = of(ToyProtocol.chain("a", "b").deadline(Duration.ofMillis(70))).exhaust();
     assertThat(report.ends()).containsOnlyKeys("done", "undone", "never begun");
     assertThat(report.faults()).containsKey(Fault.SLOW);
     assertThat(report.ends().get("undone")).isGreaterThan(report.ends().get("done"));
@@ -85,7 +85,7 @@ final class CorrectProtocolTest {
 
   @Test
   void two_transactions_that_compete_for_a_lock_both_finish() {
-    CrashReport report = of(Relay.chain("a", "b").lock("sku:1")).and(INPUT).faultsMax(1).exhaust();
+    CrashReport report = of(ToyProtocol.chain("a", "b").lock("sku:1")).and(INPUT).faultsMax(1).exhaust();
     assertThat(report.ends()).containsOnlyKeys("done", "undone", "never begun");
     assertThat(report.faults()).containsKey(Fault.PUT_ASIDE);
     assertThat(report.ends().values().stream().mapToLong(Long::longValue).sum())
@@ -96,7 +96,7 @@ final class CorrectProtocolTest {
   @Tag("scaled")
   @Test
   void the_same_exploration_has_the_same_hash() {
-    CrashPoints points = of(Relay.chain("a", "b")).faultsMax(Scaled.count(1, 2));
+    CrashPoints points = of(ToyProtocol.chain("a", "b")).faultsMax(Scaled.count(1, 2));
     CrashReport first = points.exhaust();
     CrashReport second = points.exhaust();
     assertThat(second.hash()).isEqualTo(first.hash());

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestFactory;
 /** Tests the public API of {@link CrashPoints}. */
 final class CrashPointsTest {
   private static final byte[] INPUT = {};
-  private static final Relay CHAIN = Relay.chain("a", "b");
+  private static final ToyProtocol CHAIN = ToyProtocol.chain("a", "b");
 
   @TestFactory
   Stream<DynamicTest> a_chain_survives_each_fault() {
@@ -58,7 +58,7 @@ final class CrashPointsTest {
   @Test
   void every_crash_point_is_explored_once() {
     CrashReport report =
-        CrashPoints.of(Relay.chain("a"), INPUT).only(Set.of(Fault.CRASH)).crashesMax(1).exhaust();
+        CrashPoints.of(ToyProtocol.chain("a"), INPUT).only(Set.of(Fault.CRASH)).crashesMax(1).exhaust();
     // One run has no crash. The others crash before BEGIN, after BEGIN (three runs: the call is
     // lost, arrives before its retry, or arrives last), before END and after END.
     assertThat(report.runs()).isEqualTo(7);
@@ -71,7 +71,7 @@ final class CrashPointsTest {
   @Test
   void sampling_finds_a_flaw_and_shrinks_the_run() {
     CrashPoints points =
-        CrashPoints.of(Relay.chain("a", "b", "c", "d", "e").with(Flaw.UNDONE_IN_ORDER), INPUT)
+        CrashPoints.of(ToyProtocol.chain("a", "b", "c", "d", "e").with(Flaw.UNDONE_IN_ORDER), INPUT)
             .mishapsMax(5)
             .faultsMax(8);
     assertThatExceptionOfType(CrashViolation.class)
@@ -90,7 +90,7 @@ final class CrashPointsTest {
   @Test
   void sampling_a_correct_protocol_passes_and_is_reproducible() {
     CrashPoints points =
-        CrashPoints.of(Relay.chain("a", "b", "c", "d", "e"), INPUT)
+        CrashPoints.of(ToyProtocol.chain("a", "b", "c", "d", "e"), INPUT)
             .and(INPUT)
             .mishapsMax(4)
             .faultsMax(6);
@@ -103,7 +103,7 @@ final class CrashPointsTest {
   @Test
   void a_nondeterministic_protocol_is_detected() {
     int[] calls = new int[1];
-    Relay drifting =
+    ToyProtocol drifting =
         CHAIN.work(
             (state, call) -> {
               calls[0]++;
@@ -153,7 +153,7 @@ final class CrashPointsTest {
       }
     }
 
-    Relay relay() {
+    ToyProtocol relay() {
       return CHAIN.work(
           (state, call) -> work(call.ref().branch(), call.ref().phase(), call.ref().key()));
     }
@@ -189,7 +189,7 @@ final class CrashPointsTest {
 
   @Test
   void an_exception_from_step_code_is_an_unknown_verdict() {
-    Relay throwing =
+    ToyProtocol throwing =
         CHAIN.work(
             (state, call) -> {
               if (call.ref().branch().equals("b") && call.ref().phase() == Phase.TRY) {

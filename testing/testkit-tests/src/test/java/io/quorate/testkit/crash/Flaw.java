@@ -1,7 +1,7 @@
 package io.quorate.testkit.crash;
 
 /**
- * The protocol bugs that can be enabled in a {@link Relay}, to test that the simulator detects
+ * The protocol bugs that can be enabled in a {@link ToyProtocol}, to test that the simulator detects
  * them.
  */
 enum Flaw {

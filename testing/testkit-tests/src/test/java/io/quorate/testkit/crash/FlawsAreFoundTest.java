@@ -36,9 +36,9 @@ import org.junit.jupiter.api.TestFactory;
 })
 final class FlawsAreFoundTest {
   private static final byte[] INPUT = {};
-  private static final Relay CHAIN = Relay.chain("a", "b");
-  private static final Relay LONG_CHAIN = Relay.chain("a", "b", "c");
-  private static final Relay RESERVING = Relay.reserving("a", "b");
+  private static final ToyProtocol CHAIN = ToyProtocol.chain("a", "b");
+  private static final ToyProtocol LONG_CHAIN = ToyProtocol.chain("a", "b", "c");
+  private static final ToyProtocol RESERVING = ToyProtocol.reserving("a", "b");
 
   @TestFactory
   Stream<DynamicTest> every_flaw_of_a_protocol_is_found() {
@@ -78,7 +78,7 @@ final class FlawsAreFoundTest {
 
   private record Case(CrashPoints points, String invariant) {}
 
-  private static void expect(Map<Flaw, Case> cases, Flaw flaw, String invariant, Relay relay) {
+  private static void expect(Map<Flaw, Case> cases, Flaw flaw, String invariant, ToyProtocol relay) {
     CrashPoints points =
         CrashPoints.of(relay.with(flaw), INPUT).twoPhase(relay.twoPhase()).forgettingRefusals();
     cases.put(flaw, new Case(points, invariant));
@@ -95,7 +95,7 @@ final class FlawsAreFoundTest {
   }
 
   /** Returns a test whose participants use a barrier with the given defect. */
-  private static CrashPoints participants(Relay relay, UnaryOperator<ParticipantRule> flaw) {
+  private static CrashPoints participants(ToyProtocol relay, UnaryOperator<ParticipantRule> flaw) {
     CrashPoints points = CrashPoints.of(relay, INPUT).twoPhase(relay.twoPhase());
     Supplier<ParticipantRule> rules = () -> flaw.apply(new OneRowBarrier(false));
     return points.with(points.settings().participants(rules));
@@ -167,7 +167,7 @@ final class FlawsAreFoundTest {
     assertFound(CrashPoints.of(CHAIN.pivot("b"), INPUT).forgettingRefusals(), "INV-tx-H");
   }
 
-  private static CrashPoints log(Relay relay, FlawedLog.Kind flaw) {
+  private static CrashPoints log(ToyProtocol relay, FlawedLog.Kind flaw) {
     CrashPoints points = CrashPoints.of(relay, INPUT);
     return points.with(
         points

@@ -50,7 +50,7 @@ final class CheckHistoryTest {
 
   @Test
   void a_linearizable_history_exits_with_zero() throws IOException {
-    assertThat(run(good())).isEqualTo(CheckHistory.GOOD);
+    assertThat(run(good())).isEqualTo(CheckHistory.LINEARIZABLE);
     assertThat(out.toString(UTF_8))
         .contains("good: linearizable: 3 operations, 1 of unknown outcome, 0 failed")
         .contains("1 keys");
@@ -74,10 +74,10 @@ final class CheckHistoryTest {
   void a_violation_outweighs_a_file_that_cannot_be_read() throws IOException {
     Path broken = dir.resolve("broken");
     Files.writeString(broken, "{\"client\":1}\n");
-    assertThat(run(good(), broken.toString())).isEqualTo(CheckHistory.BAD);
+    assertThat(run(good(), broken.toString())).isEqualTo(CheckHistory.INVALID_INPUT);
     assertThat(err.toString(UTF_8)).contains("broken: line 1: key: absent (expected: a string)");
     assertThat(run(broken.toString(), bad())).isEqualTo(CheckHistory.VIOLATION);
-    assertThat(run(dir.resolve("none").toString())).isEqualTo(CheckHistory.BAD);
+    assertThat(run(dir.resolve("none").toString())).isEqualTo(CheckHistory.INVALID_INPUT);
     assertThat(err.toString(UTF_8)).contains("none: cannot be read or written: ");
   }
 
@@ -96,10 +96,10 @@ final class CheckHistoryTest {
 
   @Test
   void wrong_usage_is_explained() throws IOException {
-    assertThat(run()).isEqualTo(CheckHistory.BAD);
-    assertThat(run("--html", "x")).isEqualTo(CheckHistory.BAD);
-    assertThat(run(good(), "--html")).isEqualTo(CheckHistory.BAD);
-    assertThat(run(good(), "--picture", "x")).isEqualTo(CheckHistory.BAD);
+    assertThat(run()).isEqualTo(CheckHistory.INVALID_INPUT);
+    assertThat(run("--html", "x")).isEqualTo(CheckHistory.INVALID_INPUT);
+    assertThat(run(good(), "--html")).isEqualTo(CheckHistory.INVALID_INPUT);
+    assertThat(run(good(), "--picture", "x")).isEqualTo(CheckHistory.INVALID_INPUT);
     assertThat(err.toString(UTF_8))
         .contains("FILE: missing", "--html: missing", "--picture: unknown option")
         .contains("usage: quorate history --help");

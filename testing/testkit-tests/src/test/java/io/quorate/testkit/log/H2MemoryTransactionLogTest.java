@@ -2,7 +2,7 @@ package io.quorate.testkit.log;
 
 import org.junit.jupiter.api.Tag;
 
-/** The contract on H2 in memory. */
+/** The transaction log contract on H2 in memory. */
 @Tag("integration")
 final class H2MemoryTransactionLogTest extends ScaledLogContract {
   @Override

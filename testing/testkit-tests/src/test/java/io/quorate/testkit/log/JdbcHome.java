@@ -206,7 +206,7 @@ public final class JdbcHome implements LogHome {
     }
   }
 
-  /** The PostgreSQL all tests share; each home has a shard of its own. */
+  /** The PostgreSQL all tests share; each fixture has a shard of its own. */
   public static Server postgres() {
     return postgres("");
   }
@@ -267,7 +267,7 @@ public final class JdbcHome implements LogHome {
     };
   }
 
-  /** A database on the MySQL or MariaDB that all tests share; each home has a shard of its own. */
+  /** A database on the MySQL or MariaDB that all tests share; each fixture has a shard of its own. */
   public static Server mysql(MySql.Product product) {
     return new Server() {
       @Override

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The cost of the log's periodic queries follows the work that is due. */
+/** Tests that the cost of the log's periodic queries depends on the due transactions, not on the size of the log. */
 @Timeout(900)
 class LogCostTest {
   private static final Duration LEASE = SharedLogContract.LEASE;

@@ -2,7 +2,7 @@ package io.quorate.testkit.log;
 
 import org.junit.jupiter.api.Tag;
 
-/** The contract on PostgreSQL. */
+/** The transaction log contract on PostgreSQL. */
 @Tag("repeat")
 final class PostgresTransactionLogTest extends ScaledLogContract {
   @Override

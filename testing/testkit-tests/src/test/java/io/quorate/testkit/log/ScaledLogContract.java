@@ -3,7 +3,7 @@ package io.quorate.testkit.log;
 import io.quorate.testsupport.Scaled;
 import org.junit.jupiter.api.Tag;
 
-/** The contract, with its full number of contended appends only in the long run. */
+/** The transaction log contract, with its full number of contended appends only in the long run. */
 @Tag("scaled")
 public abstract class ScaledLogContract extends TransactionLogContract {
   @Override

@@ -28,7 +28,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.function.Function;
 
-/** The ways from a step to its participant. */
+/** The transports over which a step can call its participant. */
 enum Transport {
   LOCAL,
   HTTP,

@@ -33,7 +33,7 @@ final class WalWorld {
           .freeBytesMin(0);
 
   /** A requested append. */
-  record Asked(long group, int type, int stream, long word0, byte[] payload) {}
+  record RequestedAppend(long group, int type, int stream, long word0, byte[] payload) {}
 
   final WalConfig config;
   SimDisk disk;

@@ -2,10 +2,10 @@ package io.quorate.testkit.crash;
 
 import io.quorate.core.tx.machine.Call;
 
-/** Checks {@link Invariants#C}: each phase of a branch takes effect at most once. */
+/** Checks {@link Invariants#AT_MOST_ONCE}: each phase of a branch takes effect at most once. */
 final class AtMostOnce extends Invariant {
   AtMostOnce() {
-    super(Invariants.C);
+    super(Invariants.AT_MOST_ONCE);
   }
 
   @Override

@@ -36,11 +36,11 @@ final class BranchFacts {
 
   /** Returns whether TRY took effect and was neither cancelled nor confirmed. */
   boolean isReserved() {
-    return isInPlace() && !isConfirmed();
+    return isInEffect() && !isConfirmed();
   }
 
   /** Whether the effect of TRY happened and was not undone. */
-  boolean isInPlace() {
+  boolean isInEffect() {
     return tries > cancels;
   }
 

@@ -7,47 +7,47 @@ final class Budget {
    * The initial budget of a run.
    *
    * @param crashes coordinator crashes and pauses
-   * @param turns refusals and cancellations
-   * @param mishaps all other faults, such as lost messages
+   * @param aborts refusals and cancellations
+   * @param transientFaults all other faults, such as lost messages
    * @param total faults of any kind
    */
-  record Limits(int crashes, int turns, int mishaps, int total) {
+  record Limits(int crashes, int aborts, int transientFaults, int total) {
 
     /** No limits, for replaying a run whose faults are fixed. */
     static final Limits NONE =
         new Limits(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
 
     /** Returns the maximum number of faults in a run. */
-    int most() {
-      return Math.min(total, crashes + turns + mishaps);
+    int faultsMax() {
+      return Math.min(total, crashes + aborts + transientFaults);
     }
 
     Limits crashes(int changed) {
-      return new Limits(changed, turns, mishaps, total);
+      return new Limits(changed, aborts, transientFaults, total);
     }
 
-    Limits turns(int changed) {
-      return new Limits(crashes, changed, mishaps, total);
+    Limits aborts(int changed) {
+      return new Limits(crashes, changed, transientFaults, total);
     }
 
-    Limits mishaps(int changed) {
-      return new Limits(crashes, turns, changed, total);
+    Limits transientFaults(int changed) {
+      return new Limits(crashes, aborts, changed, total);
     }
 
     Limits total(int changed) {
-      return new Limits(crashes, turns, mishaps, changed);
+      return new Limits(crashes, aborts, transientFaults, changed);
     }
   }
 
   private int crashes;
-  private int turns;
-  private int mishaps;
+  private int aborts;
+  private int transientFaults;
   private int total;
 
   Budget(Limits limits) {
     crashes = limits.crashes();
-    turns = limits.turns();
-    mishaps = limits.mishaps();
+    aborts = limits.aborts();
+    transientFaults = limits.transientFaults();
     total = limits.total();
   }
 
@@ -62,8 +62,8 @@ final class Budget {
     }
     return switch (fault.kind()) {
       case CRASH -> crashes > 0;
-      case TURN -> turns > 0;
-      case MISHAP -> mishaps > 0;
+      case ABORT -> aborts > 0;
+      case TRANSIENT -> transientFaults > 0;
     };
   }
 
@@ -71,8 +71,8 @@ final class Budget {
     total--;
     switch (fault.kind()) {
       case CRASH -> crashes--;
-      case TURN -> turns--;
-      case MISHAP -> mishaps--;
+      case ABORT -> aborts--;
+      case TRANSIENT -> transientFaults--;
     }
   }
 }

@@ -21,23 +21,23 @@ abstract class Choices {
    */
   final int fault(int[] codes, int count) {
     int at = point++;
-    return count == 1 ? decided(at) : decideFault(at, codes, count);
+    return count == 1 ? skipChoice(at) : decideFault(at, codes, count);
   }
 
   /**
    * Chooses one of {@code count} alternatives that use no fault budget, such as delivery orders.
    */
-  final int free(int count) {
+  final int chooseAlternative(int count) {
     int at = point++;
-    return count == 1 ? decided(at) : decideFree(at, count);
+    return count == 1 ? skipChoice(at) : decideAlternative(at, count);
   }
 
   /** Passes a choice point that has only one alternative, and returns 0. */
-  int decided(int at) {
+  int skipChoice(int at) {
     return 0;
   }
 
   abstract int decideFault(int at, int[] codes, int count);
 
-  abstract int decideFree(int at, int count);
+  abstract int decideAlternative(int at, int count);
 }

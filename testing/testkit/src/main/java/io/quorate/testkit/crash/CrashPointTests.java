@@ -30,9 +30,9 @@ public final class CrashPointTests {
 
   private static CrashPoints alone(CrashPoints points, Fault fault) {
     EnumSet<Fault> faults = EnumSet.of(fault);
-    for (Fault turn : points.settings().faults()) {
-      if (turn.kind() == Fault.Kind.TURN) {
-        faults.add(turn);
+    for (Fault other : points.settings().faults()) {
+      if (other.kind() == Fault.Kind.ABORT) {
+        faults.add(other);
       }
     }
     return points.only(faults);

@@ -88,7 +88,7 @@ public final class CrashPoints {
             EnumSet.allOf(Fault.class),
             new Budget.Limits(CRASHES_MAX, TURNS_MAX, MISHAPS_MAX, FAULTS_MAX),
             RUNS_MAX,
-            Settings.Work.COUNTED,
+            Settings.Work.STUBS,
             () -> new OneRowBarrier(true),
             false,
             clock -> SimLogHandle.on(SimTransactionLog.on(clock), log -> log),
@@ -117,7 +117,7 @@ public final class CrashPoints {
 
   /**
    * Sets whether TRY only reserves and CONFIRM makes the reservation final, which determines
-   * whether {@code INV-tx-A} or {@code INV-tx-H} applies. The default is true for the protocol
+   * whether {@code INV-tx-ATOMICITY} or {@code INV-tx-SAGA_ORDER} applies. The default is true for the protocol
    * families {@code tcc} and {@code twopc}, and false otherwise.
    */
   public CrashPoints twoPhase(boolean twoPhase) {
@@ -137,7 +137,7 @@ public final class CrashPoints {
    * #TURNS_MAX}; the value must not be negative.
    */
   public CrashPoints turnsMax(int turnsMax) {
-    return with(settings.limits(settings.limits().turns(requireCount("turnsMax", turnsMax))));
+    return with(settings.limits(settings.limits().aborts(requireCount("turnsMax", turnsMax))));
   }
 
   /**
@@ -145,7 +145,7 @@ public final class CrashPoints {
    * is {@value #MISHAPS_MAX}; the value must not be negative.
    */
   public CrashPoints mishapsMax(int mishapsMax) {
-    return with(settings.limits(settings.limits().mishaps(requireCount("mishapsMax", mishapsMax))));
+    return with(settings.limits(settings.limits().transientFaults(requireCount("mishapsMax", mishapsMax))));
   }
 
   /**
@@ -223,7 +223,7 @@ public final class CrashPoints {
    * Runs the protocol's own step code like {@link #performing}, but without a barrier. The code
    * receives every duplicate, late call and call from a stale epoch, so it must be idempotent by
    * key and must refuse an action that arrives after its compensation. Participants are not checked
-   * for fencing ({@code INV-tx-I}).
+   * for fencing ({@code INV-tx-FENCING}).
    */
   public CrashPoints performingUnguarded(Runnable reset, Runnable check) {
     return with(

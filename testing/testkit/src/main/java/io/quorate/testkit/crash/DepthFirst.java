@@ -62,7 +62,7 @@ final class DepthFirst extends Choices {
   }
 
   @Override
-  int decideFree(int at, int count) {
+  int decideAlternative(int at, int count) {
     return decide(at, count, NONE);
   }
 

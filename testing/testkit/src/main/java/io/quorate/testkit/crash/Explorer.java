@@ -27,11 +27,11 @@ final class Explorer<S> {
   CrashReport exhaust(Ticker ticker) {
     long startedAt = ticker.nanos();
     long allRuns = 0;
-    Tally tally = new Tally();
+    Statistics statistics = new Statistics();
     long runs = 0;
-    for (int faults = 0; faults <= settings.limits().most(); faults++) {
+    for (int faults = 0; faults <= settings.limits().faultsMax(); faults++) {
       // Each iteration also covers the runs with fewer faults, so only the last one is counted.
-      tally = new Tally();
+      statistics = new Statistics();
       runs = 0;
       DepthFirst choices = new DepthFirst();
       do {
@@ -39,36 +39,36 @@ final class Explorer<S> {
           throw new IllegalStateException(
               "%s takes more than %d runs to exhaust (at %d faults of %d): lower faultsMax, select"
                       .formatted(
-                          protocol.id(), settings.runsMax(), faults, settings.limits().most())
+                          protocol.id(), settings.runsMax(), faults, settings.limits().faultsMax())
                   + " fewer faults with only(), raise runsMax, or use sample()");
         }
-        Violated violated = run(choices, settings.limits().total(faults), tally);
+        Violated violated = run(choices, settings.limits().total(faults), statistics);
         runs++;
         if (violated != null) {
           throw explain(choices.script(), violated);
         }
       } while (choices.next());
     }
-    return report(tally, runs, ticker, startedAt);
+    return report(statistics, runs, ticker, startedAt);
   }
 
   /** One run for each seed, 1 to {@code seeds}. */
   CrashReport sample(int seeds, Ticker ticker) {
     long startedAt = ticker.nanos();
-    Tally tally = new Tally();
+    Statistics statistics = new Statistics();
     for (long seed = 1; seed <= seeds; seed++) {
       RandomWalk choices = new RandomWalk(seed);
-      Violated violated = run(choices, settings.limits(), tally);
+      Violated violated = run(choices, settings.limits(), statistics);
       if (violated != null) {
         throw explain(shortest(choices.script(), violated), violated);
       }
     }
-    return report(tally, seeds, ticker, startedAt);
+    return report(statistics, seeds, ticker, startedAt);
   }
 
   CrashTrace replay(Script script) {
     SimTrace trace = SimTrace.kept();
-    Violated violated = violation(script.choices(), Budget.Limits.NONE, trace, new Tally());
+    Violated violated = violation(script.choices(), Budget.Limits.NONE, trace, new Statistics());
     CrashTrace result = new CrashTrace(trace.lines(), trace.hashText());
     if (violated != null) {
       throw new CrashViolation(protocol.id(), violated, script.toString(), result);
@@ -76,28 +76,28 @@ final class Explorer<S> {
     return result;
   }
 
-  private CrashReport report(Tally tally, long runs, Ticker ticker, long startedAt) {
+  private CrashReport report(Statistics statistics, long runs, Ticker ticker, long startedAt) {
     return new CrashReport(
         protocol.id(),
         runs,
-        tally.crashPoints(),
-        tally.faults(),
-        tally.ends(),
-        tally.hash(),
+        statistics.crashPoints(),
+        statistics.faults(),
+        statistics.ends(),
+        statistics.hash(),
         Duration.ofNanos(ticker.nanos() - startedAt));
   }
 
-  private @Nullable Violated run(Choices choices, Budget.Limits limits, Tally tally) {
+  private @Nullable Violated run(Choices choices, Budget.Limits limits, Statistics statistics) {
     SimTrace trace = SimTrace.hashed();
-    Violated violated = violation(choices, limits, trace, tally);
-    tally.run(trace.hash());
+    Violated violated = violation(choices, limits, trace, statistics);
+    statistics.run(trace.hash());
     return violated;
   }
 
   private @Nullable Violated violation(
-      Choices choices, Budget.Limits limits, SimTrace trace, Tally tally) {
+      Choices choices, Budget.Limits limits, SimTrace trace, Statistics statistics) {
     try {
-      new Run<>(protocol, settings.limits(limits), choices, trace, tally).play();
+      new Run<>(protocol, settings.limits(limits), choices, trace, statistics).play();
       return null;
     } catch (Violated violated) {
       return violated;
@@ -111,14 +111,14 @@ final class Explorer<S> {
    */
   private Script shortest(Script script, Violated violated) {
     int runs = 0;
-    for (int faults = 0; faults <= settings.limits().most(); faults++) {
+    for (int faults = 0; faults <= settings.limits().faultsMax(); faults++) {
       DepthFirst choices = new DepthFirst();
       do {
         if (runs++ == SHRINKS_MAX) {
           return removeUnneededChoices(script, violated);
         }
         Violated found =
-            violation(choices, settings.limits().total(faults), SimTrace.hashed(), new Tally());
+            violation(choices, settings.limits().total(faults), SimTrace.hashed(), new Statistics());
         if (found != null && found.statement().equals(violated.statement())) {
           return choices.script();
         }
@@ -147,9 +147,9 @@ final class Explorer<S> {
   private boolean violatesTheSame(Script script, Violated violated) {
     try {
       Violated found =
-          violation(script.choices(), Budget.Limits.NONE, SimTrace.hashed(), new Tally());
+          violation(script.choices(), Budget.Limits.NONE, SimTrace.hashed(), new Statistics());
       return found != null && found.statement().equals(violated.statement());
-    } catch (Script.MisfitException changed) {
+    } catch (Script.MismatchException changed) {
       return false;
     }
   }

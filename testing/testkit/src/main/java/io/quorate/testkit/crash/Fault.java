@@ -20,56 +20,58 @@ public enum Fault {
   PAUSE(2, Kind.CRASH),
 
   /** A participant refuses for a business reason, without any effect. */
-  REFUSAL(3, Kind.TURN),
+  REFUSAL(3, Kind.ABORT),
 
   /** The caller cancels the transaction. */
-  CANCEL(4, Kind.TURN),
+  CANCEL(4, Kind.ABORT),
 
   /** A call never arrives, and the coordinator immediately gets a connection error. */
-  CALL_LOST(5, Kind.MISHAP),
+  CALL_LOST(5, Kind.TRANSIENT),
 
   /** A call takes effect but its reply is lost, and the coordinator gets a connection error. */
-  REPLY_LOST(6, Kind.MISHAP),
+  REPLY_LOST(6, Kind.TRANSIENT),
 
   /** A call times out, and is delivered at any later point. */
-  CALL_LATE(7, Kind.MISHAP),
+  CALL_LATE(7, Kind.TRANSIENT),
 
   /** A call is delivered a second time, at any later moment. */
-  DUPLICATE(8, Kind.MISHAP),
+  DUPLICATE(8, Kind.TRANSIENT),
 
   /**
    * A participant replies that the work is still in progress, and completes it at any later point.
    */
-  ONGOING(9, Kind.MISHAP),
+  ONGOING(9, Kind.TRANSIENT),
 
   /**
    * The reply arrives only after one of the transaction's timers, such as its deadline, has fired.
    */
-  SLOW(10, Kind.MISHAP),
+  SLOW(10, Kind.TRANSIENT),
 
   /** A timer fires although none is due. */
-  SPURIOUS_TICK(11, Kind.MISHAP),
+  SPURIOUS_TICK(11, Kind.TRANSIENT),
 
   /** A waiting transaction is evicted from memory, and reloaded from the log when it is due. */
-  PUT_ASIDE(12, Kind.MISHAP),
+  PUT_ASIDE(12, Kind.TRANSIENT),
 
   /**
    * An append is written, but the log is unavailable for so long that the transaction is dropped
    * from memory and read again, under the same epoch.
    */
-  LOG_AWAY_WRITTEN(13, Kind.MISHAP),
+  LOG_AWAY_WRITTEN(13, Kind.TRANSIENT),
 
   /** Like {@link #LOG_AWAY_WRITTEN}, except that nothing was written. */
-  LOG_AWAY_LOST(14, Kind.MISHAP);
+  LOG_AWAY_LOST(14, Kind.TRANSIENT);
 
   /**
-   * The category of a fault, each with its own limit per run. {@code CRASH} stops a coordinator,
-   * {@code TURN} is a refusal or cancellation, and {@code MISHAP} is any other fault.
+   * The category of a fault, each with its own limit per run.
    */
   enum Kind {
+    /** The coordinator crashes or pauses. */
     CRASH,
-    TURN,
-    MISHAP
+    /** A participant refuses, or the caller cancels. */
+    ABORT,
+    /** Any other fault, such as a lost message. */
+    TRANSIENT
   }
 
   private final int code;

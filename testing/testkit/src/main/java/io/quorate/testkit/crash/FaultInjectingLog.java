@@ -68,7 +68,7 @@ final class FaultInjectingLog<S> implements TransactionLog {
     requireAvailable();
     Fault fault = null;
     try {
-      fault = run.faultBeforeAppend(where(process.port().current().input(), records.getFirst()));
+      fault = run.faultBeforeAppend(crashPoint(process.port().current().input(), records.getFirst()));
       appendWith(fault, epoch, records);
     } catch (RuntimeException | Error failed) {
       run.fail(failed);
@@ -201,7 +201,7 @@ final class FaultInjectingLog<S> implements TransactionLog {
     return new UnsupportedOperationException("the simulator manages the log and its lease");
   }
 
-  private static long where(String input, LogRecord record) {
+  private static long crashPoint(String input, LogRecord record) {
     return SeededRandom.mix(
         31L * input.hashCode() + 7L * record.seq() + record.kind().name().hashCode());
   }

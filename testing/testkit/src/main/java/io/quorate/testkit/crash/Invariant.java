@@ -29,7 +29,7 @@ abstract class Invariant {
    *
    * @param newestBefore the highest epoch that it had seen before the call
    */
-  void answered(TxFacts tx, Call call, Verdict verdict, long newestBefore) {}
+  void onResponse(TxFacts tx, Call call, Verdict verdict, long newestBefore) {}
 
   /**
    * Called after the log has accepted an append.
@@ -43,16 +43,16 @@ abstract class Invariant {
    *
    * @param durable whether all appended records are durable
    */
-  void moved(TxFacts tx, Standing standing, boolean durable) {}
+  void onTransition(TxFacts tx, Standing standing, boolean durable) {}
 
   /** Called after a coordinator crash, which may have lost records that were not durable. */
   void crashed() {}
 
   /** Called when a caller receives an outcome. */
-  void told(TxFacts tx, Outcome<byte[]> outcome) {}
+  void onOutcome(TxFacts tx, Outcome<byte[]> outcome) {}
 
   /** Called at the end of the run, when no events or faults remain. */
-  void quiescent(TxFacts tx) {}
+  void onRunEnd(TxFacts tx) {}
 
   final void require(boolean holds, TxFacts tx, String otherwise) {
     if (!holds) {

@@ -19,57 +19,57 @@ public final class Invariants {
     }
   }
 
-  static final Statement A =
+  static final Statement ATOMICITY =
       new Statement(
           "INV-tx-A",
           "no transaction has one branch confirmed and another cancelled, nor sets participants at"
               + " odds",
           "atomic commitment: Gray, Lamport, Consensus on Transaction Commit, 2006, §2");
 
-  static final Statement B =
+  static final Statement CONSERVATION =
       new Statement(
           "INV-tx-B",
           "only what was done is undone or confirmed, and nothing is done after it was undone",
           "conservation: what is available, reserved and spent adds up at every moment");
 
-  static final Statement C =
+  static final Statement AT_MOST_ONCE =
       new Statement(
           "INV-tx-C",
           "the business effect of a phase of a branch happens at most once",
           "Helland, Life beyond Distributed Transactions, 2007: messages come at least once");
 
-  static final Statement D =
+  static final Statement STABLE_DECISION =
       new Statement(
           "INV-tx-D",
           "a durable decision never changes",
           "stability: Gray, Lamport 2006, §2; Mohan, Lindsay, Obermarck 1986");
 
-  static final Statement E =
+  static final Statement CONSISTENT_OUTCOME =
       new Statement(
           "INV-tx-E",
           "the outcome that a caller got agrees with the log and the participants",
           "io.quorate.core.tx.Outcome");
 
-  static final Statement F =
+  static final Statement LIVENESS =
       new Statement(
           "INV-tx-F",
           "once faults are over, every transaction ends or waits for an operator, in bounded time",
           "non-triviality: Gray, Lamport 2006, §2");
 
-  static final Statement G =
+  static final Statement NO_LEAKS =
       new Statement(
           "INV-tx-G",
           "an ended transaction, or one that never began, leaves no reservation, lock or effect",
           "presumed abort: Mohan, Lindsay, Obermarck 1986");
 
-  static final Statement H =
+  static final Statement SAGA_ORDER =
       new Statement(
           "INV-tx-H",
           "all steps remain or none; each starts after and is undone before those it waits for;"
               + " nothing is undone past the point of no return",
           "Garcia-Molina, Salem, Sagas, 1987, §2");
 
-  static final Statement I =
+  static final Statement FENCING =
       new Statement(
           "INV-tx-I",
           "the log and every participant refuse an epoch once they know a newer one",
@@ -78,7 +78,7 @@ public final class Invariants {
   static final Statement CHECK =
       new Statement("CHECK", "what the test itself checks when nothing moves any more", "the test");
 
-  private static final List<Statement> ALL = List.of(A, B, C, D, E, F, G, H, I);
+  private static final List<Statement> ALL = List.of(ATOMICITY, CONSERVATION, AT_MOST_ONCE, STABLE_DECISION, CONSISTENT_OUTCOME, LIVENESS, NO_LEAKS, SAGA_ORDER, FENCING);
 
   private Invariants() {}
 
@@ -88,19 +88,19 @@ public final class Invariants {
   }
 
   /**
-   * Creates the checkers for one run. C precedes B, so that a duplicate effect that violates both
+   * Creates the checkers for one run. {@link AtMostOnce} precedes {@link Conservation}, so that a duplicate effect that violates both
    * is reported as a duplicate.
    */
   static List<Invariant> forOneRun() {
     return List.of(
-        new FencedOut(),
+        new Fencing(),
         new AtMostOnce(),
-        new Conserved(),
-        new DecisionStands(),
-        new InOrderOrNotAtAll(),
-        new Atomic(),
-        new NothingLeft(),
+        new Conservation(),
+        new StableDecision(),
+        new SagaOrder(),
+        new Atomicity(),
+        new NoLeaks(),
         new OutcomeMatchesLog(),
-        new Progress());
+        new Liveness());
   }
 }

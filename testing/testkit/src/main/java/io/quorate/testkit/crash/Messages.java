@@ -75,7 +75,7 @@ final class Messages<S> {
     return value;
   }
 
-  void reply(Sent<S> request, Verdict verdict) {
+  void reply(SentCall<S> request, Verdict verdict) {
     BranchRef ref = request.call().ref();
     queued.add(new Message(ref.tx(), "reply " + request.name(), model.reply(ref, verdict), false));
   }
@@ -87,7 +87,7 @@ final class Messages<S> {
     if (message == null) {
       return false;
     }
-    run.countMove(message.tx());
+    run.countStep(message.tx());
     run.note(
         "sender", "message", message.name().hashCode(), () -> message.tx() + ": " + message.name());
     var response = process.stepped().runtime().request(message.tx(), message.body());
@@ -105,20 +105,20 @@ final class Messages<S> {
   }
 
   private void sendSignal(TxId tx, MessageModel.Wait wait) {
-    boolean isEarly = signalsEarly.computeIfAbsent(tx, first -> run.free(2) == 1);
+    boolean isEarly = signalsEarly.computeIfAbsent(tx, first -> run.chooseAlternative(2) == 1);
     Instant until = wait.until();
     if ((until == null && !isEarly) || !signaled.add(tx + "#" + wait.branch())) {
       return;
     }
     byte[] body = model.signal(wait.branch(), value(tx, wait.branch()), run.now());
     Message signal = new Message(tx, "signal " + wait.branch(), body, true);
-    run.clearOffers();
-    run.offer(Fault.DUPLICATE);
+    run.clearCandidates();
+    run.addCandidate(Fault.DUPLICATE);
     if (until != null) {
-      run.offer(Fault.CALL_LOST);
-      run.offer(Fault.CALL_LATE);
+      run.addCandidate(Fault.CALL_LOST);
+      run.addCandidate(Fault.CALL_LATE);
     }
-    switch (run.injected()) {
+    switch (run.chooseFault()) {
       case null -> queued.add(signal);
       case DUPLICATE -> queued.addAll(List.of(signal, signal));
       case CALL_LATE -> run.world().at(requireNonNull(until), () -> queued.add(signal));
@@ -131,7 +131,7 @@ final class Messages<S> {
     for (Message signal : acknowledged) {
       if (signal.tx().equals(tx) && !isRecorded(signal, recovered)) {
         throw new Violated(
-            Invariants.E,
+            Invariants.CONSISTENT_OUTCOME,
             "transaction %s has lost the acknowledged %s".formatted(tx, signal.name()));
       }
     }

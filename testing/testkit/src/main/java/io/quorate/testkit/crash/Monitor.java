@@ -12,8 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Records the events of one simulated run and passes each to the invariant checkers: log appends,
- * state transitions ({@code moved}), outcomes returned to callers ({@code told}), and the effects
+ * Records the events of one simulated run and passes each to the invariant checkers: log appends, state transitions, outcomes returned to callers, and the effects
  * and responses of participants. Not thread-safe.
  */
 final class Monitor {
@@ -54,20 +53,20 @@ final class Monitor {
     }
   }
 
-  void moved(TxId id, Standing standing, boolean durable) {
+  void onTransition(TxId id, Standing standing, boolean durable) {
     TxFacts tx = tx(id);
     tx.plan(standing.branches());
     for (Invariant invariant : invariants) {
-      invariant.moved(tx, standing, durable);
+      invariant.onTransition(tx, standing, durable);
     }
   }
 
-  void told(TxId id, Outcome<byte[]> outcome) {
+  void onOutcome(TxId id, Outcome<byte[]> outcome) {
     TxFacts tx = tx(id);
     for (Invariant invariant : invariants) {
-      invariant.told(tx, outcome);
+      invariant.onOutcome(tx, outcome);
     }
-    tx.told().add(outcome);
+    tx.reportedOutcomes().add(outcome);
   }
 
   /**
@@ -81,7 +80,7 @@ final class Monitor {
       boolean counts =
           switch (call.ref().phase()) {
             case TRY, CONFIRM -> branch.effects(call.ref().phase()) == 0;
-            case CANCEL -> branch.isInPlace();
+            case CANCEL -> branch.isInEffect();
           };
       if (!counts) {
         return;
@@ -93,7 +92,7 @@ final class Monitor {
     }
   }
 
-  void answered(Call call, Verdict verdict) {
+  void onResponse(Call call, Verdict verdict) {
     TxFacts tx = tx(call.ref().tx());
     BranchFacts branch = tx.branch(call.ref().branch());
     long newestBefore = guarded ? branch.newestEpoch() : 0;
@@ -110,7 +109,7 @@ final class Monitor {
       tx.conflict();
     }
     for (Invariant invariant : invariants) {
-      invariant.answered(tx, call, verdict, newestBefore);
+      invariant.onResponse(tx, call, verdict, newestBefore);
     }
   }
 
@@ -120,10 +119,10 @@ final class Monitor {
     }
   }
 
-  void quiescent() {
+  void onRunEnd() {
     for (TxFacts tx : transactions.values()) {
       for (Invariant invariant : invariants) {
-        invariant.quiescent(tx);
+        invariant.onRunEnd(tx);
       }
     }
   }

@@ -25,26 +25,26 @@ import org.jspecify.annotations.Nullable;
 final class Network<S> {
   private final Run<S> run;
   private final ParticipantRule rule;
-  private final List<Sent<S>> out = new ArrayList<>();
-  private final List<Sent<S>> late = new ArrayList<>();
+  private final List<SentCall<S>> inFlight = new ArrayList<>();
+  private final List<SentCall<S>> late = new ArrayList<>();
 
   Network(Run<S> run, ParticipantRule rule) {
     this.run = run;
     this.rule = rule;
   }
 
-  void send(Sent<S> sent) {
-    out.add(sent);
+  void send(SentCall<S> sent) {
+    inFlight.add(sent);
   }
 
   /** How many calls wait to be delivered. */
-  int out() {
-    return out.size();
+  int inFlight() {
+    return inFlight.size();
   }
 
   /** Delivers one of the calls in flight, possibly with a fault. */
   void deliver(int index) {
-    Sent<S> sent = out.remove(index);
+    SentCall<S> sent = inFlight.remove(index);
     maybeDeliverLateCalls(sent);
     Fault fault = chooseFault(sent);
     if (fault != null) {
@@ -88,7 +88,7 @@ final class Network<S> {
   }
 
   /** Delivers a request through a broker, which acknowledges it whatever happens afterwards. */
-  private void publish(Sent<S> sent, @Nullable Fault fault, Messages<S> messages) {
+  private void publish(SentCall<S> sent, @Nullable Fault fault, Messages<S> messages) {
     switch (fault) {
       case CALL_LOST -> {}
       case REPLY_LOST -> receive(sent, false);
@@ -112,37 +112,37 @@ final class Network<S> {
     }
   }
 
-  private @Nullable Fault chooseFault(Sent<S> sent) {
-    run.clearOffers();
+  private @Nullable Fault chooseFault(SentCall<S> sent) {
+    run.clearCandidates();
     if (sent.call().ref().phase() == Phase.TRY) {
-      run.offer(Fault.REFUSAL);
+      run.addCandidate(Fault.REFUSAL);
     }
-    run.offer(Fault.CALL_LOST);
-    run.offer(Fault.REPLY_LOST);
-    run.offer(Fault.CALL_LATE);
-    run.offer(Fault.DUPLICATE);
-    run.offer(Fault.ONGOING);
+    run.addCandidate(Fault.CALL_LOST);
+    run.addCandidate(Fault.REPLY_LOST);
+    run.addCandidate(Fault.CALL_LATE);
+    run.addCandidate(Fault.DUPLICATE);
+    run.addCandidate(Fault.ONGOING);
     Instant wakeAt = sent.mailbox().wakeAt();
     if (run.messagesFor(sent) != null
         || (wakeAt != null && wakeAt.isBefore(run.now().plus(sent.call().timeout())))) {
-      run.offer(Fault.SLOW);
+      run.addCandidate(Fault.SLOW);
     }
-    return run.injected();
+    return run.chooseFault();
   }
 
-  private void maybeDeliverLateCalls(Sent<S> next) {
+  private void maybeDeliverLateCalls(SentCall<S> next) {
     for (int i = 0; i < late.size(); i++) {
-      Sent<S> waiting = late.get(i);
+      SentCall<S> waiting = late.get(i);
       if (waiting.call().ref().tx().equals(next.call().ref().tx())
           && waiting.call().ref().branch().equals(next.call().ref().branch())
-          && run.free(2) == 1) {
+          && run.chooseAlternative(2) == 1) {
         late.remove(i--);
         arriveLate(waiting);
       }
     }
   }
 
-  private void arriveLate(Sent<S> sent) {
+  private void arriveLate(SentCall<S> sent) {
     Messages<S> messages = run.messagesFor(sent);
     run.note(
         "net",
@@ -157,7 +157,7 @@ final class Network<S> {
 
   /** Delivers all remaining late calls, in order. */
   void deliverLateCalls() {
-    List<Sent<S>> rest = List.copyOf(late);
+    List<SentCall<S>> rest = List.copyOf(late);
     late.clear();
     rest.forEach(this::arriveLate);
   }
@@ -176,7 +176,7 @@ final class Network<S> {
               run.monitor().effect(call);
               return stubResponse(call);
             });
-    run.monitor().answered(call, verdict);
+    run.monitor().onResponse(call, verdict);
   }
 
   /**
@@ -184,23 +184,23 @@ final class Network<S> {
    * late.
    */
   void orphan(SimMailbox<S> mailbox) {
-    for (int i = 0; i < out.size(); i++) {
-      Sent<S> sent = out.get(i);
+    for (int i = 0; i < inFlight.size(); i++) {
+      SentCall<S> sent = inFlight.get(i);
       if (sent.mailbox().equals(mailbox)) {
-        out.remove(i--);
-        if (run.free(2) == 1) {
+        inFlight.remove(i--);
+        if (run.chooseAlternative(2) == 1) {
           late.add(sent);
         }
       }
     }
   }
 
-  private Verdict receive(Sent<S> sent, boolean refuses) {
+  private Verdict receive(SentCall<S> sent, boolean refuses) {
     Call call = sent.call();
     Verdict verdict = rule.receive(call, () -> work(sent, refuses));
     run.note(
         call.ref().branch(),
-        word(verdict),
+        label(verdict),
         sent.key(),
         () ->
             "%s, attempt %d, epoch %d: %s"
@@ -208,12 +208,12 @@ final class Network<S> {
                     call.ref().phase(),
                     call.ref().attempt(),
                     call.ref().epoch().number(),
-                    words(verdict)));
-    run.monitor().answered(call, verdict);
+                    describe(verdict)));
+    run.monitor().onResponse(call, verdict);
     return verdict;
   }
 
-  private Verdict work(Sent<S> sent, boolean refuses) {
+  private Verdict work(SentCall<S> sent, boolean refuses) {
     Call call = sent.call();
     if (refuses) {
       return new Verdict.No("refused");
@@ -231,7 +231,7 @@ final class Network<S> {
     return verdict;
   }
 
-  private Verdict perform(Sent<S> sent) {
+  private Verdict perform(SentCall<S> sent) {
     try {
       return sent.work().get();
     } catch (Throwable thrown) {
@@ -244,7 +244,7 @@ final class Network<S> {
     return new Verdict.Ok(call.ref().branch().getBytes(StandardCharsets.US_ASCII));
   }
 
-  private static String word(Verdict verdict) {
+  private static String label(Verdict verdict) {
     return switch (verdict) {
       case Verdict.Ok ok -> "ok";
       case Verdict.No no -> "no";
@@ -254,7 +254,7 @@ final class Network<S> {
     };
   }
 
-  static String words(Verdict verdict) {
+  static String describe(Verdict verdict) {
     return switch (verdict) {
       case Verdict.Ok(byte[] result) -> "Ok, " + result.length + " bytes";
       case Verdict.No(String reason) -> "No, " + reason;

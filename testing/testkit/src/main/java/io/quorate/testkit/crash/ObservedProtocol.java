@@ -67,12 +67,12 @@ final class ObservedProtocol<S> implements TransactionProtocol<S> {
   /** Adds an input to the trace and returns its name. */
   private String traceInput(Input input) {
     if (input instanceof Input.Reply reply) {
-      String call = Sent.name(reply.call());
+      String call = SentCall.name(reply.call());
       run.note(
           process.name(),
           "reply",
-          Sent.key(reply.call()),
-          () -> call + ": " + Network.words(reply.verdict()));
+          SentCall.key(reply.call()),
+          () -> call + ": " + Network.describe(reply.verdict()));
       return "reply " + call;
     }
     TxId tx = process.port().current().tx();
@@ -91,7 +91,7 @@ final class ObservedProtocol<S> implements TransactionProtocol<S> {
     SimMailbox<S> mailbox = process.port().current();
     try {
       if (busyLocks.isEmpty()) {
-        run.countMove(mailbox.tx());
+        run.countStep(mailbox.tx());
       }
       Transition<S> transition = make(mailbox.tx(), input, step);
       mailbox.onProposed(input, transition);

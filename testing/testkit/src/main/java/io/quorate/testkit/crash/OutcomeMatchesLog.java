@@ -6,21 +6,21 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks {@link Invariants#E}: the outcomes that callers receive agree with each other, the log and
+ * Checks {@link Invariants#CONSISTENT_OUTCOME}: the outcomes that callers receive agree with each other, the log and
  * the participants.
  */
 final class OutcomeMatchesLog extends Invariant {
   OutcomeMatchesLog() {
-    super(Invariants.E);
+    super(Invariants.CONSISTENT_OUTCOME);
   }
 
   @Override
-  void told(TxFacts tx, Outcome<byte[]> outcome) {
+  void onOutcome(TxFacts tx, Outcome<byte[]> outcome) {
     require(
         !(outcome instanceof Outcome.Hazard) || tx.hadConflict(),
         tx,
         "a caller was told of a hazard, but no participant reported a conflict");
-    for (Outcome<byte[]> earlier : tx.told()) {
+    for (Outcome<byte[]> earlier : tx.reportedOutcomes()) {
       require(
           isConsistent(earlier, outcome),
           tx,
@@ -29,9 +29,9 @@ final class OutcomeMatchesLog extends Invariant {
   }
 
   @Override
-  void quiescent(TxFacts tx) {
+  void onRunEnd(TxFacts tx) {
     TxFacts.End end = tx.end();
-    for (Outcome<byte[]> outcome : tx.told()) {
+    for (Outcome<byte[]> outcome : tx.reportedOutcomes()) {
       if (end.isEnded()) {
         require(
             isConsistent(outcome, end.outcome()),
@@ -51,23 +51,23 @@ final class OutcomeMatchesLog extends Invariant {
 
   private void requireMatchingEffects(TxFacts tx, Outcome<byte[]> outcome) {
     for (Standing.Branch planned : tx.plan()) {
-      boolean inPlace = tx.branch(planned.name()).isInPlace();
+      boolean inEffect = tx.branch(planned.name()).isInEffect();
       require(
-          !(outcome instanceof Outcome.Done) || inPlace,
+          !(outcome instanceof Outcome.Done) || inEffect,
           tx,
           "a caller was told done, but %s is not in place".formatted(planned.name()));
       require(
-          !(outcome instanceof Outcome.Undone) || !inPlace,
+          !(outcome instanceof Outcome.Undone) || !inEffect,
           tx,
           "a caller was told undone, but %s is in place".formatted(planned.name()));
     }
   }
 
   /**
-   * Returns whether one transaction can have the outcome {@code told} and afterwards {@code later}.
+   * Returns whether one transaction can have the outcome {@code earlier} and afterwards {@code later}.
    */
-  private static boolean isConsistent(Outcome<byte[]> told, @Nullable Outcome<byte[]> later) {
-    return switch (told) {
+  private static boolean isConsistent(Outcome<byte[]> earlier, @Nullable Outcome<byte[]> later) {
+    return switch (earlier) {
       case Outcome.Done<byte[]> done ->
           !(later instanceof Outcome.Undone)
               && !(later instanceof Outcome.Done<byte[]>(var id, byte[] value)

@@ -26,7 +26,7 @@ final class RandomWalk extends Choices {
   }
 
   @Override
-  int decideFree(int at, int count) {
+  int decideAlternative(int at, int count) {
     int code = random.below(count);
     script.put(at, code);
     return code;

@@ -94,10 +94,10 @@ final class RealLogHandle implements LogHandle {
     List.copyOf(open).forEach(this::kill);
   }
 
-  private void kill(TransactionLog living) {
-    open.remove(living);
+  private void kill(TransactionLog openLog) {
+    open.remove(openLog);
     try {
-      home.crash(living);
+      home.crash(openLog);
     } catch (Exception broken) {
       throw new IllegalStateException("LogHome.crash failed", broken);
     }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class Run<S> {
 
   /** The number of transitions and messages after which a run is considered non-terminating. */
-  static final int MOVES_MAX = 5_000;
+  static final int STEPS_MAX = 5_000;
 
   private static final Duration OUTAGE = Duration.ofMillis(1);
 
@@ -39,16 +39,16 @@ final class Run<S> {
   private final Settings settings;
   private final Choices choices;
   private final Budget budget;
-  private final Tally tally;
+  private final Statistics statistics;
   private final SimWorld world;
   private final Monitor monitor;
   private final Network<S> network;
   private final @Nullable Messages<S> messages;
   private final String prefix;
   private final ArrayDeque<Integer> submissions = new ArrayDeque<>();
-  private final int[] offered = new int[1 + Fault.values().length];
-  private int offers;
-  private int moves;
+  private final int[] candidates = new int[1 + Fault.values().length];
+  private int candidateCount;
+  private int steps;
   private @Nullable Throwable failure;
   private boolean isPruned;
   private SimProcess<S> coordinator;
@@ -58,13 +58,13 @@ final class Run<S> {
       Settings settings,
       Choices choices,
       SimTrace trace,
-      Tally tally) {
+      Statistics statistics) {
     this.messages = modelOf(protocol).map(model -> new Messages<>(this, model)).orElse(null);
     this.protocol = messages == null ? protocol : messages.protocol();
     this.settings = settings;
     this.choices = choices;
     this.budget = new Budget(settings.limits());
-    this.tally = tally;
+    this.statistics = statistics;
     this.world = new SimWorld(0, trace);
     this.monitor = new Monitor(settings);
     this.network = new Network<>(this, settings.participants().get());
@@ -87,7 +87,7 @@ final class Run<S> {
   }
 
   /** Returns the senders of replies if this call is a request, and otherwise {@code null}. */
-  @Nullable Messages<S> messagesFor(Sent<S> sent) {
+  @Nullable Messages<S> messagesFor(SentCall<S> sent) {
     return messages != null && messages.isRequest(sent.call().ref()) ? messages : null;
   }
 
@@ -155,11 +155,11 @@ final class Run<S> {
       return true;
     }
     int starts = submissions.isEmpty() ? 0 : 1;
-    if (starts + network.out() == 0) {
+    if (starts + network.inFlight() == 0) {
       return world.step();
     }
-    int next = order(starts + network.out());
-    if (next < network.out()) {
+    int next = chooseDelivery(starts + network.inFlight());
+    if (next < network.inFlight()) {
       network.deliver(next);
     } else {
       int submission = submissions.remove();
@@ -190,9 +190,9 @@ final class Run<S> {
     for (int i = 0; i < settings.inputs().size(); i++) {
       TxFacts facts = monitor.tx(txId(i));
       facts.end(end(facts.tx()));
-      tally.ended(facts.end());
+      statistics.ended(facts.end());
     }
-    monitor.quiescent();
+    monitor.onRunEnd();
     try {
       settings.work().check().run();
     } catch (AssertionError failed) {
@@ -222,52 +222,52 @@ final class Run<S> {
   }
 
   /** The choice point before an append. Returns the fault to inject, if any. */
-  @Nullable Fault faultBeforeAppend(long where) {
-    clearOffers();
-    offer(Fault.CRASH);
-    offer(Fault.PAUSE);
-    offer(Fault.LOG_AWAY_WRITTEN);
-    offer(Fault.LOG_AWAY_LOST);
-    Fault fault = injected();
+  @Nullable Fault faultBeforeAppend(long crashPoint) {
+    clearCandidates();
+    addCandidate(Fault.CRASH);
+    addCandidate(Fault.PAUSE);
+    addCandidate(Fault.LOG_AWAY_WRITTEN);
+    addCandidate(Fault.LOG_AWAY_LOST);
+    Fault fault = chooseFault();
     if (fault != null) {
-      tally.injectedAt(fault, where);
+      statistics.injectedAt(fault, crashPoint);
     }
     return fault;
   }
 
   /** The choice point after the runtime has performed the effects of a transition. */
-  void afterTransition(SimProcess<S> by, TxId tx, long where) {
-    clearOffers();
-    offer(Fault.CRASH);
-    if (by.stepped().isLive(tx)) {
-      offer(Fault.CANCEL);
-      offer(Fault.SPURIOUS_TICK);
+  void afterTransition(SimProcess<S> process, TxId tx, long crashPoint) {
+    clearCandidates();
+    addCandidate(Fault.CRASH);
+    if (process.stepped().isLive(tx)) {
+      addCandidate(Fault.CANCEL);
+      addCandidate(Fault.SPURIOUS_TICK);
     }
-    Fault fault = injected();
+    Fault fault = chooseFault();
     switch (fault) {
       case null -> {}
       case CRASH -> {
-        tally.injectedAt(fault, ~where);
-        crash(by, "with all effects under way");
+        statistics.injectedAt(fault, ~crashPoint);
+        crash(process, "with all effects under way");
       }
-      case CANCEL -> by.cancel(tx);
-      case SPURIOUS_TICK -> by.stepped().tick(tx);
+      case CANCEL -> process.cancel(tx);
+      case SPURIOUS_TICK -> process.stepped().tick(tx);
       default -> throw new IllegalStateException("fault " + fault + " was not offered");
     }
   }
 
   boolean choosesEviction() {
-    clearOffers();
-    offer(Fault.PUT_ASIDE);
-    return injected() != null;
+    clearCandidates();
+    addCandidate(Fault.PUT_ASIDE);
+    return chooseFault() != null;
   }
 
   /** Crashes a coordinator, chooses how many volatile appends survive, and starts its successor. */
-  void crash(SimProcess<S> by, String when) {
-    int volatileAppends = by.handle().volatileAppends();
-    int kept = free(volatileAppends + 1);
-    note(by.name(), "CRASH", kept, () -> when + lost(volatileAppends, kept));
-    replace(by, by.handle().crash(kept));
+  void crash(SimProcess<S> process, String when) {
+    int volatileAppends = process.handle().volatileAppends();
+    int kept = chooseAlternative(volatileAppends + 1);
+    note(process.name(), "CRASH", kept, () -> when + lost(volatileAppends, kept));
+    replace(process, process.handle().crash(kept));
   }
 
   /**
@@ -276,10 +276,10 @@ final class Run<S> {
    * valid and only fencing can reject it. From there the run would equal one with a crash at this
    * point, so it is not explored further.
    */
-  void pause(SimProcess<S> by, String when) {
-    note(by.name(), "PAUSE", 0, () -> when);
-    LogHandle next = by.handle().pause();
-    by.kill();
+  void pause(SimProcess<S> process, String when) {
+    note(process.name(), "PAUSE", 0, () -> when);
+    LogHandle next = process.handle().pause();
+    process.kill();
     world.advance(OUTAGE);
     coordinator = new SimProcess<>(this, next);
     isPruned = true;
@@ -291,11 +291,11 @@ final class Run<S> {
         : "; %d of %d volatile appends survive".formatted(kept, volatileAppends);
   }
 
-  private void replace(SimProcess<S> by, LogHandle next) {
-    Instant lastTimer = by.port().lastTimer();
-    by.kill();
+  private void replace(SimProcess<S> process, LogHandle next) {
+    Instant lastTimer = process.port().lastTimer();
+    process.kill();
     monitor.crashed();
-    boolean isLong = lastTimer != null && lastTimer.isAfter(now()) && free(2) == 1;
+    boolean isLong = lastTimer != null && lastTimer.isAfter(now()) && chooseAlternative(2) == 1;
     world.advance(
         isLong && lastTimer != null ? Duration.between(now(), lastTimer).plus(OUTAGE) : OUTAGE);
     coordinator = new SimProcess<>(this, next);
@@ -303,29 +303,29 @@ final class Run<S> {
   }
 
   /** Clears the list of candidate faults for the next choice point. */
-  void clearOffers() {
-    offered[0] = 0;
-    offers = 1;
+  void clearCandidates() {
+    candidates[0] = 0;
+    candidateCount = 1;
   }
 
   /** Adds a candidate fault, if it is enabled and within the budget. */
-  void offer(Fault fault) {
+  void addCandidate(Fault fault) {
     if (budget.allows(fault) && settings.faults().contains(fault)) {
-      offered[offers++] = fault.code();
+      candidates[candidateCount++] = fault.code();
     }
   }
 
   /**
    * Chooses one of the candidate faults and charges it to the budget, or returns null for no fault.
    */
-  @Nullable Fault injected() {
-    int code = choices.fault(offered, offers);
+  @Nullable Fault chooseFault() {
+    int code = choices.fault(candidates, candidateCount);
     if (code == 0) {
       return null;
     }
     Fault fault = FAULTS[code - 1];
     budget.spend(fault);
-    tally.injected(fault);
+    statistics.injected(fault);
     return fault;
   }
 
@@ -335,24 +335,24 @@ final class Run<S> {
    * Chooses the call to deliver next. Once the fault budget is spent, it is always the first,
    * because runs with fewer faults already explore the other orders.
    */
-  private int order(int calls) {
-    return budget.isSpent() ? choices.free(1) : choices.free(calls);
+  private int chooseDelivery(int calls) {
+    return budget.isSpent() ? choices.chooseAlternative(1) : choices.chooseAlternative(calls);
   }
 
   /** Chooses among alternatives that are not faults. */
-  int free(int alternatives) {
-    return choices.free(alternatives);
+  int chooseAlternative(int alternatives) {
+    return choices.chooseAlternative(alternatives);
   }
 
-  void countMove(TxId tx) {
-    moves++;
-    if (moves > MOVES_MAX) {
-      throw stuck(tx, "does not come to an end in " + MOVES_MAX + " moves");
+  void countStep(TxId tx) {
+    steps++;
+    if (steps > STEPS_MAX) {
+      throw stuck(tx, "does not come to an end in " + STEPS_MAX + " moves");
     }
   }
 
   Violated stuck(TxId tx, String what) {
-    return new Violated(Invariants.F, "transaction " + tx + " " + what);
+    return new Violated(Invariants.LIVENESS, "transaction " + tx + " " + what);
   }
 
   void note(String actor, String kind, long key, Supplier<String> text) {

@@ -11,8 +11,6 @@ import java.util.TreeMap;
 /**
  * The choices of one run, in the form of a replay string. {@code v1:4=2,9=1} selects alternative 2
  * at choice point 4, alternative 1 at point 9, and 0 (no fault) everywhere else. Immutable.
- *
- * <p>Error messages call an alternative a <em>way</em>.
  */
 final class Script {
   private static final String VERSION = "v1:";
@@ -83,22 +81,22 @@ final class Script {
             return code;
           }
         }
-        throw misfit(at, code);
+        throw mismatch(at, code);
       }
 
       @Override
-      int decideFree(int at, int count) {
+      int decideAlternative(int at, int count) {
         int code = codeAt(at);
         if (code >= count) {
-          throw misfit(at, code);
+          throw mismatch(at, code);
         }
         return code;
       }
 
       @Override
-      int decided(int at) {
+      int skipChoice(int at) {
         if (codeAt(at) != 0) {
-          throw misfit(at, codeAt(at));
+          throw mismatch(at, codeAt(at));
         }
         return 0;
       }
@@ -110,16 +108,16 @@ final class Script {
   }
 
   /** Thrown when a script selects an alternative that its choice point does not have. */
-  static final class MisfitException extends IllegalArgumentException {
+  static final class MismatchException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
-    MisfitException(String message) {
+    MismatchException(String message) {
       super(message);
     }
   }
 
-  private MisfitException misfit(int at, int code) {
-    return new MisfitException(
+  private MismatchException mismatch(int at, int code) {
+    return new MismatchException(
         "replay: %s has way %d at point %d, where there is no such way (expected: a line printed for"
                 .formatted(this, code, at)
             + " this very protocol, input and configuration)");

@@ -52,7 +52,7 @@ record Settings(
    * @param check runs at the end of each run
    */
   record Work(boolean performing, boolean guarded, Runnable reset, Runnable check) {
-    static final Work COUNTED = new Work(false, true, () -> {}, () -> {});
+    static final Work STUBS = new Work(false, true, () -> {}, () -> {});
   }
 
   Settings inputs(List<byte[]> changed) {

@@ -29,13 +29,16 @@ final class SimMailbox<S> implements RuntimePort.Mailbox {
   private final SimProcess<S> process;
   private final TxId tx;
   private final ArrayDeque<Runnable> jobs = new ArrayDeque<>(2);
+
+  /** True from the first queued job until {@link #drain} returns. */
   private boolean isBusy;
 
   private int callsInFlight;
   private @Nullable Instant wakeAt;
   private @Nullable Instant dueInLog;
 
-  // Observations of the running job.
+  // Observations of the running job. Both flags are cleared before each job, and
+  // isEvictionChosen implies hasCommitted.
   private String input = "";
   private @Nullable Transition<S> proposed;
   private boolean hasCommitted;
@@ -123,7 +126,7 @@ final class SimMailbox<S> implements RuntimePort.Mailbox {
     isEvictionChosen = false;
     process.port().runJob(this, jobs.remove());
     if (process.faultyLog().hasFenced() && process.stepped().runtime().isRunning()) {
-      throw new Violated(Invariants.I, process.name() + " keeps running after it was fenced");
+      throw new Violated(Invariants.FENCING, process.name() + " keeps running after it was fenced");
     }
     if (process.isDead()) {
       return;
@@ -177,7 +180,7 @@ final class SimMailbox<S> implements RuntimePort.Mailbox {
   private void onCommitted(Transition<S> transition) {
     hasCommitted = true;
     boolean isDurable = process.handle().volatileAppends() == 0;
-    run.monitor().moved(tx, run.observe(tx, transition.next()), isDurable);
+    run.monitor().onTransition(tx, run.observe(tx, transition.next()), isDurable);
     // Chosen here, so that the choice points do not depend on the runtime's eviction policy.
     boolean isIdle = callsInFlight == 0;
     for (Effect effect : transition.effects()) {

@@ -119,7 +119,7 @@ final class SimProcess<S> {
       String kind = outcome.getClass().getSimpleName();
       run.note("caller", "told", kind.hashCode(), () -> tx + ": " + kind);
     }
-    run.monitor().told(tx, outcome);
+    run.monitor().onOutcome(tx, outcome);
     watched.remove(tx);
     watch(tx);
   }

@@ -22,7 +22,7 @@ final class TxFacts {
   private final boolean twoPhase;
   private final boolean trusted;
   private final Map<String, BranchFacts> branches = new LinkedHashMap<>();
-  private final List<Outcome<byte[]>> told = new ArrayList<>();
+  private final List<Outcome<byte[]>> reportedOutcomes = new ArrayList<>();
   private List<Standing.Branch> plan = List.of();
   private boolean conflict;
   private @Nullable End end;
@@ -96,8 +96,8 @@ final class TxFacts {
   }
 
   /** The outcomes that callers got, in order. */
-  List<Outcome<byte[]>> told() {
-    return told;
+  List<Outcome<byte[]>> reportedOutcomes() {
+    return reportedOutcomes;
   }
 
   /** Whether a participant has ever answered {@code Verdict.Conflict}. */

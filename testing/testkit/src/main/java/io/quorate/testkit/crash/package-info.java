@@ -16,11 +16,11 @@
  * <ul>
  *   <li>A <em>choice point</em> is a place in a simulated run where the simulator selects among
  *       alternatives, such as injecting a fault or not.
- *   <li>A branch (one step at a participant) is <em>in place</em> if its action has taken effect
+ *   <li>A branch (one step at a participant) is <em>in effect</em> if its action has taken effect
  *       and has not been undone.
  * </ul>
  *
- * <p>For other terms, see {@link io.quorate.core.tx}.
+ * <p>For other terms, see the package {@code io.quorate.core.tx}.
  */
 @NullMarked
 package io.quorate.testkit.crash;

@@ -43,32 +43,32 @@ public interface Choices {
    * @throws IllegalStateException if more than {@code runsMax} runs are needed
    */
   static int exhaustively(int runsMax, Consumer<Choices> body) {
-    List<Integer> answers = new ArrayList<>();
+    List<Integer> picks = new ArrayList<>();
     List<Integer> limits = new ArrayList<>();
     for (int run = 1; ; run++) {
       if (run > runsMax) {
         throw new IllegalStateException("runs: more than %d (expected: fewer)".formatted(runsMax));
       }
-      int[] asked = {0};
+      int[] position = {0};
       body.accept(
           options -> {
-            int at = asked[0]++;
-            if (at == answers.size()) {
-              answers.add(0);
+            int at = position[0]++;
+            if (at == picks.size()) {
+              picks.add(0);
               limits.add(options);
             }
-            return answers.get(at);
+            return picks.get(at);
           });
-      int last = answers.size() - 1;
-      while (last >= 0 && answers.get(last) + 1 == limits.get(last)) {
-        answers.removeLast();
+      int last = picks.size() - 1;
+      while (last >= 0 && picks.get(last) + 1 == limits.get(last)) {
+        picks.removeLast();
         limits.removeLast();
         last--;
       }
       if (last < 0) {
         return run;
       }
-      answers.set(last, answers.get(last) + 1);
+      picks.set(last, picks.get(last) + 1);
     }
   }
 }

@@ -47,7 +47,7 @@ public final class SimDisk implements Disk {
     void apply(Map<String, SimFile> names);
 
     /** Returns the same change for a copy of the disk. */
-    default NameChange twin(Map<SimFile, SimFile> twins) {
+    default NameChange copyFor(Map<SimFile, SimFile> copies) {
       return this;
     }
   }
@@ -61,7 +61,7 @@ public final class SimDisk implements Disk {
   private FaultPlan plan = FaultPlan.none();
   private long capacityBytes = Long.MAX_VALUE;
   private int changes;
-  private boolean off;
+  private boolean isPoweredOff;
   private @Nullable String owner;
 
   /** Creates an empty disk without faults. */
@@ -137,7 +137,7 @@ public final class SimDisk implements Disk {
   public SimDisk afterPowerLoss(Choices choices) {
     lock.lock();
     try {
-      off = true;
+      isPoweredOff = true;
       Map<String, SimFile> left = new TreeMap<>(durableNames);
       for (NameChange change : unsynced) {
         if (choices.pick(2) == 1) {
@@ -162,7 +162,7 @@ public final class SimDisk implements Disk {
   public SimDisk afterProcessDeath() {
     lock.lock();
     try {
-      off = true;
+      isPoweredOff = true;
       return copied();
     } finally {
       lock.unlock();
@@ -181,12 +181,12 @@ public final class SimDisk implements Disk {
 
   private SimDisk copied() {
     SimDisk copy = new SimDisk();
-    Map<SimFile, SimFile> twins = new HashMap<>();
-    names.forEach((name, file) -> copy.names.put(name, twins.computeIfAbsent(file, SimFile::copy)));
+    Map<SimFile, SimFile> copies = new HashMap<>();
+    names.forEach((name, file) -> copy.names.put(name, copies.computeIfAbsent(file, SimFile::copy)));
     durableNames.forEach(
-        (name, file) -> copy.durableNames.put(name, twins.computeIfAbsent(file, SimFile::copy)));
+        (name, file) -> copy.durableNames.put(name, copies.computeIfAbsent(file, SimFile::copy)));
     for (NameChange change : unsynced) {
-      copy.unsynced.add(change.twin(twins));
+      copy.unsynced.add(change.copyFor(copies));
     }
     copy.capacityBytes = capacityBytes;
     return copy;
@@ -202,8 +202,8 @@ public final class SimDisk implements Disk {
     }
 
     @Override
-    public NameChange twin(Map<SimFile, SimFile> twins) {
-      return new Renamed(from, to, twins.computeIfAbsent(file, SimFile::copy));
+    public NameChange copyFor(Map<SimFile, SimFile> copies) {
+      return new Renamed(from, to, copies.computeIfAbsent(file, SimFile::copy));
     }
   }
 
@@ -214,8 +214,8 @@ public final class SimDisk implements Disk {
     }
 
     @Override
-    public NameChange twin(Map<SimFile, SimFile> twins) {
-      return new Created(name, twins.computeIfAbsent(file, SimFile::copy));
+    public NameChange copyFor(Map<SimFile, SimFile> copies) {
+      return new Created(name, copies.computeIfAbsent(file, SimFile::copy));
     }
   }
 
@@ -338,14 +338,14 @@ public final class SimDisk implements Disk {
 
   @Override
   public void requireUnowned(String name) throws IOException {
-    String living = owner;
-    if (living != null) {
-      throw new DiskOwnedException(living);
+    String currentOwner = owner;
+    if (currentOwner != null) {
+      throw new DiskOwnedException(currentOwner);
     }
   }
 
   private void requirePower() throws IOException {
-    if (off) {
+    if (isPoweredOff) {
       throw new IOException("the power is off");
     }
   }
@@ -381,7 +381,7 @@ public final class SimDisk implements Disk {
         }
       }
       case Fault.PowerLoss ignored -> {
-        locked(() -> off = true);
+        locked(() -> isPoweredOff = true);
         if (kind != Kind.WRITE) {
           requirePower();
         }

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class CheckHistory {
-  static final int GOOD = 0;
+  static final int LINEARIZABLE = 0;
   static final int VIOLATION = 1;
-  static final int BAD = 2;
+  static final int INVALID_INPUT = 2;
   static final int UNDECIDED = 3;
 
   /** The step budget for shrinking a violation before it is printed. */
@@ -44,7 +44,7 @@ public final class CheckHistory {
   private final Linearizability<?> linearizability;
   private @Nullable Path html;
   private boolean violated;
-  private boolean bad;
+  private boolean hasInvalidInput;
   private boolean undecided;
 
   private CheckHistory(
@@ -69,7 +69,7 @@ public final class CheckHistory {
       String[] args, PrintStream out, PrintStream err, Linearizability<?> linearizability) {
     Usage usage = new Usage("history check");
     if (usage.printHelpIfAsked(List.of(args), out)) {
-      return GOOD;
+      return LINEARIZABLE;
     }
     try {
       Arguments parsed = Arguments.parse(List.of(args), List.of("--html"), List.of()).eachOnce();
@@ -86,17 +86,17 @@ public final class CheckHistory {
       try {
         check(file);
       } catch (HistoryFormatException notAHistory) {
-        bad = true;
+        hasInvalidInput = true;
         err.println(file + ": " + notAHistory.getMessage());
       } catch (IOException unreadable) {
-        bad = true;
+        hasInvalidInput = true;
         err.println(file + ": cannot be read or written: " + unreadable);
       }
     }
     if (violated) {
       return VIOLATION;
     }
-    return bad ? BAD : undecided ? UNDECIDED : GOOD;
+    return hasInvalidInput ? INVALID_INPUT : undecided ? UNDECIDED : LINEARIZABLE;
   }
 
   private void check(Path file) throws IOException {

@@ -207,10 +207,10 @@ final class Search<S> {
   }
 
   private boolean isWorthTrying(int unknown) {
-    int twin = timeline.twin[unknown];
+    int previousIdentical = timeline.previousIdentical[unknown];
     return !placement.isUsed(unknown)
         && placement.base() <= timeline.neededUntil[unknown]
-        && (twin < 0 || placement.isUsed(twin));
+        && (previousIdentical < 0 || placement.isUsed(previousIdentical));
   }
 
   private Optional<S> step(Operation operation) {

@@ -46,7 +46,7 @@ final class Timeline {
   final int[] neededUntil;
 
   /** For each unknown operation, the previous one with the same key, name and arguments, or -1. */
-  final int[] twin;
+  final int[] previousIdentical;
 
   private Timeline(
       Model<?> model, List<Operation> known, List<Operation> unknown, int[] neededUntil) {
@@ -60,7 +60,7 @@ final class Timeline {
       isReadOnly[i] = model.isReadOnly(known.get(i));
     }
     unknownStart = unknown.stream().mapToLong(Operation::startNanos).toArray();
-    twin = twins(unknown);
+    previousIdentical = findPreviousIdentical(unknown);
   }
 
   /** The timeline of {@code operations}, all of one partition. */
@@ -118,17 +118,17 @@ final class Timeline {
     return needed;
   }
 
-  private static int[] twins(List<Operation> unknown) {
+  private static int[] findPreviousIdentical(List<Operation> unknown) {
     record Effect(String key, String op, @Nullable Object argument, @Nullable Object expected) {}
     Map<Effect, Integer> last = new HashMap<>();
-    int[] twin = new int[unknown.size()];
-    for (int q = 0; q < twin.length; q++) {
+    int[] previousIdentical = new int[unknown.size()];
+    for (int q = 0; q < previousIdentical.length; q++) {
       Operation each = unknown.get(q);
       Integer before =
           last.put(new Effect(each.key(), each.op(), each.argument(), each.expected()), q);
-      twin[q] = before == null ? -1 : before;
+      previousIdentical[q] = before == null ? -1 : before;
     }
-    return twin;
+    return previousIdentical;
   }
 
   private static long end(Operation known) {

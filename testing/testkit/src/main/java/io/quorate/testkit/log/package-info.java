@@ -4,7 +4,7 @@
  * io.quorate.testkit.log.LogHome}, which provides the log's storage, crashes it and moves its
  * clocks.
  *
- * <p>For terminology, see {@link io.quorate.core.tx}.
+ * <p>For terminology, see the package {@code io.quorate.core.tx}.
  */
 @NullMarked
 package io.quorate.testkit.log;

@@ -5,7 +5,7 @@
  * two runs were identical. {@link io.quorate.testkit.sim.SimTransactionLog} is a transaction log
  * that loses, in a crash, exactly what the contract allows.
  *
- * <p>For terminology, see {@link io.quorate.core.tx}.
+ * <p>For terminology, see the package {@code io.quorate.core.tx}.
  */
 @NullMarked
 package io.quorate.testkit.sim;

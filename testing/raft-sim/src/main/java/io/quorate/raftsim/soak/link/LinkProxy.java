@@ -23,7 +23,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 @Internal
 public final class LinkProxy implements AutoCloseable {
-  private static final int PIECE_BYTES = 16 << 10;
+  private static final int CHUNK_BYTES = 16 << 10;
   private static final int CONNECT_MILLIS = 2_000;
 
   private final ServerSocket listener;
@@ -130,12 +130,12 @@ public final class LinkProxy implements AutoCloseable {
         to) {
       InputStream in = from.getInputStream();
       OutputStream out = to.getOutputStream();
-      byte[] piece = new byte[PIECE_BYTES];
-      for (int read = in.read(piece); read >= 0; read = in.read(piece)) {
+      byte[] chunk = new byte[CHUNK_BYTES];
+      for (int read = in.read(chunk); read >= 0; read = in.read(chunk)) {
         if (!mayPass(from)) {
           return;
         }
-        out.write(piece, 0, read);
+        out.write(chunk, 0, read);
       }
     } catch (IOException e) {
       // One side disconnected, and both sockets are now closed.

@@ -26,7 +26,7 @@ public interface Links extends AutoCloseable {
    */
   void add(long node) throws IOException;
 
-  /** Removes a node from the network, for good. */
+  /** Removes a node from the network permanently. */
   void remove(long node) throws IOException;
 
   /** The command prefix that runs a process in a node's network. */

@@ -62,7 +62,7 @@ public final class NamespaceLinks implements Links {
       }
       """;
 
-  private final RunMark mark;
+  private final RunLock runLock;
   private final String hub;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -75,9 +75,9 @@ public final class NamespaceLinks implements Links {
   /** Guarded by the lock. */
   private boolean closed;
 
-  private NamespaceLinks(RunMark mark) {
-    this.mark = mark;
-    hub = mark.name() + "-hub";
+  private NamespaceLinks(RunLock runLock) {
+    this.runLock = runLock;
+    hub = runLock.name() + "-hub";
   }
 
   /**
@@ -86,8 +86,8 @@ public final class NamespaceLinks implements Links {
    * @throws IOException if namespaces cannot be created on this machine; nothing is left behind
    */
   public static NamespaceLinks make() throws IOException {
-    RunMark.sweep(LOCK_DIRECTORY, NamespaceLinks::deleteAll);
-    NamespaceLinks links = new NamespaceLinks(RunMark.make(LOCK_DIRECTORY));
+    RunLock.sweep(LOCK_DIRECTORY, NamespaceLinks::deleteAll);
+    NamespaceLinks links = new NamespaceLinks(RunLock.make(LOCK_DIRECTORY));
     boolean made = false;
     try {
       links.makeHub();
@@ -112,7 +112,7 @@ public final class NamespaceLinks implements Links {
   }
 
   private String namespace(long node) {
-    return mark.name() + "-" + node;
+    return runLock.name() + "-" + node;
   }
 
   private static String address(long node) {
@@ -247,8 +247,8 @@ public final class NamespaceLinks implements Links {
     try {
       if (!closed) {
         closed = true;
-        deleteAll(mark.name());
-        mark.close();
+        deleteAll(runLock.name());
+        runLock.close();
       }
     } catch (IOException e) {
       // The lock file stays, so that a later run cleans up.

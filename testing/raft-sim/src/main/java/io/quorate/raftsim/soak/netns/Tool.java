@@ -40,15 +40,15 @@ final class Tool {
     try {
       output =
           CompletableFuture.supplyAsync(() -> output(process))
-              .thenCombine(process.onExit(), (words, ended) -> words)
+              .thenCombine(process.onExit(), (text, ended) -> text)
               .orTimeout(SECONDS_MAX, TimeUnit.SECONDS)
               .join();
     } catch (CompletionException e) {
       process.destroyForcibly();
-      throw new IOException("%s: timed out after %d s".formatted(words(command), SECONDS_MAX), e);
+      throw new IOException("%s: timed out after %d s".formatted(commandLine(command), SECONDS_MAX), e);
     }
     if (process.exitValue() != 0) {
-      throw new IOException("%s: %s".formatted(words(command), output));
+      throw new IOException("%s: %s".formatted(commandLine(command), output));
     }
     return output;
   }
@@ -61,7 +61,7 @@ final class Tool {
     }
   }
 
-  private static String words(List<String> command) {
+  private static String commandLine(List<String> command) {
     return String.join(" ", command);
   }
 }

@@ -48,12 +48,12 @@ public final class KeyMachine implements StateMachine {
   public record Applied(long index, long digest) {}
 
   private record Register(long version, @Nullable Long value) {
-    String words(boolean written) {
+    String encode(boolean written) {
       return String.format(Locale.ROOT, "%d %s %s", version, value == null ? "-" : value, written);
     }
   }
 
-  private static final Register NEVER = new Register(0, null);
+  private static final Register UNWRITTEN = new Register(0, null);
 
   private TreeMap<Integer, Register> registers = new TreeMap<>();
   private volatile Applied applied = new Applied(0, FNV_OFFSET);
@@ -99,13 +99,13 @@ public final class KeyMachine implements StateMachine {
   private String apply(String[] words) {
     try {
       int key = Integer.parseInt(words[1]);
-      Register old = registers.getOrDefault(key, NEVER);
+      Register old = registers.getOrDefault(key, UNWRITTEN);
       if (words[0].equals("cas") && !words[2].equals(old.value == null ? "-" : "" + old.value)) {
-        return old.words(false);
+        return old.encode(false);
       }
       Register next = new Register(old.version + 1, Long.parseLong(words[words.length - 1]));
       registers.put(key, next);
-      return next.words(true);
+      return next.encode(true);
     } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
       return "makes no sense";
     }
@@ -116,7 +116,7 @@ public final class KeyMachine implements StateMachine {
    * machine's thread.
    */
   public String read(int key) {
-    return registers.getOrDefault(key, NEVER).words(false);
+    return registers.getOrDefault(key, UNWRITTEN).encode(false);
   }
 
   @Override

@@ -1,0 +1,248 @@
+package io.quorate.raftsim;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.raft.membership.Membership;
+import io.quorate.raft.quorum.NodeIds;
+import io.quorate.raftsim.invariant.Judge;
+import io.quorate.raftsim.node.Counts;
+import io.quorate.raftsim.node.SimNode;
+import io.quorate.raftsim.world.World;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SplittableRandom;
+
+/**
+ * Recovers a group with an operator who treats each node differently, and starts the nodes in any
+ * order. Several histories may result, so nodes are compared only with those of the same identity.
+ */
+final class RecoveryMistakes {
+  private static final String HISTORIES_APART = "histories-apart";
+  private static final String ONE_GROUP = "one-restored-group";
+  private static final String REPORTED = "refusals-reported";
+  private static final NodeIds ALL = NodeIds.of(1, 2, 3);
+  private static final long TERM = 1_000;
+
+  private enum OperatorAction {
+    KEPT,
+    EMPTY,
+    EMPTY_WITH_MEMBERS,
+    RESTORED,
+    RESTORED_WITH_ANOTHER_TERM,
+    RESTORED_ALONE,
+    RECOVERED
+  }
+
+  private final World world;
+  private final Counts counts;
+  private final SplittableRandom random;
+  private final ScriptedGroup group;
+  private final Map<SimNode, OperatorAction> actions = new HashMap<>();
+
+  /** The text that each history must begin with, by identity. */
+  private final Map<String, String> origins = new HashMap<>();
+
+  private String backedUp = "";
+  private String latest = "";
+
+  RecoveryMistakes(World world, Counts counts) {
+    this.world = world;
+    this.counts = counts;
+    random = world.stream("slips");
+    group = new ScriptedGroup(world, random, Membership.of(1, 2, 3), Judge.ofSingleNodes(world));
+  }
+
+  void run() {
+    try {
+      backedUp = group.writeSeveral();
+      Backup backup = Backup.of(group);
+      latest = group.writeSeveral();
+      group.advance(1);
+      origins.put(identity(group.leader()), latest);
+      if (random.nextInt(6) == 0) {
+        recoverCorruptSurvivor(group.node(random.nextLong(1, 4)));
+        return;
+      }
+      OperatorAction usual = random.nextBoolean() ? OperatorAction.RESTORED : OperatorAction.EMPTY_WITH_MEMBERS;
+      List<OperatorAction> all = List.of(OperatorAction.values());
+      for (SimNode node : group.nodes) {
+        applyAction(node, random.nextBoolean() ? usual : all.get(random.nextInt(all.size())), backup);
+      }
+      startInAnyOrder();
+      writeEverywhere(12);
+      requireOneRestoredGroup();
+      group.nodes.forEach(this::requireOwnHistory);
+      requireReports();
+    } catch (IOException | RuntimeException e) {
+      world.violate(HISTORIES_APART, "the recovery fails: " + e);
+    }
+  }
+
+  /** Either the survivor leads, or the tool refuses and returning peers still repair it. */
+  private void recoverCorruptSurvivor(SimNode survivor) throws IOException {
+    group.nodes.forEach(SimNode::crash);
+    survivor.disk().rot();
+    counts.fault("slip-corrupt-survivor");
+    try {
+      DisasterRecovery.disk(survivor).run(DisasterRecovery.recovery(NodeIds.of(survivor.id()), 0, random));
+      survivor.start();
+    } catch (IllegalArgumentException refused) {
+      group.nodes.forEach(SimNode::start);
+    }
+    group.require(group.read(survivor).startsWith(latest), "fork-keeps-data", "writes are lost");
+  }
+
+  private void applyAction(SimNode node, OperatorAction action, Backup backup) throws IOException {
+    actions.put(node, action);
+    String name = "slip-" + action.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    counts.fault(name);
+    world.note(name, node.id(), 0, 0);
+    if (action != OperatorAction.KEPT || random.nextBoolean()) {
+      node.crash();
+    }
+    if (!keepsData(node)) {
+      boolean hasMembers =
+          action == OperatorAction.EMPTY_WITH_MEMBERS
+              || (action != OperatorAction.EMPTY && random.nextBoolean());
+      node.storage().reinstall(hasMembers ? Membership.of(1, 2, 3) : Membership.NONE);
+    }
+    switch (action) {
+      case KEPT, EMPTY, EMPTY_WITH_MEMBERS -> {}
+      case RESTORED -> DisasterRecovery.disk(node).run(backup.restore(ALL, TERM));
+      case RESTORED_WITH_ANOTHER_TERM -> DisasterRecovery.disk(node).run(backup.restore(ALL, TERM + 1));
+      case RESTORED_ALONE -> DisasterRecovery.disk(node).run(backup.restoreAlone(node.id(), 0, random));
+      case RECOVERED ->
+          DisasterRecovery.disk(node)
+              .run(DisasterRecovery.recovery(random.nextBoolean() ? ALL : NodeIds.of(node.id()), 0, random));
+    }
+  }
+
+  private boolean keepsData(SimNode node) {
+    return actions.get(node) == OperatorAction.KEPT || actions.get(node) == OperatorAction.RECOVERED;
+  }
+
+  private List<SimNode> nodesWith(OperatorAction action) {
+    return group.nodes.stream().filter(node -> actions.get(node) == action).toList();
+  }
+
+  private void startInAnyOrder() {
+    List<SimNode> order = new ArrayList<>(group.nodes);
+    Collections.shuffle(order, random);
+    for (SimNode node : order) {
+      node.start();
+      if (!identity(node).isEmpty()) {
+        origins.put(identity(node), keepsData(node) ? latest : backedUp);
+      }
+      if (!node.equals(order.getLast()) && random.nextBoolean()) {
+        writeEverywhere(random.nextInt(3));
+        world.runUntil(world.nowNanos() + random.nextLong(ScriptedGroup.ELECTION_NANOS));
+      }
+    }
+    List<SimNode> empty = nodesWith(OperatorAction.EMPTY_WITH_MEMBERS);
+    if (empty.size() == 2
+        && nodesWith(OperatorAction.EMPTY).isEmpty()
+        && empty.contains(order.getLast())) {
+      order.removeAll(empty);
+      requireNoSecondGroup(order.getFirst(), empty);
+    }
+  }
+
+  /** Checks that two empty nodes do not bootstrap a second group. The one that started last sends its start handshake to the node with data before it can vote. */
+  private void requireNoSecondGroup(SimNode known, List<SimNode> empty) {
+    world.runUntil(world.nowNanos() + ScriptedGroup.ELECTION_NANOS / 2);
+    if (empty.stream().anyMatch(node -> node.status().lastIndex() > 0)) {
+      return; // An election was already in progress, and may have ended before the reply.
+    }
+    if (random.nextBoolean()) {
+      known.crash();
+    }
+    writeEverywhere(5);
+    for (SimNode node : empty) {
+      group.require(
+          identity(node).isEmpty() || origins.containsKey(identity(node)),
+          "no-second-group",
+          "node %d has founded a group beside that of node %d".formatted(node.id(), known.id()));
+    }
+    known.start();
+  }
+
+  private static String identity(SimNode node) {
+    return node.isUp() ? node.health().identity() : "";
+  }
+
+  /** Asks every node to write its own identity, which then marks the history. */
+  private void writeEverywhere(int timeouts) {
+    for (int i = 0; i < timeouts; i++) {
+      for (SimNode node : group.nodes) {
+        if (!identity(node).isEmpty()) {
+          String word = "#" + identity(node) + "." + random.nextInt(1_000) + " ";
+          node.propose(word.getBytes(UTF_8), (result, failure) -> {});
+        }
+      }
+      group.advance(1);
+    }
+  }
+
+  private void requireOneRestoredGroup() {
+    List<SimNode> restored = nodesWith(OperatorAction.RESTORED);
+    for (SimNode node : restored) {
+      group.require(
+          identity(node).equals(identity(restored.getFirst())),
+          ONE_GROUP,
+          "node " + node.id() + " has an identity of its own");
+      if (restored.size() > 1) {
+        group.require(group.read(node).startsWith(backedUp), ONE_GROUP, "the backup is not served");
+      }
+    }
+  }
+
+  private void requireOwnHistory(SimNode node) {
+    String text = group.text(node);
+    String origin = origins.getOrDefault(identity(node), "");
+    boolean isOwn =
+        isOnePrefixOfOther(text, origin) && !text.replace("#" + identity(node) + ".", "").contains("#");
+    for (SimNode other : group.nodes) {
+      isOwn &= !identity(other).equals(identity(node)) || isOnePrefixOfOther(text, group.text(other));
+    }
+    group.require(
+        isOwn, HISTORIES_APART, "node %d of group %s has '%s'".formatted(node.id(), identity(node), text));
+  }
+
+  private static boolean isOnePrefixOfOther(String one, String other) {
+    return one.startsWith(other) || other.startsWith(one);
+  }
+
+  /** Checks that nodes report a peer of another group while it sends them handshakes. After it has stopped, only those that have it in their membership still report it. */
+  private void requireReports() {
+    SimNode sender = group.node(random.nextLong(1, 4));
+    List<SimNode> refusing =
+        group.nodes.stream()
+            .filter(node -> !identity(node).isEmpty() && !identity(sender).isEmpty())
+            .filter(node -> !identity(node).equals(identity(sender)) && hasMember(sender, node))
+            .toList();
+    if (!refusing.isEmpty()) {
+      group.advance(12);
+      sender.crash();
+      refusing.forEach(node -> requireReport(node, sender, true));
+      group.advance(31);
+      refusing.forEach(node -> requireReport(node, sender, hasMember(node, sender)));
+    }
+  }
+
+  private static boolean hasMember(SimNode node, SimNode member) {
+    return node.status().membership().members().contains(member.id());
+  }
+
+  private void requireReport(SimNode node, SimNode sender, boolean isExpected) {
+    group.require(
+        node.health().foreignPeers().contains(sender.id()) == isExpected,
+        REPORTED,
+        "node %d %s node %d"
+            .formatted(node.id(), isExpected ? "does not report" : "still reports", sender.id()));
+  }
+}

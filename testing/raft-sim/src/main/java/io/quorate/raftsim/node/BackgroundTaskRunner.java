@@ -1,0 +1,27 @@
+package io.quorate.raftsim.node;
+
+import io.quorate.raftsim.world.World;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Runs the tasks of a node's simulated state machine and file I/O threads. Unlike the event loop,
+ * these threads have nothing to flush after a batch of tasks, so {@link #endTurn} does nothing.
+ *
+ * @param isRunning returns false once the node has crashed, after which tasks are discarded
+ */
+record BackgroundTaskRunner(World world, long node, BooleanSupplier isRunning) implements SimThread.Consumer {
+  @Override
+  public void task(Runnable task) {
+    if (!isRunning.getAsBoolean()) {
+      return;
+    }
+    try {
+      task.run();
+    } catch (SimCrash crash) {
+      world.note("crash outside the loop", node, 0, 0);
+    }
+  }
+
+  @Override
+  public void endTurn() {}
+}

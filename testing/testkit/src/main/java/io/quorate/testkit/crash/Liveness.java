@@ -1,0 +1,23 @@
+package io.quorate.testkit.crash;
+
+import io.quorate.core.tx.log.TxHead;
+
+/**
+ * Checks {@link Invariants#LIVENESS}: no transaction is still open when no events remain. {@link
+ * Run} itself detects a run that never terminates.
+ */
+final class Liveness extends Invariant {
+  Liveness() {
+    super(Invariants.LIVENESS);
+  }
+
+  @Override
+  void onRunEnd(TxFacts tx) {
+    TxHead head = tx.end().head();
+    require(
+        head == null || head.status() != TxHead.Status.OPEN,
+        tx,
+        "is open at record %d, and nothing moves it: no call is out, no timer set, no due time"
+            .formatted(head == null ? -1 : head.seq()));
+  }
+}
