@@ -95,7 +95,7 @@ final class IdempotentCalls {
         .orElseThrow(
             () ->
                 Status.INVALID_ARGUMENT
-                    .withDescription("no branch (expected: a call that is part of a saga)")
+                    .withDescription("the call has no branch headers; call this method from a saga step")
                     .asRuntimeException());
   }
 

@@ -57,7 +57,7 @@ public record Zipkin(String url, String otlpUrl) {
             .orElseThrow(
                 () ->
                     new IOException(
-                        "--trace: no Maven found (expected: mvn on the PATH, or %s as %s)"
+                        "--trace: no Maven found; put mvn on the PATH, or save %s as %s"
                             .formatted(artifact, jar)));
     // Download into a temporary directory, so that an interrupted download is never used.
     Path scratch = Files.createTempDirectory(Files.createDirectories(jar.getParent()), "fetch");

@@ -147,7 +147,7 @@ final class EtcdWorkload implements Workload {
   /** Checks that a response is no older than the latest revision at the start of its operation. */
   private void checkRevision(long before, long revision) {
     if (revision < before) {
-      onViolation.accept("an answer has revision %d, after %d was known".formatted(revision, before));
+      onViolation.accept("a response has revision %d, although %d was returned earlier".formatted(revision, before));
     }
     latestRevision = Math.max(latestRevision, revision);
   }
@@ -360,14 +360,14 @@ final class EtcdWorkload implements Workload {
     eventHistory.events().stream()
         .map(event -> event.getKv().getValue().toStringUtf8())
         .filter(value -> !value.isEmpty() && refused.contains(Long.parseLong(value)))
-        .forEach(value -> onViolation.accept("value %s was refused, and is there".formatted(value)));
+        .forEach(value -> onViolation.accept("value %s was stored although its transaction was rejected".formatted(value)));
     WatchChecker checker = new WatchChecker(eventHistory.events(), false);
     for (WatchTranscript each : transcripts) {
       Optional<Guarantee> violated = checker.check(each);
       violated.ifPresent(
           guarantee ->
               onViolation.accept(
-                  "a watcher is not %s: %s".formatted(guarantee, checker.describe(each))));
+                  "a watcher violates the guarantee %s: %s".formatted(guarantee, checker.describe(each))));
       checkProgress(each);
     }
     renewals.forEach(

@@ -45,7 +45,7 @@ public final class WatchChecker {
     WatchCreateRequest request = transcript.request();
     StringBuilder text =
         new StringBuilder(
-            "%s..%s from %d %s, told"
+            "%s..%s from %d %s, received"
                 .formatted(
                     request.getKey().toStringUtf8(),
                     request.getRangeEnd().toStringUtf8(),
@@ -59,7 +59,7 @@ public final class WatchChecker {
         text.append(' ').append(describe(each.getEventsList()));
       }
     }
-    return text.append(", happened ").append(describe(history)).toString();
+    return text.append(", history ").append(describe(history)).toString();
   }
 
   private static List<String> describe(List<Event> events) {

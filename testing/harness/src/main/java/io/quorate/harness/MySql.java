@@ -79,8 +79,8 @@ public final class MySql implements AutoCloseable {
                 () ->
                     new IOException(
                         product
-                            + ": not installed (expected: mysqld or mariadbd on the PATH, or"
-                            + " MySQL's in QUORATE_MYSQLD)"));
+                            + ": not installed; put mysqld or mariadbd on the PATH, or"
+                            + " set QUORATE_MYSQLD to MySQL's mysqld"));
     Object[] common = {
       "--no-defaults",
       "--datadir=" + WorkDirectory.emptied(directory).toAbsolutePath(),

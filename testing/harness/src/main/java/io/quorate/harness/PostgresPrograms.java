@@ -61,7 +61,7 @@ final class PostgresPrograms {
     } catch (IOException failure) {
       throw new IOException(
           "PostgreSQL does not run as root, and neither unshare nor setpriv works here"
-              + " (expected: run this command as an ordinary user)",
+              + "; run this command as an ordinary user",
           failure);
     }
   }

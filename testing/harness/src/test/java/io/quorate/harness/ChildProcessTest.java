@@ -102,7 +102,7 @@ final class ChildProcessTest {
   @Test
   void a_missing_program_fails_by_its_name() {
     assertThatThrownBy(() -> Installed.command("no-such-server"))
-        .hasMessage("no-such-server: not installed (expected: on the PATH)");
+        .hasMessage("no-such-server: not installed; install it, or add it to the PATH");
   }
 
   @Test

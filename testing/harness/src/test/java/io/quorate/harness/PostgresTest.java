@@ -73,7 +73,7 @@ final class PostgresTest {
     assumeTrue(USER.equals("root"), "only root changes its user");
 
     assertThatThrownBy(serverWithFailing("unshare", "setpriv")::runSuccessfully)
-        .hasMessageContaining("(expected: run this command as an ordinary user)");
+        .hasMessageContaining("; run this command as an ordinary user");
     assertThat(directory.resolve("my data")).doesNotExist();
   }
 

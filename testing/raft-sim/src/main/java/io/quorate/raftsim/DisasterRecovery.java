@@ -99,7 +99,7 @@ final class DisasterRecovery {
     inherit(parent.judge.agreed(), fork.judge.agreed(), first, method == Method.RESTORE_WITH_MEMBERS);
     String text = fork.writeSeveral();
     fork.require(text.startsWith(inherited), KEEPS_DATA, "'%s' became '%s'".formatted(inherited, text));
-    fork.require(fork.term() > term, "term-advances", "term " + term + " is not passed");
+    fork.require(fork.term() > term, "term-advances", "the term did not advance beyond " + term);
     restartOldNodes(parent, fork);
     grow(fork, text);
     return fork;

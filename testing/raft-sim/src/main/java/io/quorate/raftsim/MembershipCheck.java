@@ -26,7 +26,7 @@ final class MembershipCheck {
         return "node %d does not become a voter: %s".formatted(node.id(), members);
       }
       if (member && node.promised().starts().lost()) {
-        return "node %d has lost data and was not taken in again".formatted(node.id());
+        return "node %d has lost data and was not readmitted to the group".formatted(node.id());
       }
       if (member && !members.voters().contains(node.id()) && losses.isAwaited(node.id())) {
         return "node %d lost its disk and is not a voter again: %s".formatted(node.id(), members);
@@ -52,7 +52,7 @@ final class MembershipCheck {
       if (other != node
           && members.voters().contains(other.id())
           && (known == null || known.boot() != startNumber)) {
-        return "node %d does not know the last start of node %d".formatted(other.id(), node.id());
+        return "node %d has not recorded the latest start of node %d".formatted(other.id(), node.id());
       }
     }
     return null;

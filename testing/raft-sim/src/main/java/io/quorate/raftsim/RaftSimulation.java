@@ -59,7 +59,7 @@ public final class RaftSimulation {
     return new RaftSimulation(
         machines,
         client -> {
-          throw new IllegalStateException("workload: none (expected: one)");
+          throw new IllegalStateException("no workload is set; call workload() before run()");
         });
   }
 

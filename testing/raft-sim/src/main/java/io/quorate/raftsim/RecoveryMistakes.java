@@ -166,7 +166,7 @@ final class RecoveryMistakes {
       group.require(
           identity(node).isEmpty() || origins.containsKey(identity(node)),
           "no-second-group",
-          "node %d has founded a group beside that of node %d".formatted(node.id(), known.id()));
+          "node %d has bootstrapped a second group beside that of node %d".formatted(node.id(), known.id()));
     }
     known.start();
   }

@@ -137,7 +137,7 @@ final class ScriptedGroup {
         world.runUntil(world.nowNanos() + ELECTION_NANOS / 8);
       }
     }
-    require(!results.isEmpty(), invariant, "no call is answered although a majority could");
+    require(!results.isEmpty(), invariant, "no call succeeds although a majority is available");
     return results.isEmpty() ? new byte[0] : results.getLast();
   }
 

@@ -38,7 +38,7 @@ final class Seeds {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted (expected: to run to the end)", e);
+      throw new IllegalStateException("the simulation was interrupted", e);
     } catch (ExecutionException e) {
       throw new IllegalStateException("the simulator failed: " + e.getCause(), e.getCause());
     }

@@ -63,7 +63,7 @@ public final class Simulate {
     Arguments.oneOf("--store", parsed.value("--store").orElse("mixed"), "model", "wal", "mixed");
     history = parsed.value("--history").map(Path::of).orElse(null);
     if (history != null && !singleSeed) {
-      throw new IllegalArgumentException("--history: without --seed (expected: with --seed)");
+      throw new IllegalArgumentException("--history needs --seed, because it records a single run");
     }
   }
 
@@ -125,7 +125,7 @@ public final class Simulate {
       try {
         HistoryWriter.write(run.workload().history(), history);
       } catch (IOException e) {
-        throw new UncheckedIOException("--history: " + history + " (expected: a new file)", e);
+        throw new UncheckedIOException("--history: cannot write " + history, e);
       }
     }
     return totals;

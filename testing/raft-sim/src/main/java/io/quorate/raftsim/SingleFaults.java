@@ -113,7 +113,7 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
         && transfer.leadsTermOf(transfer.attempts.getFirst())) {
       world.violate(
           "snapshot-is-followed",
-          "node %d has compacted the entries behind snapshot %d, which still travels"
+          "node %d has compacted the entries after snapshot %d, which is still being sent"
               .formatted(transfer.leader.id(), transfer.index()));
     }
   }
@@ -156,7 +156,7 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
         && transfer.attempts.size() > attempts) {
       world.violate(
           "one-transfer-at-a-time",
-          "node %d sends another snapshot while %s still travels".formatted(leader.id(), latest));
+          "node %d sends another snapshot while %s is still being sent".formatted(leader.id(), latest));
     }
   }
 

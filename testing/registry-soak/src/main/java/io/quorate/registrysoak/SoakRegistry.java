@@ -189,7 +189,7 @@ public final class SoakRegistry {
         metrics.of("p99") / 1e3,
         metrics.of("p999") / 1e3);
     if (metrics.of("failed") > 0) {
-      violations.add(metrics.of("failed") + " calls have failed although instances lived");
+      violations.add(metrics.of("failed") + " calls have failed although instances were available");
     }
   }
 
@@ -199,7 +199,7 @@ public final class SoakRegistry {
         who, before.of("heapMiB"), after.of("heapMiB"), before.of("threads"), after.of("threads"));
     if (after.of("heapMiB") > before.of("heapMiB") * 1.3 + 10
         || after.of("threads") > before.of("threads") + 20) {
-      violations.add("the process of the " + who + " has grown");
+      violations.add("the process of the " + who + " has leaked memory or threads");
     }
   }
 
@@ -225,7 +225,7 @@ public final class SoakRegistry {
     }
     System.out.printf(
         Locale.ROOT,
-        "faults: %s; %,d instances replaced in good order, %,d writes with an old token refused%n",
+        "faults: %s; %,d instances replaced gracefully, %,d writes with an old token refused%n",
         faults,
         totals.getOrDefault("replaced", 0L),
         totals.getOrDefault("refused", 0L));

@@ -80,7 +80,7 @@ public final class SoakSaga {
       flags = Picocli.parse(new Flags(), arguments);
       Picocli.within("--seconds", flags.seconds, 1, Duration.ofDays(1).toSeconds());
       if (flags.measure && arguments.size() > 1) {
-        throw new IllegalArgumentException("--measure: with other options (expected: alone)");
+        throw new IllegalArgumentException("--measure cannot be combined with other options");
       }
       if (flags.product() != null && flags.released != null) {
         throw new IllegalArgumentException(

@@ -24,7 +24,7 @@ class SoakSagaTest {
           --released         | --released: missing
           --released absent  | --released: absent (expected: a folder with RELEASE/jars
           --released src     | --released: src (expected: a folder with RELEASE/jars
-          --measure --seed 1 | --measure: with other options
+          --measure --seed 1 | --measure cannot be combined with other options
           """)
   void a_usage_error_is_reported_in_one_line(String arguments, String message) throws IOException {
     ByteArrayOutputStream err = new ByteArrayOutputStream();

@@ -157,7 +157,7 @@ public final class SoakEtcd {
         awaitStable(() -> each.events().size());
         if (!each.events().equals(history)) {
           violations.add(
-              "a watcher with stubs has seen %d events (expected: the %d that happened)"
+              "a watcher with stubs has seen %d events that differ from the %d in the history"
                   .formatted(each.events().size(), history.size()));
         }
       }
@@ -170,7 +170,7 @@ public final class SoakEtcd {
                 .toList();
         if (!tool.revisions().equals(expected)) {
           violations.add(
-              "etcdctl has seen %d events (expected: the %d that happened)"
+              "etcdctl has seen %d events that differ from the %d in the history"
                   .formatted(tool.revisions().size(), expected.size()));
         }
       }

@@ -377,7 +377,7 @@ public final class WalDisk implements NodeDisk {
         world.note("corrupt " + name, 0, 0, 0);
       }
     } catch (IOException e) {
-      throw new IllegalStateException("files: cannot be listed", e);
+      throw new IllegalStateException("the simulated disk's files cannot be listed", e);
     }
   }
 

@@ -232,7 +232,7 @@ public final class DiskLosses implements Invariant {
     if (loss != null && !loss.isDemoted && loss.witnesses.contains(to)) {
       group.violate(
           name(),
-          "node %d has lost its data and sends %s to %d, which knew an earlier start of it"
+          "node %d has lost its data and sends %s to %d, which has recorded an earlier start of that node"
               .formatted(node.id(), message, to));
     }
   }

@@ -50,7 +50,7 @@ final class StateMachineSafety implements Invariant {
     if (other != null && other != hash) {
       group.violate(
           name(),
-          "entry %d has a different result on node %d than it had before (expected: a deterministic state machine, whose snapshots contain all state)"
+          "entry %d has a different result on node %d than it had before; the state machine must be deterministic, and its snapshots must contain all state"
               .formatted(index, node.id()));
     }
   }

@@ -62,7 +62,7 @@ public final class SimTransport implements Transport {
 
   @Override
   public void start(Receiver receiver) {
-    throw new IllegalStateException("receiver: not supported (expected: use SimNetwork.join)");
+    throw new IllegalStateException("start() is not supported; register the node with SimNetwork.join()");
   }
 
   @Override

@@ -164,7 +164,7 @@ public final class RegisterWorkload implements Workload {
         }
         if (changed != (value == operation) || (changed && compare && version != before + 1)) {
           onViolation.accept(
-              "operation %d got the answer of another operation".formatted(operation));
+              "operation %d got the result of another operation".formatted(operation));
         }
       }
       case Outcome.NotDone no -> {

@@ -36,7 +36,7 @@ final class LinkFaults {
     List<Long> nodes = new ArrayList<>(group.nodeIds());
     Collections.shuffle(nodes, random);
     Link link = new Link(nodes.get(0), nodes.get(1));
-    description.add("[%d] not heard by [%d]".formatted(link.from(), link.to()));
+    description.add("link from [%d] to [%d] stalled".formatted(link.from(), link.to()));
     return breakLinks(link::equals, LinkState.STALLED);
   }
 
@@ -44,7 +44,7 @@ final class LinkFaults {
     List<Long> nodes = List.copyOf(group.nodeIds());
     int size = nodes.size();
     int cutAfter = random.nextInt(size);
-    description.add("a ring torn after [%d]".formatted(nodes.get(cutAfter)));
+    description.add("ring topology, cut after [%d]".formatted(nodes.get(cutAfter)));
     return breakLinks(
         link -> {
           int from = nodes.indexOf(link.from());
@@ -58,7 +58,7 @@ final class LinkFaults {
 
   Healing delay(List<String> description) throws IOException {
     int millis = random.nextInt(DELAY_MILLIS_MIN, DELAY_MILLIS_MAX);
-    description.add("links late by %d ms".formatted(millis));
+    description.add("links delayed by %d ms".formatted(millis));
     return breakLinks(link -> true, new LinkState.Late(Duration.ofMillis(millis)));
   }
 

@@ -58,7 +58,7 @@ final class LoadClient implements Runnable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
-      load.findings().add("client %d got an invalid answer: %s".formatted(clientId, e));
+      load.findings().add("client %d got an invalid response: %s".formatted(clientId, e));
     } finally {
       disconnect();
     }

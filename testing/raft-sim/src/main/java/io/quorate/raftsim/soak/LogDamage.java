@@ -36,7 +36,7 @@ final class LogDamage {
   private static final int DURABLE_POSITION_OFFSET = 40;
 
   /** The description if the log had no durable data to corrupt. */
-  static final String NOTHING = "its log had nothing to lose";
+  static final String NOTHING = "its log had no durable data to corrupt";
 
   private final Path log;
   private final Random random;
@@ -63,7 +63,7 @@ final class LogDamage {
       file.setLength(file.getFilePointer());
       file.setLength(size);
     }
-    return "its log lost all from %d on".formatted(from);
+    return "its log was erased from position %d".formatted(from);
   }
 
   /** Flips one bit of a record; not of its padding, which has no checksum and no meaning. */
@@ -75,7 +75,7 @@ final class LogDamage {
       int bit = random.nextInt(Byte.SIZE);
       flip(at, bit);
       if (!recovery().lost().isEmpty()) {
-        return "its log lost a bit at %d".formatted(at);
+        return "its log has a flipped bit at position %d".formatted(at);
       }
       flip(at, bit);
     }

@@ -83,7 +83,7 @@ final class MemberFaults {
     }
     for (long node : leaves) {
       targets.leave(node);
-      description.add("[%d] leaves for good".formatted(node));
+      description.add("[%d] is removed".formatted(node));
       steps.add(() -> members.tryChange("remove " + node));
     }
     String what = String.join(" and ", description.subList(before, description.size()));

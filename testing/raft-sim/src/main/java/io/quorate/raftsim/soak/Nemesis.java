@@ -106,7 +106,7 @@ final class Nemesis {
    */
   void run(Iterator<Fault> plan) throws IOException, InterruptedException {
     long lastsNanos = load.config().lasts().toNanos();
-    boolean recovered = awaitProgress("began; something done after %d ms");
+    boolean recovered = awaitProgress("started; first operation succeeded after %d ms");
     while (recovered && plan.hasNext() && ticker.nanos() - began < lastsNanos) {
       Fault fault = plan.next();
       List<Healing> healings = new ArrayList<>();
@@ -122,7 +122,7 @@ final class Nemesis {
       for (Healing each : healings) {
         each.heal().run();
       }
-      recovered = awaitProgress("  healed; something new done after %d ms");
+      recovered = awaitProgress("  healed; an operation succeeded after %d ms");
       for (Healing each : healings) {
         each.settle().run();
       }
@@ -165,7 +165,7 @@ final class Nemesis {
       }
     }
     waitMillis(2 * CALM_MILLIS_MAX);
-    boolean madeProgress = awaitProgress("  not healed; something new done after %d ms");
+    boolean madeProgress = awaitProgress("  not healed; an operation succeeded after %d ms");
     command(group.nodeIds(), "full false");
     command(group.nodeIds(), "snapshots 0");
     targets.clear();
@@ -209,7 +209,7 @@ final class Nemesis {
       waitMillis(POLL_MILLIS);
     }
     if (startedInDoubt) {
-      report("  [%d] was in doubt, and is whole %d ms later".formatted(node, millisSince(since)));
+      report("  [%d] had an incomplete log, and was repaired %d ms later".formatted(node, millisSince(since)));
     }
   }
 
@@ -235,8 +235,8 @@ final class Nemesis {
       case PAUSE_LEADER -> processes.pause(targets.leader(), lasts, description);
       case ISOLATE_LEADER -> partition("cut off", LinkState.CUT, true, true, description);
       case STALL_LEADER -> partition("stalled", LinkState.STALLED, true, true, description);
-      case MUTE_LEADER -> partition("mute", LinkState.CUT, true, false, description);
-      case DEAFEN_LEADER -> partition("deaf", LinkState.STALLED, false, true, description);
+      case MUTE_LEADER -> partition("outbound links cut:", LinkState.CUT, true, false, description);
+      case DEAFEN_LEADER -> partition("inbound links stalled:", LinkState.STALLED, false, true, description);
       case ONE_WAY -> links.oneWay(description);
       case RING -> links.ring(description);
       case LATE -> links.delay(description);

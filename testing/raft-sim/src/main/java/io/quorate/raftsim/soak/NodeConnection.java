@@ -74,10 +74,10 @@ final class NodeConnection implements AutoCloseable {
     }
     String response = response();
     if (response == null) {
-      throw new SocketTimeoutException("no answer in %s to: %s".formatted(timeout, line));
+      throw new SocketTimeoutException("no response within %s to: %s".formatted(timeout, line));
     }
     if (response.equals(END)) {
-      throw new EOFException("no answer to: " + line);
+      throw new EOFException("the connection closed without a response to: " + line);
     }
     return response.split(" ");
   }

@@ -130,7 +130,7 @@ final class SoakGroup implements ClientEndpoints, AutoCloseable {
    * @return its number
    */
   long startNonMember() throws IOException {
-    long node = createNode(requireNonNull(socketDirectory, "doors"), SoakNode.NOBODY);
+    long node = createNode(requireNonNull(socketDirectory, "socketDirectory"), SoakNode.NOBODY);
     start(List.of(node));
     nodes.values().forEach(NodeProcess::updatePeers);
     return node;

@@ -68,8 +68,8 @@ public record SoakReport(
     words.append(
         String.format(
             Locale.ROOT,
-            "%nnodes that started in doubt: %d; elections seen: %d; longest time without anything"
-                + " done: %.3f s%n",
+            "%nnodes that started in doubt: %d; elections seen: %d; longest time without a successful"
+                + " operation: %.3f s%n",
             doubts,
             elections,
             longestGap.toMillis() / 1e3));
@@ -80,7 +80,7 @@ public record SoakReport(
         switch (verdict) {
           case Verdict.Linearizable good ->
               "linearizable: %d keys, %d steps".formatted(good.orders().size(), good.steps());
-          case Verdict.Undecided open -> "UNDECIDED, a limit came first: " + open.reached();
+          case Verdict.Undecided open -> "UNDECIDED, the search reached a limit: " + open.reached();
           case Verdict.Violation violation -> "VIOLATION: " + violation;
         });
     return words.append("%nverdict: %s".formatted(isSound() ? "sound" : "NOT SOUND")).toString();

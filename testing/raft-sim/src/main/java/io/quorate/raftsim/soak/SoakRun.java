@@ -75,7 +75,7 @@ public final class SoakRun {
     output.accept(
         "network: "
             + links.describe()
-            + (links.canBeLate() ? "" : "; late links are left to proxies"));
+            + (links.canBeLate() ? "" : "; link delays need --network proxies"));
     SoakGroup group = new SoakGroup(config.directory(), links, findings);
     Thread killer = new Thread(group::close, "soak-killer");
     Runtime.getRuntime().addShutdownHook(killer);

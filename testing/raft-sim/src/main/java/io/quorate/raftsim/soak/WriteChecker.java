@@ -71,7 +71,7 @@ final class WriteChecker {
   private void see(int key, Key state, long version, long value) {
     Long other = state.values.putIfAbsent(version, value);
     if (other != null && other != value) {
-      findings.add("k%d: version %d is %d and %d".formatted(key, version, other, value));
+      findings.add("k%d: version %d has two values, %d and %d".formatted(key, version, other, value));
     }
     state.highest = Math.max(state.highest, version);
   }
@@ -83,7 +83,7 @@ final class WriteChecker {
         state -> {
           if (state.highest > version) {
             findings.add(
-                "k%d: version %d was acknowledged or shown, and %d is the last"
+                "k%d: version %d was acknowledged or read, but the final version is %d"
                     .formatted(key, state.highest, version));
           }
           long unexplained = version - state.acknowledged.size();

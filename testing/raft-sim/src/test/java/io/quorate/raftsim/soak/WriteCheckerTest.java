@@ -25,7 +25,7 @@ final class WriteCheckerTest {
   void a_lost_acknowledged_write_is_detected() {
     writeChecker.wrote(1, 1, 11);
     writeChecker.checkFinalVersion(1, 0);
-    assertThat(findings.all()).singleElement().asString().contains("0 is the last");
+    assertThat(findings.all()).singleElement().asString().contains("the final version is 0");
   }
 
   @Test

@@ -220,7 +220,7 @@ final class CrashPointsTest {
     }
     assertThatIllegalArgumentException()
         .isThrownBy(() -> points.replay("v1:0=99"))
-        .withMessageContaining("no such way");
+        .withMessageContaining("no such alternative");
   }
 
   @Test

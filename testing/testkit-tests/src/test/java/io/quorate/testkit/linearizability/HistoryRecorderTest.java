@@ -47,7 +47,7 @@ final class HistoryRecorderTest {
     call.unknown();
     assertThatThrownBy(() -> call.ok(null))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("told again, as OK (expected: once)");
+        .hasMessageContaining("already completed, so it cannot be completed as OK");
     assertThat(recorder.history().count(Outcome.UNKNOWN)).isEqualTo(1);
   }
 
@@ -58,7 +58,7 @@ final class HistoryRecorderTest {
     }
     assertThatThrownBy(() -> recorder.invoke(1, "x", "put", 5))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessage("operations: 5 (expected: <= 4)");
+        .hasMessage("the recorder is full after 4 operations; raise operationsMax");
     assertThat(recorder.history().operations()).hasSize(4);
     assertThatThrownBy(() -> new HistoryRecorder(0, now::get))
         .hasMessage("operationsMax: 0 (expected: >= 1)");

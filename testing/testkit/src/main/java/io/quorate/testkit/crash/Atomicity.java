@@ -40,7 +40,7 @@ final class Atomicity extends Invariant {
     require(
         !(end.outcome() instanceof Outcome.Hazard) || !tx.areParticipantsTrusted(),
         tx,
-        "is in hazard, although every participant did as it was told: " + tx.branches());
+        "is a Hazard, although every participant followed the coordinator's decision: " + tx.branches());
     if (!tx.isTwoPhase()) {
       return;
     }
@@ -49,7 +49,7 @@ final class Atomicity extends Invariant {
       require(
           !end.isDone() || branch.isInEffect(),
           tx,
-          "ended as done, but nothing of %s is in place".formatted(branch.name()));
+          "ended as done, but %s is not in effect".formatted(branch.name()));
       require(
           !end.isUndone() || !branch.isConfirmed(),
           tx,

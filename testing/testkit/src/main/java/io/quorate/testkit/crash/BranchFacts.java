@@ -77,6 +77,6 @@ final class BranchFacts {
   @Override
   public String toString() {
     return "%s: try %d, confirm %d, cancel %d%s"
-        .formatted(name, tries, confirms, cancels, cancelled ? ", told to cancel" : "");
+        .formatted(name, tries, confirms, cancels, cancelled ? ", cancel received" : "");
   }
 }

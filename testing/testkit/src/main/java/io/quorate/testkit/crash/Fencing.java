@@ -18,7 +18,7 @@ final class Fencing extends Invariant {
     require(
         epoch.number() == newest.number(),
         tx,
-        "the log took records of epoch %s after it had handed out %s".formatted(epoch, newest));
+        "the log accepted records of epoch %s after it had issued %s".formatted(epoch, newest));
   }
 
   @Override
@@ -27,7 +27,7 @@ final class Fencing extends Invariant {
     require(
         !accepted || call.ref().epoch().number() >= newestBefore,
         tx,
-        "%s accepted %s of epoch %d after it had heard of %d"
+        "%s accepted %s of epoch %d after it had seen epoch %d"
             .formatted(
                 call.ref().branch(),
                 call.ref().phase(),

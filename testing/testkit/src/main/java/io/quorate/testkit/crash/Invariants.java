@@ -22,8 +22,8 @@ public final class Invariants {
   static final Statement ATOMICITY =
       new Statement(
           "INV-tx-A",
-          "no transaction has one branch confirmed and another cancelled, nor sets participants at"
-              + " odds",
+          "no transaction has one branch confirmed and another cancelled, and no participants have"
+              + " conflicting outcomes",
           "atomic commitment: Gray, Lamport, Consensus on Transaction Commit, 2006, §2");
 
   static final Statement CONSERVATION =

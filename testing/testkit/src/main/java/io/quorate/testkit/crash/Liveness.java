@@ -17,7 +17,7 @@ final class Liveness extends Invariant {
     require(
         head == null || head.status() != TxHead.Status.OPEN,
         tx,
-        "is open at record %d, and nothing moves it: no call is out, no timer set, no due time"
+        "is open at record %d, but is stuck: it has no call in flight, no timer and no due time"
             .formatted(head == null ? -1 : head.seq()));
   }
 }

@@ -69,7 +69,7 @@ final class Messages<S> {
     if (run.settings().work().performing()
         && !model.canDecode(requireNonNull(states.get(tx)), branch, value)) {
       throw new IllegalArgumentException(
-          "step %s: no value that its codec can decode (expected: one from CrashPoints.receiving)"
+          "step %s: no value that its codec can decode; set one with CrashPoints.receiving()"
               .formatted(branch));
     }
     return value;

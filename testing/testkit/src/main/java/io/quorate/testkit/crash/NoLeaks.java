@@ -22,7 +22,7 @@ final class NoLeaks extends Invariant {
       require(
           end.head() != null || !branch.isInEffect(),
           tx,
-          "%s is in place, but the log knows nothing of the transaction".formatted(branch.name()));
+          "%s is in effect, but the log has no record of the transaction".formatted(branch.name()));
       require(
           !tx.isTwoPhase() || !branch.isReserved(),
           tx,

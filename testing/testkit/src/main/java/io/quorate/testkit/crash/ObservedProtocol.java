@@ -112,7 +112,7 @@ final class ObservedProtocol<S> implements TransactionProtocol<S> {
       if (thrown instanceof RequestRefusedException refused && input.equals("message")) {
         throw refused;
       }
-      throw run.stuck(tx, "cannot take " + input + ": " + thrown);
+      throw run.stuck(tx, "failed to process " + input + ": " + thrown);
     }
   }
 

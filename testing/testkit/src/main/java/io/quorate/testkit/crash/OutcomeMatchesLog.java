@@ -19,12 +19,12 @@ final class OutcomeMatchesLog extends Invariant {
     require(
         !(outcome instanceof Outcome.Hazard) || tx.hadConflict(),
         tx,
-        "a caller was told of a hazard, but no participant reported a conflict");
+        "a caller received Hazard, but no participant reported a conflict");
     for (Outcome<byte[]> earlier : tx.reportedOutcomes()) {
       require(
           isConsistent(earlier, outcome),
           tx,
-          "a caller was told %s, and another %s".formatted(describe(earlier), describe(outcome)));
+          "a caller received %s, and another %s".formatted(describe(earlier), describe(outcome)));
     }
   }
 
@@ -36,7 +36,7 @@ final class OutcomeMatchesLog extends Invariant {
         require(
             isConsistent(outcome, end.outcome()),
             tx,
-            "a caller was told %s, but the log holds %s"
+            "a caller received %s, but the log holds %s"
                 .formatted(describe(outcome), describe(end.outcome())));
       } else {
         // The log has no final outcome, so compare the reported one with the participants' state.
@@ -45,7 +45,7 @@ final class OutcomeMatchesLog extends Invariant {
       require(
           end.head() != null || !(outcome instanceof Outcome.Done),
           tx,
-          "a caller was told done, but the log knows nothing of the transaction");
+          "a caller received done, but the log has no record of the transaction");
     }
   }
 
@@ -55,11 +55,11 @@ final class OutcomeMatchesLog extends Invariant {
       require(
           !(outcome instanceof Outcome.Done) || inEffect,
           tx,
-          "a caller was told done, but %s is not in place".formatted(planned.name()));
+          "a caller received done, but %s is not in effect".formatted(planned.name()));
       require(
           !(outcome instanceof Outcome.Undone) || !inEffect,
           tx,
-          "a caller was told undone, but %s is in place".formatted(planned.name()));
+          "a caller received undone, but %s is in effect".formatted(planned.name()));
     }
   }
 

@@ -347,7 +347,7 @@ final class Run<S> {
   void countStep(TxId tx) {
     steps++;
     if (steps > STEPS_MAX) {
-      throw stuck(tx, "does not come to an end in " + STEPS_MAX + " moves");
+      throw stuck(tx, "does not finish within " + STEPS_MAX + " steps");
     }
   }
 

@@ -33,7 +33,7 @@ final class SagaOrder extends Invariant {
       require(
           tx.branch(earlier).isInEffect(),
           tx,
-          "%s was done although %s, which it waits for, is not".formatted(branch.name(), earlier));
+          "%s took effect although its prerequisite %s is not in effect".formatted(branch.name(), earlier));
     }
   }
 
@@ -68,11 +68,11 @@ final class SagaOrder extends Invariant {
       require(
           !end.isDone() || inEffect,
           tx,
-          "ended as done, but %s is not in place".formatted(branch.name()));
+          "ended as done, but %s is not in effect".formatted(branch.name()));
       require(
           !end.isUndone() || !inEffect,
           tx,
-          "ended as undone, but %s is still in place".formatted(branch.name()));
+          "ended as undone, but %s is still in effect".formatted(branch.name()));
     }
   }
 }

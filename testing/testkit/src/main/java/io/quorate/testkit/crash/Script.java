@@ -43,7 +43,7 @@ final class Script {
   static Script parse(String text) {
     if (!text.matches("v1:([0-9]{1,6}=[0-9]{1,6}(,[0-9]{1,6}=[0-9]{1,6})*)?")) {
       throw new IllegalArgumentException(
-          "replay: \"%s\" (expected: v1:POINT=WAY,POINT=WAY,… as a violation prints it)"
+          "replay: \"%s\" (expected: v1:POINT=CHOICE,POINT=CHOICE,… as a violation prints it)"
               .formatted(text));
     }
     Builder script = new Builder();
@@ -118,9 +118,9 @@ final class Script {
 
   private MismatchException mismatch(int at, int code) {
     return new MismatchException(
-        "replay: %s has way %d at point %d, where there is no such way (expected: a line printed for"
+        "replay: %s selects alternative %d at choice point %d, which has no such alternative; use a replay string printed for"
                 .formatted(this, code, at)
-            + " this very protocol, input and configuration)");
+            + " the same protocol, input and configuration");
   }
 
   @Override

@@ -25,7 +25,7 @@ final class StableDecision extends Invariant {
     require(
         decided == null || decided == now,
         tx,
-        "was durably decided to go %s and now goes %s".formatted(decided, now));
+        "had the durable decision %s, which changed to %s".formatted(decided, now));
     latest.put(tx, now);
     if (allDurable) {
       latest.forEach(this::decide);

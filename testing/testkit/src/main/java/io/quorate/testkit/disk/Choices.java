@@ -47,7 +47,7 @@ public interface Choices {
     List<Integer> limits = new ArrayList<>();
     for (int run = 1; ; run++) {
       if (run > runsMax) {
-        throw new IllegalStateException("runs: more than %d (expected: fewer)".formatted(runsMax));
+        throw new IllegalStateException("trying all choices takes more than %d runs; raise runsMax, or use seeded()".formatted(runsMax));
       }
       int[] position = {0};
       body.accept(

@@ -114,7 +114,7 @@ public final class CheckHistory {
               file, counts, found.orders().size(), found.steps());
       case Undecided open -> {
         undecided = true;
-        out.printf("%s: undecided, a limit came first: %s%n", file, counts);
+        out.printf("%s: undecided, the search reached a limit: %s%n", file, counts);
         open.reached()
             .forEach((key, limit) -> out.println("  " + Values.shown(key) + ": " + limit));
       }

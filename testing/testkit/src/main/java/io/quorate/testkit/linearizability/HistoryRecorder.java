@@ -71,7 +71,7 @@ public final class HistoryRecorder {
     try {
       if (calls.size() == operationsMax) {
         throw new IllegalStateException(
-            "operations: " + (operationsMax + 1L) + " (expected: <= " + operationsMax + ")");
+            "the recorder is full after " + operationsMax + " operations; raise operationsMax");
       }
       calls.add(call);
       call.recorded = call.open(ticker.nanos());
@@ -152,7 +152,7 @@ public final class HistoryRecorder {
       try {
         if (isEnded) {
           throw new IllegalStateException(
-              recorded + ": told again, as " + outcome + " (expected: once)");
+              recorded + ": already completed, so it cannot be completed as " + outcome);
         }
         recorded =
             new Operation(

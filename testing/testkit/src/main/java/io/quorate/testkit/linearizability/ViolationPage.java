@@ -100,7 +100,7 @@ public final class ViolationPage {
         .append(prefix.order().size())
         .append(" of ")
         .append(violation.operations().size())
-        .append(" operations). Behind it the state is <code>")
+        .append(" operations). After it the state is <code>")
         .append(escaped(cut(prefix.state(), TIP_CHARS_MAX)))
         .append("</code>, and none of the operations that can be next by their times fits.");
     if (left > 0) {

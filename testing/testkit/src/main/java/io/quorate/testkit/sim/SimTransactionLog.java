@@ -185,12 +185,12 @@ public final class SimTransactionLog implements TransactionLog {
       requireNext(records.getFirst());
       requireLocks(records);
       if (full && records.getFirst().seq() == 0) {
-        throw new LogFullException("simulated log is full (expected: room for a BEGIN)");
+        throw new LogFullException("simulated log is full, and rejects new transactions");
       }
       AppendFault failing = fault;
       fault = null;
       if (failing == AppendFault.UNAVAILABLE) {
-        throw new LogUnavailableException("simulated log does not answer");
+        throw new LogUnavailableException("simulated log is unavailable");
       }
       if (failing != AppendFault.INDETERMINATE_LOST) {
         disk.append(this, epoch.number(), records, disk.time(clock.instant()));
@@ -355,7 +355,7 @@ public final class SimTransactionLog implements TransactionLog {
 
   private void requireOpen() {
     if (closed) {
-      throw new IllegalStateException("the log is closed (expected: open)");
+      throw new IllegalStateException("the log is closed");
     }
   }
 }

@@ -127,7 +127,7 @@ public final class NamespaceLinks implements Links {
     lock.lock();
     try {
       if (closed) {
-        throw new IOException("%s: closed (expected: open)".formatted(hub));
+        throw new IOException("the network %s is closed".formatted(hub));
       }
       Tool.run("ip", "netns", "add", netns);
       Tool.run("ip", "-n", netns, "link", "set", "lo", "up");
