@@ -8,16 +8,25 @@ import java.util.List;
 import java.util.Queue;
 import java.util.function.Function;
 
-/** Runs a participant through every short sequence of calls that two orders can cause. */
+/** Runs a participant through every short sequence of calls that two or three orders can cause. */
 final class Histories {
   private static final int CALLS_MAX = 6;
 
-  /** The sizes of the two orders: the stock suffices for both, or only for one at a time. */
-  private static final List<List<Integer>> SIZES = List.of(List.of(2, 3), List.of(6, 7));
+  /**
+   * The sizes of the orders. The first two use up the stock exactly. In the other sets it suffices
+   * for only one order at a time, and a third order allows a second refusal.
+   */
+  private static final List<List<Integer>> SIZES =
+      List.of(List.of(4, 6), List.of(6, 7), List.of(6, 7, 8));
 
   private record Call(Phase phase, String order, int units) {}
 
   private record History(List<Integer> sizes, List<Call> calls) {
+    /** A third order multiplies the number of sequences, so they are one call shorter. */
+    boolean isComplete() {
+      return calls.size() == (sizes.size() == 2 ? CALLS_MAX : CALLS_MAX - 1);
+    }
+
     History then(Call call) {
       List<Call> longer = new ArrayList<>(calls);
       longer.add(call);
@@ -40,7 +49,7 @@ final class Histories {
     while (!queue.isEmpty()) {
       History history = queue.remove();
       Reservations model = replay(history, participants);
-      if (history.calls().size() == CALLS_MAX) {
+      if (history.isComplete()) {
         continue;
       }
       for (int index = 0; index < history.sizes().size(); index++) {

@@ -136,7 +136,7 @@ class LabsTest {
     "new HashSet<>(), null, at Payments.java:",
     "labs.programs;, mine;, expected a public class"
   })
-  void slips_are_explained(String before, String after, String explanation) throws Exception {
+  void compilation_and_setup_errors_are_explained(String before, String after, String explanation) throws Exception {
     Lab<?> lab = Lab.ALL.getFirst();
     Files.writeString(
         folder.resolve("Payments.java"),
@@ -150,6 +150,9 @@ class LabsTest {
       value = {
         "saga | reserved.put(order, 0); | reserved.values().remove(0); reserved.put(order, 0); |"
             + " already been undone",
+        "tcc | seats > free | seats >= free | reserve(order-2, 6) -> refused",
+        "tcc | refused.add(order); | refused.clear(); refused.add(order); | already been refused",
+        "tcc | refused.contains(order) | !refused.isEmpty() | reserve(order-3, 8) -> refused",
         "resilience | BACKOFF_MILLIS = 100 | BACKOFF_MILLIS = 30_000 | at most 4000"
       })
   @Tag("integration")
