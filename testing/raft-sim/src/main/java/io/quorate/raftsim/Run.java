@@ -70,7 +70,7 @@ final class Run {
     network = new SimNetwork(world, faults.network());
     SnapshotMark beginning =
         SnapshotMark.beginning(Membership.of(LongStream.rangeClosed(1, plan.nodes()).toArray()));
-    DiskHabits habits = plan.areDisksLying() ? faults.disk().lying() : faults.disk();
+    DiskHabits diskFaults = plan.areDisksLying() ? faults.disk().lying() : faults.disk();
     for (long id = 1; id <= plan.nodes() + plan.spares(); id++) {
       SnapshotMark mark = id <= plan.nodes() ? beginning : SnapshotMark.beginning(Membership.NONE);
       nodes.add(
@@ -80,7 +80,7 @@ final class Run {
               judge,
               counts,
               randomConfig.node(id),
-              disk(id, habits),
+              disk(id, diskFaults),
               mark,
               machines,
               faults.node()));
@@ -100,8 +100,8 @@ final class Run {
     }
   }
 
-  private NodeDisk disk(long id, DiskHabits habits) {
-    WalDisk disk = new WalDisk(world, id, habits, () -> tolerance.allowsLoss(id));
+  private NodeDisk disk(long id, DiskHabits diskFaults) {
+    WalDisk disk = new WalDisk(world, id, diskFaults, () -> tolerance.allowsLoss(id));
     if (world.stream("space").nextBoolean()) {
       disk.fillsAtOnce();
     }
@@ -176,7 +176,7 @@ final class Run {
     long before = operations;
     clients.getFirst().timeout(electionNanos);
     clients.getFirst().begin();
-    long agreed = judge.agreed().lastIndex();
+    long committed = judge.agreed().lastIndex();
     String idle =
         await(CONVERGENCE_TIMEOUTS, () -> operations > before ? null : "no operation succeeds");
     if (idle == null) {
@@ -184,7 +184,7 @@ final class Run {
       idle =
           await(
               CONVERGENCE_TIMEOUTS,
-              () -> judge.agreed().lastIndex() > agreed ? null : "no entry is committed");
+              () -> judge.agreed().lastIndex() > committed ? null : "no entry is committed");
     }
     if (idle != null) {
       world.violate("works-again", idle);

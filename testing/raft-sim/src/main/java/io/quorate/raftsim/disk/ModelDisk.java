@@ -18,14 +18,14 @@ public final class ModelDisk implements NodeDisk {
   private final SnapshotMark beginning;
 
   /** Creates the disk of a node. */
-  public ModelDisk(World world, long node, DiskHabits habits) {
-    this(world, node, SnapshotMark.beginning(Membership.NONE), habits);
+  public ModelDisk(World world, long node, DiskHabits settings) {
+    this(world, node, SnapshotMark.beginning(Membership.NONE), settings);
   }
 
   /** Creates a disk whose {@link #open()} uses the given initial snapshot. */
-  public ModelDisk(World world, long node, SnapshotMark beginning, DiskHabits habits) {
+  public ModelDisk(World world, long node, SnapshotMark beginning, DiskHabits settings) {
     this.beginning = beginning;
-    disk = new WalDisk(world, node, habits, () -> false);
+    disk = new WalDisk(world, node, settings, () -> false);
     disk.fillsAtOnce();
   }
 

@@ -106,5 +106,5 @@ public interface NodeDisk {
   boolean isFull();
 
   /** Sets the disk's fault probabilities and latencies. */
-  void behave(DiskHabits habits);
+  void behave(DiskHabits settings);
 }

@@ -115,7 +115,7 @@ final class SteppedStore implements ReplicaStore {
   public void flush() {
     store.flush();
     disk.flushed();
-    if (disk.habits().lies()) {
+    if (disk.settings().lies()) {
       falselyDurable = lastWrite;
       listener.run();
     }
@@ -124,7 +124,7 @@ final class SteppedStore implements ReplicaStore {
   @Override
   public Entries range(long firstIndex, long lastIndex) {
     Entries entries = store.range(firstIndex, lastIndex);
-    boolean isCached = random.nextDouble() >= disk.habits().cacheMiss();
+    boolean isCached = random.nextDouble() >= disk.settings().cacheMiss();
     return new Entries() {
       @Override
       public boolean isAtHand() {

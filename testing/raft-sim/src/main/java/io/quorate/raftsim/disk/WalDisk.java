@@ -67,7 +67,7 @@ public final class WalDisk implements NodeDisk {
   private Directories files = new Directories();
   private LargeBatches large = new LargeBatches();
   private SnapshotMark beginning = SnapshotMark.beginning(Membership.NONE);
-  private DiskHabits habits;
+  private DiskHabits settings;
   private @Nullable RaftStore store;
 
   private long stalledUntilNanos;
@@ -91,9 +91,9 @@ public final class WalDisk implements NodeDisk {
    * @param mayDamage whether the group currently tolerates that this node loses entries that it has
    *     acknowledged
    */
-  public WalDisk(World world, long node, DiskHabits habits, BooleanSupplier mayDamage) {
+  public WalDisk(World world, long node, DiskHabits settings, BooleanSupplier mayDamage) {
     this.world = world;
-    this.habits = habits;
+    this.settings = settings;
     this.mayDamage = mayDamage;
     random = world.stream("disk " + node);
   }
@@ -107,9 +107,9 @@ public final class WalDisk implements NodeDisk {
       World world,
       long node,
       SnapshotMark beginning,
-      DiskHabits habits,
+      DiskHabits settings,
       BooleanSupplier mayDamage) {
-    this(world, node, habits, mayDamage);
+    this(world, node, settings, mayDamage);
     this.beginning = beginning;
   }
 
@@ -187,27 +187,27 @@ public final class WalDisk implements NodeDisk {
   }
 
   private Fault logFault(Operation operation) {
-    return operation.kind() == Operation.Kind.FORCE && random.nextDouble() < habits.failedForce()
+    return operation.kind() == Operation.Kind.FORCE && random.nextDouble() < settings.failedForce()
         ? new Fault.Fail(0)
         : Fault.NONE;
   }
 
   private Fault snapshotFault(Operation operation, SteppedStore running) {
     boolean isRead = operation.kind() == Operation.Kind.READ;
-    if (random.nextDouble() * SAVE_OPERATIONS * (isRead ? 10 : 1) >= habits.failedSave()) {
+    if (random.nextDouble() * SAVE_OPERATIONS * (isRead ? 10 : 1) >= settings.failedSave()) {
       return Fault.NONE;
     }
     world.note("snapshot file error", operation.index(), 0, 0);
     int kept = random.nextInt(operation.bytes() + 1);
-    if (isRead || habits.failedForce() == 0 || random.nextInt(4) != 0) {
+    if (isRead || settings.failedForce() == 0 || random.nextInt(4) != 0) {
       return new Fault.Fail(kept);
     }
     running.losePower();
     return new Fault.PowerLoss(kept);
   }
 
-  DiskHabits habits() {
-    return habits;
+  DiskHabits settings() {
+    return settings;
   }
 
   void repaired() {
@@ -225,7 +225,7 @@ public final class WalDisk implements NodeDisk {
   }
 
   boolean reportsRoom() {
-    return !(full && fillsAtOnce) && random.nextDouble() >= habits.full();
+    return !(full && fillsAtOnce) && random.nextDouble() >= settings.full();
   }
 
   void flushed() {
@@ -233,7 +233,7 @@ public final class WalDisk implements NodeDisk {
     if (!isIoScheduled) {
       isIoScheduled = true;
       long mean =
-          random.nextDouble() < habits.slowForce() ? habits.slowNanos() : habits.forceNanos();
+          random.nextDouble() < settings.slowForce() ? settings.slowNanos() : settings.forceNanos();
       long durationNanos = (long) (-Math.log(1 - random.nextDouble()) * mean) + 1_000;
       world.after(
           Math.max(durationNanos, stalledUntilNanos - world.nowNanos()),
@@ -261,7 +261,7 @@ public final class WalDisk implements NodeDisk {
     RaftStore open = store;
     if (open != null && generation == opens) {
       open.pump();
-      if (habits.slowForce() > 0 && random.nextInt(REWRITE_EVERY) == 0) {
+      if (settings.slowForce() > 0 && random.nextInt(REWRITE_EVERY) == 0) {
         rewrite(open);
       }
     }
@@ -399,6 +399,6 @@ public final class WalDisk implements NodeDisk {
 
   @Override
   public void behave(DiskHabits other) {
-    habits = other;
+    settings = other;
   }
 }

@@ -40,7 +40,7 @@ public interface Invariant {
   /** A node is about to send a message. */
   default void onSend(GroupView group, NodeView node, long to, Message message) {}
 
-  /** A batch was committed, and {@code node} is the first to report it. */
+  /** Called when a batch is committed, and {@code node} is the first to report it. */
   default void onAgreed(GroupView group, NodeView node, EntryBatch batch) {}
 
   /** A node has applied a command with this hash. */

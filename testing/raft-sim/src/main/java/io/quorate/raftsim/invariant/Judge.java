@@ -21,7 +21,7 @@ public final class Judge implements GroupView {
   private final List<NodeView> nodes = new ArrayList<>();
   private final DiskLosses losses = new DiskLosses();
   private final List<Invariant> invariants;
-  private final StoredLog agreed = new StoredLog();
+  private final StoredLog committedLog = new StoredLog();
   private boolean hasLogChanged;
 
   /** Creates the checks of a group that begins with an empty log. */
@@ -83,7 +83,7 @@ public final class Judge implements GroupView {
 
   @Override
   public StoredLog agreed() {
-    return agreed;
+    return committedLog;
   }
 
   @Override
@@ -129,11 +129,11 @@ public final class Judge implements GroupView {
   private void recordCommitted(NodeView node, long before, Status after) {
     StoredLog log = node.written();
     long index = Math.max(before, log.baseIndex());
-    if (index > before && (agreed.term(index) != log.term(index))) {
+    if (index > before && (committedLog.term(index) != log.term(index))) {
       violate(
           "agreement",
           "node %d installed a snapshot of entry %d, term %d; on another node it has term %d"
-              .formatted(node.id(), index, log.term(index), agreed.term(index)));
+              .formatted(node.id(), index, log.term(index), committedLog.term(index)));
       return;
     }
     while (index < after.commitIndex()) {
@@ -143,18 +143,18 @@ public final class Judge implements GroupView {
         return;
       }
       index = batch.lastIndex();
-      if (index <= agreed.lastIndex()) {
-        EntryBatch other = agreed.batchOf(index);
+      if (index <= committedLog.lastIndex()) {
+        EntryBatch other = committedLog.batchOf(index);
         if (!batch.equals(other)) {
           violate(
               "agreement",
               "node %d commits entry %d with term %d, on another node it has term %d"
-                  .formatted(node.id(), index, batch.term(), agreed.term(index)));
+                  .formatted(node.id(), index, batch.term(), committedLog.term(index)));
         }
-      } else if (batch.firstIndex() != agreed.lastIndex() + 1) {
+      } else if (batch.firstIndex() != committedLog.lastIndex() + 1) {
         violate("agreement", "node %d splits a batch at %d".formatted(node.id(), index));
       } else {
-        agreed.append(batch);
+        committedLog.append(batch);
         for (Invariant each : invariants) {
           each.onAgreed(this, node, batch);
         }

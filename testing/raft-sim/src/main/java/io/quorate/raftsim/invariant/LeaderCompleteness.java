@@ -14,7 +14,7 @@ import java.util.TreeMap;
 final class LeaderCompleteness implements Invariant {
 
   /** By term, the leader's log at its election. */
-  private final TreeMap<Long, StoredLog> elected = new TreeMap<>();
+  private final TreeMap<Long, StoredLog> logsAtElection = new TreeMap<>();
 
   /** The term in which the last entry was committed. */
   private long committedInTerm;
@@ -27,11 +27,11 @@ final class LeaderCompleteness implements Invariant {
   @Override
   public void onStep(GroupView group, NodeView node, Status before, Status after) {
     long term = after.hardState().term();
-    if (after.role() != Role.LEADER || elected.containsKey(term)) {
+    if (after.role() != Role.LEADER || logsAtElection.containsKey(term)) {
       return;
     }
     StoredLog log = node.written().copy();
-    elected.put(term, log);
+    logsAtElection.put(term, log);
     long last = group.agreed().lastIndex();
     EntryBatch batch = group.agreed().batchOf(last);
     if (batch != null && committedInTerm < term) {
@@ -43,7 +43,7 @@ final class LeaderCompleteness implements Invariant {
   public void onAgreed(GroupView group, NodeView node, EntryBatch batch) {
     // An entry of an old term may be committed in a later one.
     committedInTerm = node.status().hardState().term();
-    for (Map.Entry<Long, StoredLog> each : elected.tailMap(committedInTerm, false).entrySet()) {
+    for (Map.Entry<Long, StoredLog> each : logsAtElection.tailMap(committedInTerm, false).entrySet()) {
       require(group, each.getKey(), each.getValue(), batch);
     }
   }

@@ -30,7 +30,7 @@ public final class SimNetwork {
   private final SplittableRandom random;
   private final TreeMap<Long, Endpoint> endpoints = new TreeMap<>();
   private final Links links = new Links();
-  private NetworkHabits habits;
+  private NetworkHabits settings;
   private long sent;
 
   /** Whether messages pass through the codec of the real transport, which takes longer. */
@@ -41,9 +41,9 @@ public final class SimNetwork {
   private Runnable onHeld = () -> {};
 
   /** A network without nodes. */
-  public SimNetwork(World world, NetworkHabits habits) {
+  public SimNetwork(World world, NetworkHabits settings) {
     this.world = world;
-    this.habits = habits;
+    this.settings = settings;
     random = world.stream("network");
     isEncoding = random.nextBoolean();
   }
@@ -60,7 +60,7 @@ public final class SimNetwork {
 
   /** Sets the network's fault probabilities and latencies. */
   public void behave(NetworkHabits other) {
-    habits = other;
+    settings = other;
   }
 
   /**
@@ -88,7 +88,7 @@ public final class SimNetwork {
   }
 
   void send(long from, long to, Message message, long stamp) {
-    if (message instanceof Message.TimeoutNow && random.nextDouble() < habits.deafLeaver()) {
+    if (message instanceof Message.TimeoutNow && random.nextDouble() < settings.deafLeaver()) {
       cutInboundLinks(from);
     }
     Message received =
@@ -109,11 +109,11 @@ public final class SimNetwork {
 
   private void send(long from, long to, long term, Consumer<Endpoint> delivery) {
     sent++;
-    boolean lost = random.nextDouble() < habits.loss();
-    boolean twice = random.nextDouble() < habits.duplicate();
+    boolean lost = random.nextDouble() < settings.loss();
+    boolean twice = random.nextDouble() < settings.duplicate();
     if (lost || !links.isOpen(from, to)) {
       world.note("lost", from, to, term);
-      if (random.nextDouble() < habits.told()) {
+      if (random.nextDouble() < settings.told()) {
         Endpoint sender = endpoints.get(from);
         if (sender != null) {
           world.after(delay(), () -> sender.unreachable(to));
@@ -149,7 +149,7 @@ public final class SimNetwork {
       links.cut(other, node);
     }
     world.note("deaf", node, 0, 0);
-    world.after((long) (-Math.log(1 - random.nextDouble()) * 2 * habits.lateNanos()), links::heal);
+    world.after((long) (-Math.log(1 - random.nextDouble()) * 2 * settings.lateNanos()), links::heal);
   }
 
   private void scheduleDelivery(long from, long to, Consumer<Endpoint> delivery) {
@@ -167,7 +167,7 @@ public final class SimNetwork {
   }
 
   private long delay() {
-    long mean = random.nextDouble() < habits.late() ? habits.lateNanos() : habits.delayNanos();
+    long mean = random.nextDouble() < settings.late() ? settings.lateNanos() : settings.delayNanos();
     return (long) (-Math.log(1 - random.nextDouble()) * mean) + 10_000;
   }
 
@@ -229,7 +229,7 @@ public final class SimNetwork {
 
     private void chunk(Endpoint target, SnapshotSink sink) {
       boolean disconnected = target.starts() != startOfTarget || !links.isOpen(from, to);
-      if (disconnected || random.nextDouble() < habits.brokenTransfer()) {
+      if (disconnected || random.nextDouble() < settings.brokenTransfer()) {
         sink.abort();
         end(false);
         return;

@@ -64,7 +64,7 @@ public final class SimNode implements NodeView, Endpoint {
   private final SplittableRandom schedulingRandom;
   private final SplittableRandom crashRandom;
   private final SplittableRandom electionRandom;
-  private NodeHabits habits;
+  private NodeHabits settings;
   private LongSupplier restoreNanos = () -> 0;
   private @Nullable Incarnation running;
 
@@ -85,14 +85,14 @@ public final class SimNode implements NodeView, Endpoint {
     private final SimThread loop =
         new SimThread(
             world,
-            () -> randomDelay(habits.laneNanos()),
-            () -> 1 + schedulingRandom.nextInt(habits.tasksMax()),
+            () -> randomDelay(settings.laneNanos()),
+            () -> 1 + schedulingRandom.nextInt(settings.tasksMax()),
             new LoopTurn(this));
     private final BackgroundTaskRunner background = new BackgroundTaskRunner(world, id(), () -> running == this);
     private final SimThread apply =
-        new SimThread(world, () -> randomDelay(habits.applyNanos()), () -> 1, background);
+        new SimThread(world, () -> randomDelay(settings.applyNanos()), () -> 1, background);
     private final SimThread fileIo =
-        new SimThread(world, () -> randomDelay(habits.fileNanos()), () -> 1, background);
+        new SimThread(world, () -> randomDelay(settings.fileNanos()), () -> 1, background);
     private final LocalMember member = new LocalMember(SimNode.this, world, clock, apply);
     private final WatchedMachine machine = WatchedMachine.of(machines.apply(member), storage, this);
     private final WatchedStore store;
@@ -161,7 +161,7 @@ public final class SimNode implements NodeView, Endpoint {
 
     @Override
     public void beforeEffect() {
-      if (running == this && crashRandom.nextDouble() < habits.crashAtEffect()) {
+      if (running == this && crashRandom.nextDouble() < settings.crashAtEffect()) {
         world.note("crash inside", id(), 0, 0);
         if (replica.status().role() == Role.LEADER) {
           judge.committed(SimNode.this, status, replica.status());
@@ -233,8 +233,8 @@ public final class SimNode implements NodeView, Endpoint {
       NodeDisk disk,
       SnapshotMark beginning,
       Supplier<StateMachine> machines,
-      NodeHabits habits) {
-    this(world, network, judge, counts, config, disk, beginning, member -> machines.get(), habits);
+      NodeHabits settings) {
+    this(world, network, judge, counts, config, disk, beginning, member -> machines.get(), settings);
   }
 
   /** Creates and starts a node. Each start gets a new state machine from {@code machines}. */
@@ -247,14 +247,14 @@ public final class SimNode implements NodeView, Endpoint {
       NodeDisk disk,
       SnapshotMark beginning,
       Function<SimMember, StateMachine> machines,
-      NodeHabits habits) {
+      NodeHabits settings) {
     this.world = world;
     this.network = network;
     this.judge = judge;
     this.counts = counts;
     this.config = config;
     this.machines = machines;
-    this.habits = habits;
+    this.settings = settings;
     storage = new Storage(disk, beginning);
     clock = new SimClock(world);
     schedulingRandom = world.stream("lanes " + id());
@@ -429,7 +429,7 @@ public final class SimNode implements NodeView, Endpoint {
 
   /** Replaces the node's scheduling delays and crash rate. */
   public void behave(NodeHabits other) {
-    habits = other;
+    settings = other;
   }
 
   /** Sets the speed of the node's clock relative to virtual time, where 1 means no drift. */

@@ -28,7 +28,7 @@ final class FakeGroup implements GroupView {
     final long id;
     Status status = status(Role.FOLLOWER, 1, 0, 0);
     final StoredLog written = new StoredLog();
-    DiskState promised = new DiskState(SnapshotMark.beginning(MEMBERS));
+    DiskState durable = new DiskState(SnapshotMark.beginning(MEMBERS));
 
     Node(long id) {
       this.id = id;
@@ -63,8 +63,8 @@ final class FakeGroup implements GroupView {
       for (EntryBatch batch : batches) {
         log.append(batch);
       }
-      promised = new DiskState(SnapshotMark.beginning(MEMBERS));
-      promised.reopened(new HardState(term, vote), log, SnapshotMark.beginning(MEMBERS), false);
+      durable = new DiskState(SnapshotMark.beginning(MEMBERS));
+      durable.reopened(new HardState(term, vote), log, SnapshotMark.beginning(MEMBERS), false);
       return this;
     }
 
@@ -95,7 +95,7 @@ final class FakeGroup implements GroupView {
 
     @Override
     public DiskState promised() {
-      return promised;
+      return durable;
     }
   }
 

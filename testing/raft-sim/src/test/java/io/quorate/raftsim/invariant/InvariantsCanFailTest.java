@@ -181,9 +181,9 @@ final class InvariantsCanFailTest {
     Invariant invariant = new DurableWritesSurvive();
     group.agreed.append(batch(1, 1));
     one.disk(1, 0, batch(1, 1));
-    invariant.onStart(group, one, one.promised, one.promised.log());
+    invariant.onStart(group, one, one.durable, one.durable.log());
     assertNoViolation();
-    invariant.onStart(group, one, one.promised, new StoredLog());
+    invariant.onStart(group, one, one.durable, new StoredLog());
     assertViolated(invariant);
   }
 
@@ -191,7 +191,7 @@ final class InvariantsCanFailTest {
   void losing_a_vote_across_a_restart_is_detected() {
     Invariant invariant = new DurableWritesSurvive();
     one.disk(7, 2);
-    invariant.onStart(group, one, one.promised, new StoredLog());
+    invariant.onStart(group, one, one.durable, new StoredLog());
     assertViolated(invariant);
   }
 
@@ -257,9 +257,9 @@ final class InvariantsCanFailTest {
   @Test
   void sending_before_the_peer_has_recorded_the_start_is_detected() {
     Invariant invariant = new StartRecordedBeforeSend();
-    one.promised.starts(starts(7, Map.of()));
-    two.promised.starts(starts(8, Map.of(1L, new Starts.Known(7, 0))));
-    three.promised.starts(starts(9, Map.of(1L, new Starts.Known(6, 0))));
+    one.durable.starts(starts(7, Map.of()));
+    two.durable.starts(starts(8, Map.of(1L, new Starts.Known(7, 0))));
+    three.durable.starts(starts(9, Map.of(1L, new Starts.Known(6, 0))));
     invariant.onSend(group, one, 2, new Message.HeartbeatAck(1, 1, 0));
     assertNoViolation();
     invariant.onSend(group, one, 3, new Message.HeartbeatAck(1, 1, 0));

@@ -22,7 +22,7 @@ final class ToyPlanner {
   private final ToyTransition transition;
   private final Map<String, TxId> busyLocks;
   private @Nullable Instant lockRetryAt;
-  private @Nullable String taken;
+  private @Nullable String acquiredLock;
 
   ToyPlanner(ToyProtocol protocol, ToyTransition transition, Map<String, TxId> busyLocks) {
     this.protocol = protocol;
@@ -51,7 +51,7 @@ final class ToyPlanner {
     if (stuck && !state.parked()) {
       transition.answer(ToyProtocol.outcome(state, Outcome.Direction.UNDECIDED));
     }
-    return transition.finish(stuck || state.done() != null ? null : wakeAt(), stuck, taken);
+    return transition.finish(stuck || state.done() != null ? null : wakeAt(), stuck, acquiredLock);
   }
 
   private void checkDeadline() {
@@ -67,13 +67,13 @@ final class ToyPlanner {
    */
   private @Nullable Instant deadlineAt() {
     Duration within = protocol.deadline();
-    return within == null || transition.state().forward() != null || isPastNoReturn()
+    return within == null || transition.state().forward() != null || isPastPivot()
         ? null
         : transition.state().startedAt().plus(within);
   }
 
   /** Returns whether the pivot has taken effect, or may have. */
-  boolean isPastNoReturn() {
+  boolean isPastPivot() {
     String pivot = protocol.pivot();
     return pivot != null
         && !protocol.has(Flaw.UNDONE_PAST_NO_RETURN)
@@ -115,7 +115,7 @@ final class ToyPlanner {
       lockRetryAt = transition.now().plus(LOCK_BACKOFF);
       return false;
     }
-    taken = lock;
+    acquiredLock = lock;
     transition.addFact("locked");
     return true;
   }

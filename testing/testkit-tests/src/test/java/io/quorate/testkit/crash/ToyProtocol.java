@@ -185,7 +185,7 @@ record ToyProtocol(
       case Input.Tick tick -> {}
       case Input.Cancel cancel -> {
         boolean mayTurn =
-            state.forward() == null && !plan.isPastNoReturn()
+            state.forward() == null && !plan.isPastPivot()
                 || has(Flaw.CANCEL_AFTER_DECISION) && !Boolean.FALSE.equals(state.forward());
         if (!mayTurn) {
           return Transition.stay(state);

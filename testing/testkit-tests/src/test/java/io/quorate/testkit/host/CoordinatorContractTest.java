@@ -19,7 +19,7 @@ import io.quorate.core.tx.runtime.CoordinatorStoppedException;
 import io.quorate.core.tx.runtime.Operator;
 import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.harness.Postgres;
-import io.quorate.testkit.host.Subject.Mode;
+import io.quorate.testkit.host.CoordinatorUnderTest.Mode;
 import io.quorate.testkit.log.FaultyDataSource;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -60,7 +60,7 @@ class CoordinatorContractTest {
               .unavailableAfter(Duration.ofMillis(100))
               .build());
   private volatile boolean failsLastCall;
-  private Subject subject;
+  private CoordinatorUnderTest subject;
   private Thread caller;
 
   @BeforeAll
@@ -238,7 +238,7 @@ class CoordinatorContractTest {
                 })
             .withListener(state -> notified.add(state.status()));
     subject =
-        Subject.create(
+        CoordinatorUnderTest.create(
             mode,
             log,
             config,

@@ -35,7 +35,7 @@ import javax.sql.DataSource;
  *
  * @param run runs that transaction, and blocks until it has an outcome
  */
-record Subject(
+record CoordinatorUnderTest(
     Callable<Outcome<?>> run,
     Function<TxId, Optional<? extends Outcome<?>>> outcome,
     Supplier<CoordinatorState> state,
@@ -57,7 +57,7 @@ record Subject(
   }
 
   /** Creates a coordinator that runs {@code lastCall} for the call after the decision. */
-  static Subject create(
+  static CoordinatorUnderTest create(
       Mode mode,
       JoinableLog log,
       RuntimeConfig config,
@@ -122,8 +122,8 @@ record Subject(
     return io.quorate.twopc.Participant.postgres(name, source);
   }
 
-  private static Subject of(SagaCoordinator sagas, SagaDefinition<String> saga) {
-    return new Subject(
+  private static CoordinatorUnderTest of(SagaCoordinator sagas, SagaDefinition<String> saga) {
+    return new CoordinatorUnderTest(
         () -> sagas.run(saga, ID, "lamp"),
         sagas::outcome,
         sagas::state,
@@ -131,8 +131,8 @@ record Subject(
         sagas::close);
   }
 
-  private static Subject of(TccCoordinator tcc, Participant<String, String> seats) {
-    return new Subject(
+  private static CoordinatorUnderTest of(TccCoordinator tcc, Participant<String, String> seats) {
+    return new CoordinatorUnderTest(
         () -> tcc.run(ID, HOUR, seats.with("7A")),
         tcc::outcome,
         tcc::state,
@@ -140,7 +140,7 @@ record Subject(
         tcc::close);
   }
 
-  private static Subject of(
+  private static CoordinatorUnderTest of(
       TwoPhaseCoordinator twoPhase, List<io.quorate.twopc.Participant> stores) {
     Callable<Outcome<?>> run =
         () ->
@@ -153,7 +153,7 @@ record Subject(
                   }
                   return "booked";
                 });
-    return new Subject(
+    return new CoordinatorUnderTest(
         run, twoPhase::outcome, twoPhase::state, twoPhase::operator, twoPhase::close);
   }
 }
