@@ -72,6 +72,7 @@ class StoredDataTest {
           .matcher(new String(in.readAllBytes(), UTF_8))
           .replaceAll(found -> Matcher.quoteReplacement(fixture.recall(found.group(1))))
           .lines()
+          .filter(line -> !line.startsWith("# "))
           .toList();
     }
   }
