@@ -68,7 +68,8 @@ final class PageTables {
       columns.put("workload", PageComparison::workload);
     }
     if (loads.size() > 1) {
-      columns.put(loadHeading(loads.getFirst()), row -> load(row.load()).replaceAll(" threads?", ""));
+      columns.put(
+          loadHeading(loads.getFirst()), row -> load(row.load()).replaceAll(" threads?", ""));
     }
     columns.put("peer", PageComparison::peer);
     String ratio = "Quorate / peer";

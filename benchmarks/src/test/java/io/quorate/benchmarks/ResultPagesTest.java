@@ -272,18 +272,33 @@ final class ResultPagesTest {
   @Test
   void each_comparison_has_one_row_with_both_values(@TempDir Path home) throws IOException {
     List<Row> rows =
-        Map.of("a: Quorate", 1000.0, "a: X", 400.0, "a: Y", 401.0, "b: Quorate", 500.0, "b: X", 200.0)
+        Map.of(
+                "a: Quorate",
+                1000.0,
+                "a: X",
+                400.0,
+                "a: Y",
+                401.0,
+                "b: Quorate",
+                500.0,
+                "b: X",
+                200.0)
             .entrySet()
             .stream()
             .map(each -> Row.of(each.getKey(), "throughput@1", "/s", List.of(each.getValue())))
             .toList();
     List<Ratio> ratios =
-        Stream.of("a: Quorate / a: X", "b: Quorate / b: X", "a: Quorate / a: Y", "a: Quorate / best peer")
+        Stream.of(
+                "a: Quorate / a: X",
+                "b: Quorate / b: X",
+                "a: Quorate / a: Y",
+                "a: Quorate / best peer")
             .map(pair -> Ratio.of(pair + ", throughput@1", List.of(5.0), List.of(2.0)))
             .toList();
     assertThat(tables(home, rows, ratios).ratios("throughput", List.of("1", "16")))
         .containsExactly(
-            "| workload (single round) | callers | peer | Quorate: /s | peer: /s | Quorate / peer |",
+            "| workload (single round) | callers | peer | Quorate: /s | peer: /s | Quorate / peer"
+                + " |",
             "|---|---|---|---|---|---|",
             "| a | 1 | X | 1,000 | 400 | 2.50 |",
             "| a | 1 | Y | 1,000 | 401 | 2.50 |",

@@ -27,10 +27,7 @@ final class ReplicaStatuses implements AutoCloseable {
 
   private final Map<String, Connected> replicas = new ConcurrentHashMap<>();
 
-  /**
-   * Returns the status of a replica, or empty if it is not running or does not
-   * respond.
-   */
+  /** Returns the status of a replica, or empty if it is not running or does not respond. */
   Optional<StandingReply> of(Node replica) {
     if (replica.state() != Node.State.RUNNING) {
       return Optional.empty();

@@ -149,7 +149,8 @@ public final class Gateway implements AutoCloseable {
    */
   public void reload(Path path) {
     if (file == null) {
-      throw new IllegalStateException("reload() requires a gateway that was started from a file, not from a builder");
+      throw new IllegalStateException(
+          "reload() requires a gateway that was started from a file, not from a builder");
     }
     file.change(path);
   }

@@ -159,7 +159,7 @@ class AccessControlTest {
       assertThat(anonymous.body())
           .isEqualTo(
               "{\"code\":16,\"message\":\"the request has no credentials;"
-                + " send authorization: Bearer TOKEN\"}");
+                  + " send authorization: Bearer TOKEN\"}");
     }
   }
 

@@ -161,7 +161,8 @@ class GatewayFileTest {
     try (Gateway gateway = Shop.start(file)) {
       Files.writeString(file.resolveSibling("bad.pb"), "no descriptor");
       Files.writeString(file, plain + "    descriptors: bad.pb\n");
-      assertThatThrownBy(() -> gateway.reload(file)).hasMessageContaining("is not a descriptor set");
+      assertThatThrownBy(() -> gateway.reload(file))
+          .hasMessageContaining("is not a descriptor set");
       assertThat(get(gateway, "/v1/items/tea").statusCode()).isEqualTo(200);
     }
   }

@@ -330,7 +330,8 @@ class TransactionsTest {
 
     assertThat(guardedCall(transport, "order", Phase.TRY, "tea"))
         .isInstanceOfSatisfying(
-            Verdict.Unknown.class, why -> assertThat(why.cause()).contains("x-api-key: unknown API key"));
+            Verdict.Unknown.class,
+            why -> assertThat(why.cause()).contains("x-api-key: unknown API key"));
     assertThat(received).isEmpty();
   }
 }

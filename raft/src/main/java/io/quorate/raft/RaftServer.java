@@ -234,7 +234,7 @@ public final class RaftServer implements AutoCloseable {
     if (replica.core().self() != config.node()) {
       throw new IllegalArgumentException(
           ("the ReplicaConfig is for node %d, but this server is node %d; use the"
-              + " same id in both")
+                  + " same id in both")
               .formatted(replica.core().self(), config.node()));
     }
     int largest = storage.wal().recordBytesMax() - ReplicaConfig.COMMAND_OVERHEAD_BYTES;

@@ -67,7 +67,11 @@ class RaftLogLinesTest {
         Group.get(group.node(1).transferLeadership(2));
         await().until(() -> group.node(1).role().leader() == 2);
         System.out.println("now term=" + group.node(1).role().term());
-        await().until(() -> Recorder.EVENTS.stream().anyMatch(event -> event.getMessage().contains("no-address")));
+        await()
+            .until(
+                () ->
+                    Recorder.EVENTS.stream()
+                        .anyMatch(event -> event.getMessage().contains("no-address")));
         group.stop(3);
         group.start(3, Membership.of(1, 2, 3, 4));
       }

@@ -194,7 +194,10 @@ class RecoverToolTest {
       assertThat(run(node, "--group=0", "--force-members=1")).isEqualTo(1);
 
       assertThat(err.toString(StandardCharsets.UTF_8))
-          .contains("the log is corrupt or incomplete", "do not include this node, 2", "quorate raft restore");
+          .contains(
+              "the log is corrupt or incomplete",
+              "do not include this node, 2",
+              "quorate raft restore");
       group.start(2, Membership.NONE);
       group.put("a");
       assertThat(group.settled(1).get(2L)).containsExactly("a");

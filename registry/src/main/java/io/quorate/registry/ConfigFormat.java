@@ -118,8 +118,7 @@ public enum ConfigFormat {
       properties.load(new StringReader(text));
     } catch (IOException | IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "%s: %s; write a literal backslash as two backslashes"
-              .formatted(source, e.getMessage()),
+          "%s: %s; write a literal backslash as two backslashes".formatted(source, e.getMessage()),
           e);
     }
     Map<String, String> entries = new TreeMap<>();

@@ -25,7 +25,8 @@ public interface ConfigReader<T> {
     return entries -> {
       String text = entries.get(name);
       if (text == null) {
-        throw new IllegalArgumentException("%s: missing; add this entry to the configuration".formatted(name));
+        throw new IllegalArgumentException(
+            "%s: missing; add this entry to the configuration".formatted(name));
       }
       return codec.decode(text.getBytes(StandardCharsets.UTF_8));
     };

@@ -58,8 +58,7 @@ enum GrpcArtifacts {
             .flatMap(each -> each.version().map(found -> found + " of " + each.artifact).stream())
             .collect(Collectors.joining(", "));
     return new IllegalStateException(
-        "gRPC: %s are incompatible; %s".formatted(versions, REMEDY),
-        cause);
+        "gRPC: %s are incompatible; %s".formatted(versions, REMEDY), cause);
   }
 
   private Optional<String> mismatch() {

@@ -62,7 +62,7 @@ public final class JetcdAddress {
     if (target.startsWith("https:") && !isTls) {
       throw new IllegalArgumentException(
           ("the target '%s' uses https, but has no SSL context; call"
-              + " ClientBuilder.sslContext()")
+                  + " ClientBuilder.sslContext()")
               .formatted(Passwords.maskUrl(target)));
     }
     String authority = builder.authority();

@@ -257,7 +257,7 @@ final class Locks {
         contender.leave(
             new RegistryUnavailableException(
                 ("lock: '%s' was not acquired: PERMISSION_DENIED; the etcd user needs read"
-                    + " and write access to %s")
+                        + " and write access to %s")
                     .formatted(name, prefix.toStringUtf8())));
       } else if (client.isUnavailableSince(startNanos)
           || Duration.ofNanos(loop.nanos() - expiredNanos).compareTo(grace) >= 0) {

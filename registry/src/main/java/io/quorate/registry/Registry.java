@@ -330,7 +330,7 @@ public final class Registry implements AutoCloseable {
       // Clients in other languages would take the marker's value for an address.
       throw new UnsupportedOperationException(
           ("instances cannot be drained in the layout %s; only the registry's own"
-              + " layout supports draining")
+                  + " layout supports draining")
               .formatted(layout));
     }
     return layout

@@ -255,7 +255,9 @@ abstract class ConfigScenarios {
     var codec = ConfigReader.entry("json", Codec.json(Limits.class));
     var json = registry.config("limits", codec);
     world.await(
-        () -> assertThat(json.current().rejected()).contains("json: missing; add this entry to the configuration"));
+        () ->
+            assertThat(json.current().rejected())
+                .contains("json: missing; add this entry to the configuration"));
     configuration.change(now -> Map.of("json", "{\"low\":1,\"high\":5}")).join();
     world.await(() -> assertThat(json.current().value()).contains(new Limits(1, 5)));
   }

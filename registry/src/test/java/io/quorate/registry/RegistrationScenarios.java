@@ -306,7 +306,8 @@ abstract class RegistrationScenarios {
     Registration registration = register(1);
     assertThatThrownBy(() -> registration.update(now -> now.id("other")))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("an update cannot change the service or id: got orders/other"
+        .hasMessage(
+            "an update cannot change the service or id: got orders/other"
                 + " for the registration of orders/10.0.0.1:1");
     assertThat(key().getVersion()).isEqualTo(1);
   }

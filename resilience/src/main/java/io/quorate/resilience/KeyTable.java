@@ -78,7 +78,8 @@ final class KeyTable<V> {
     try {
       return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(key.getBytes(UTF_8)));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available; check the JVM's security providers", e);
+      throw new IllegalStateException(
+          "SHA-256 is not available; check the JVM's security providers", e);
     }
   }
 

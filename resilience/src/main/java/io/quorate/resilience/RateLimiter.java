@@ -108,7 +108,7 @@ public final class RateLimiter {
     if (interval > NANOS_MAX / burst) {
       throw new IllegalArgumentException(
           ("burst: %d permits at one per %s (expected: a burst that refills in less"
-              + " than 73 years)")
+                  + " than 73 years)")
               .formatted(burst, Duration.ofNanos(interval)));
     }
     return interval;

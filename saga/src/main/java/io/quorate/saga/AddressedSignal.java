@@ -215,7 +215,7 @@ record AddressedSignal(
     }
     throw new IndeterminateException(
         "saga %s: signal %s may already be stored as one of %s; send it again from an instance that can run version %d"
-              .formatted(tx, signal.step(), steps, ledger.version()),
+            .formatted(tx, signal.step(), steps, ledger.version()),
         SagaRequests.refused(tx, signal, "no step has this name"));
   }
 

@@ -311,7 +311,8 @@ final class FactCodec {
         }
       }
       if (in.available() > 0) {
-        throw new UnreadableHistoryException("saga record is corrupt: " + in.available() + " unexpected bytes at its end");
+        throw new UnreadableHistoryException(
+            "saga record is corrupt: " + in.available() + " unexpected bytes at its end");
       }
       return facts;
     } catch (IOException | IllegalArgumentException | DateTimeException broken) {

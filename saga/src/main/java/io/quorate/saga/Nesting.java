@@ -79,7 +79,7 @@ record Nesting<P, I>(String prefix, BiFunction<StepContext, P, I> mapper) {
       if (result == null) {
         throw new IllegalStateException(
             "step %s has no result; only the results of steps that completed before %s can be read"
-              .formatted(step.name(), branch().branch()));
+                .formatted(step.name(), branch().branch()));
       }
       return step.codec().decode(result);
     }

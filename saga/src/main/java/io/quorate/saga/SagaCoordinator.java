@@ -348,7 +348,7 @@ public final class SagaCoordinator implements AutoCloseable {
   static UnsupportedOperationException notJoinable(TransactionLog log) {
     return new UnsupportedOperationException(
         "%s cannot join a local transaction; use a JdbcTransactionLog in the caller's database"
-              .formatted(log.getClass().getSimpleName()));
+            .formatted(log.getClass().getSimpleName()));
   }
 
   /**

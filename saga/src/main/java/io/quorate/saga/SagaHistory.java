@@ -261,7 +261,7 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
       if (mayFail) {
         throw new UnreadableHistoryException(
             "saga %s has passed its point of no return, or may have, and %s would still run %s, which could fail; keep version %d registered until its sagas have ended"
-              .formatted(tx, state.definition().id(), step, ledger.version()));
+                .formatted(tx, state.definition().id(), step, ledger.version()));
       }
     }
   }

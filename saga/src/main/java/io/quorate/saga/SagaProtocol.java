@@ -421,7 +421,8 @@ final class SagaProtocol<I>
     TxId tx = history.getFirst().tx();
     if (!readsEnded(ProtocolId.of(history.getFirst()))) {
       throw new ResolutionRefusedException(
-          "transaction %s: %s is not a saga, and only sagas can be abandoned".formatted(tx, ProtocolId.of(history.getFirst())));
+          "transaction %s: %s is not a saga, and only sagas can be abandoned"
+              .formatted(tx, ProtocolId.of(history.getFirst())));
     }
     try {
       return new LogRecord(

@@ -178,8 +178,8 @@ final class SagaRequests<I> {
       String list = step.substring(0, Math.max(0, step.lastIndexOf(Nesting.SEPARATOR)));
       if (ledger.forward() && ledger.isGated(list) && ledger.flow(list).items() == null) {
         return "the items of "
-              + list
-              + " do not exist yet; send the signal after the list has been computed";
+            + list
+            + " do not exist yet; send the signal after the list has been computed";
       }
       return "no step awaits it; the steps that await a signal are " + awaits;
     }
@@ -216,7 +216,8 @@ final class SagaRequests<I> {
     boolean exists = state.definition().shape().has(name) || state.retired().containsKey(name);
     if (!exists || state.definitionOf(name).role() != StepRole.REQUEST) {
       throw new RequestRefusedException(
-          "saga %s: reply to %s, which is not a request step; reply with the key of the request".formatted(state.tx(), name));
+          "saga %s: reply to %s, which is not a request step; reply with the key of the request"
+              .formatted(state.tx(), name));
     }
     Step<I, ?> step = state.definitionOf(name);
     Verdict verdict =

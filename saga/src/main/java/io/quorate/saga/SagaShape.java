@@ -203,7 +203,7 @@ final class SagaShape<I> {
         if (!byName.containsKey(needed)) {
           throw new InvalidSagaException(
               "saga %s: step \"%s\" comes after \"%s\", which is not among the saga's steps %s"
-              .formatted(saga, entry.getKey(), needed, byName.keySet()));
+                  .formatted(saga, entry.getKey(), needed, byName.keySet()));
         }
       }
     }
@@ -222,7 +222,7 @@ final class SagaShape<I> {
       if (!moved) {
         throw new InvalidSagaException(
             "saga %s: the steps %s wait for each other; remove the dependency cycle"
-              .formatted(saga, left.stream().map(Step::name).toList()));
+                .formatted(saga, left.stream().map(Step::name).toList()));
       }
     }
     return sorted;
@@ -244,7 +244,7 @@ final class SagaShape<I> {
         if (!ancestors(retriable).contains(pivot)) {
           throw new InvalidSagaException(
               "saga %s: retriable step \"%s\" does not come after the pivot \"%s\" and cannot be undone; move it after the pivot"
-              .formatted(saga, retriable, pivot));
+                  .formatted(saga, retriable, pivot));
         }
       }
     }
@@ -252,7 +252,7 @@ final class SagaShape<I> {
       if (step(retriable).locks()) {
         throw new InvalidSagaException(
             "saga %s: retriable step \"%s\" has a lock; move the lock to an earlier step, where the saga can still be undone if the wait times out (locks are held until the saga ends)"
-              .formatted(saga, retriable));
+                .formatted(saga, retriable));
       }
       requireBefore(
           saga,

@@ -45,9 +45,10 @@ public interface StepContext {
   }
 
   /**
-   * Returns whether an earlier request of this step may have reached the participant: after a failed
-   * attempt, a poll or a crash, while the action is being settled, and in every compensation. After
-   * a crash it can be true for a first call. A request that counts as not sent is ignored, such as one of a settling action for which the saga has seen a 401 or 429.
+   * Returns whether an earlier request of this step may have reached the participant: after a
+   * failed attempt, a poll or a crash, while the action is being settled, and in every
+   * compensation. After a crash it can be true for a first call. A request that counts as not sent
+   * is ignored, such as one of a settling action for which the saga has seen a 401 or 429.
    *
    * <p>Only if this is false does an error such as HTTP 400 prove that the action had no effect, so
    * that the step may refuse. {@link #attempt} is no substitute, because its count can restart. The

@@ -30,8 +30,13 @@ final class AlreadyUndoneTest {
   @Test
   void the_mark_completes_the_compensation_of_a_success_also_if_nested_or_renamed() {
     var pay = step("pay").external(API);
-    var nested = order(1).nested("inner", order(1).then(pay).build(), (call, input) -> input).build();
-    var renamed = order(2).then(step("charge").external(API)).migrate(Migration.<String>from(1).rename("pay", "charge")).build();
+    var nested =
+        order(1).nested("inner", order(1).then(pay).build(), (call, input) -> input).build();
+    var renamed =
+        order(2)
+            .then(step("charge").external(API))
+            .migrate(Migration.<String>from(1).rename("pay", "charge"))
+            .build();
 
     assertThat(
             List.of(
@@ -62,7 +67,13 @@ final class AlreadyUndoneTest {
           throw new IllegalStateException("broken");
         };
 
-    var saga = begin(step("pay").external(API)).cancel().ok("pay").perform("~pay").wait("backoff").perform("~pay");
+    var saga =
+        begin(step("pay").external(API))
+            .cancel()
+            .ok("pay")
+            .perform("~pay")
+            .wait("backoff")
+            .perform("~pay");
 
     assertThat(saga.standing().outcome()).isInstanceOf(Outcome.Parked.class);
   }

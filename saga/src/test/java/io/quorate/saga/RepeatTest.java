@@ -15,7 +15,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The calls for which {@link StepContext#isRepeat} is true. */
 final class RepeatTest {
   private static final ExternalApi API =
-      ExternalApi.defaults().withSettling(true).withOwnClient(true).withKeyLifetime(Duration.ofDays(1));
+      ExternalApi.defaults()
+          .withSettling(true)
+          .withOwnClient(true)
+          .withKeyLifetime(Duration.ofDays(1));
 
   private final Steps<String> steps = Step.on(String.class);
   private final List<Boolean> seen = new ArrayList<>();
@@ -39,17 +42,28 @@ final class RepeatTest {
   @CsvSource({"pay, false", "pay, true", "inner/pay, true"})
   void only_a_first_request_is_no_repeat(String pay, boolean isExternal) {
     var plain = order(1).then(isExternal ? step("pay").external(API) : step("pay")).build();
-    var definition = pay.equals("pay") ? plain : order(1).nested("inner", plain, (call, input) -> input).build();
+    var definition =
+        pay.equals("pay") ? plain : order(1).nested("inner", plain, (call, input) -> input).build();
     Supplier<SagaDriver<String>> saga = () -> SagaDriver.begin(definition, "lamp");
 
     assertThat(isRepeat(saga.get(), pay)).isFalse();
-    assertThat(isRepeat(saga.get().reply(pay, Verdict.Unknown.notSent("down")).wait("backoff"), pay)).isFalse();
+    assertThat(
+            isRepeat(saga.get().reply(pay, Verdict.Unknown.notSent("down")).wait("backoff"), pay))
+        .isFalse();
     assertThat(isRepeat(saga.get().crash(false), pay)).isTrue();
     assertThat(isRepeat(saga.get().cancel().ok(pay), "~" + pay)).isTrue();
-    assertThat(isRepeat(saga.get().cancel().reply(pay, SagaDriver.LOST), isExternal ? pay : "~" + pay)).isTrue();
+    assertThat(
+            isRepeat(saga.get().cancel().reply(pay, SagaDriver.LOST), isExternal ? pay : "~" + pay))
+        .isTrue();
     for (Verdict first :
-        List.of(SagaDriver.LOST, Verdict.Unknown.inProgress("busy"), new Verdict.Ongoing(Duration.ofSeconds(1)), new Verdict.Ongoing(Duration.ofHours(1)))) {
-      assertThat(isRepeat(saga.get().reply(pay, first).wait("the next call"), pay)).as("after %s", first).isTrue();
+        List.of(
+            SagaDriver.LOST,
+            Verdict.Unknown.inProgress("busy"),
+            new Verdict.Ongoing(Duration.ofSeconds(1)),
+            new Verdict.Ongoing(Duration.ofHours(1)))) {
+      assertThat(isRepeat(saga.get().reply(pay, first).wait("the next call"), pay))
+          .as("after %s", first)
+          .isTrue();
     }
   }
 
@@ -65,16 +79,23 @@ final class RepeatTest {
     var first = order(1).then(step("pay")).build();
     var rename = Migration.<String>from(1).rename("pay", "charge");
     var renamed = order(2).then(step("charge")).migrate(rename).build();
-    var postponed = order(2).then(step("check")).then(step("charge")).migrate(rename.add("check")).build();
+    var postponed =
+        order(2).then(step("check")).then(step("charge")).migrate(rename.add("check")).build();
 
     assertThat(isRepeat(SagaDriver.begin(first, "lamp").crash(true, renamed), "charge")).isTrue();
-    assertThat(isRepeat(SagaDriver.begin(first, "lamp").crash(true, postponed).ok("check"), "charge")).isTrue();
+    assertThat(
+            isRepeat(SagaDriver.begin(first, "lamp").crash(true, postponed).ok("check"), "charge"))
+        .isTrue();
   }
 
   @Test
   void the_items_of_a_list_that_a_crash_has_lost_are_repeats() {
     var definition =
-        order(1).durability(Durability.START_DURABLE).then(step("check")).forEachComputed("line", (call, input) -> List.of("a"), step("hold")).build();
+        order(1)
+            .durability(Durability.START_DURABLE)
+            .then(step("check"))
+            .forEachComputed("line", (call, input) -> List.of("a"), step("hold"))
+            .build();
     var saga = SagaDriver.begin(definition, "lamp").crash(false).ok("check");
 
     assertThat(isRepeat(saga, saga.calls().iterator().next())).isTrue();

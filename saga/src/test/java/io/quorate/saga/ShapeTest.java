@@ -60,7 +60,8 @@ class ShapeTest {
         .hasMessageContaining("\"hold\" twice");
     assertThatThrownBy(() -> shop.named("s").step(shop.hold, shop.authorize).build())
         .isInstanceOf(InvalidSagaException.class)
-        .hasMessageContaining("\"hold\" comes after \"authorize\", which is not among the saga's steps");
+        .hasMessageContaining(
+            "\"hold\" comes after \"authorize\", which is not among the saga's steps");
     assertThatThrownBy(() -> shop.named("s").build())
         .isInstanceOf(InvalidSagaException.class)
         .hasMessageContaining("no steps");

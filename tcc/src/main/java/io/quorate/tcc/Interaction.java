@@ -61,7 +61,8 @@ final class Interaction {
     }
     if (!names.add(name)) {
       throw new IllegalArgumentException(
-          "branch: %s twice; give each reservation its own name with Reservation.as()".formatted(name));
+          "branch: %s twice; give each reservation its own name with Reservation.as()"
+              .formatted(name));
     }
   }
 

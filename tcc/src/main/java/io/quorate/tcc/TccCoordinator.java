@@ -193,7 +193,7 @@ public final class TccCoordinator implements AutoCloseable {
         if (!participant.queriesOutcomes()) {
           throw new IllegalArgumentException(
               ("participant %s: does not ask for outcomes, which a lease of %s requires; see"
-              + " Participant.asking()")
+                      + " Participant.asking()")
                   .formatted(participant.name(), config.lease()));
         }
       }

@@ -51,7 +51,8 @@ public final class TccResults implements OutcomeValue {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "%s has no result in this transaction; there are results for %s".formatted(reservation, answers.keySet())));
+                    "%s has no result in this transaction; there are results for %s"
+                        .formatted(reservation, answers.keySet())));
   }
 
   /**
@@ -73,7 +74,8 @@ public final class TccResults implements OutcomeValue {
    */
   public <T> T value(Codec<T> codec) {
     if (value.length == 0) {
-      throw new IllegalArgumentException("only an interactive transaction has a value; read the result of a"
+      throw new IllegalArgumentException(
+          "only an interactive transaction has a value; read the result of a"
               + " reservation with of()");
     }
     return codec.decode(Arrays.copyOfRange(value, 1, value.length));

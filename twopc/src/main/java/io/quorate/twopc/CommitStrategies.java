@@ -127,7 +127,9 @@ final class CommitStrategies {
               outcomes.ended(tx, new Outcome.Undone<>(tx.id(), reason));
           case Verdict.Conflict(String fact) ->
               outcomes.hazard(tx, List.of(part.name() + ": " + fact));
-          default -> throw new IllegalStateException("a one-phase commit returned the unexpected verdict " + verdict);
+          default ->
+              throw new IllegalStateException(
+                  "a one-phase commit returned the unexpected verdict " + verdict);
         });
   }
 

@@ -340,7 +340,8 @@ final class EnlistedConnection implements InvocationHandler {
           setter.getName()
               + ": "
               + value
-              + " must be set before the first statement of the transaction", "25001");
+              + " must be set before the first statement of the transaction",
+          "25001");
     }
     try {
       mysql.restart(() -> delegate(setter, value, new Object[] {requireNonNull(value)}));
@@ -364,8 +365,9 @@ final class EnlistedConnection implements InvocationHandler {
       if (level != connection.getTransactionIsolation()) {
         throw new SQLException(
             "isolation level: "
-              + level
-              + " must be set before the first statement of the transaction", "25001");
+                + level
+                + " must be set before the first statement of the transaction",
+            "25001");
       }
       return true;
     }

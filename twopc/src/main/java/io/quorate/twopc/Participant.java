@@ -87,8 +87,8 @@ public final class Participant {
    *
    * @param name 1 to 48 letters, digits, '.', '-' and '_'
    * @param connect opens a connection for one recovery call or scan, after which the coordinator
-   *     closes it. It may be called concurrently, and is called again later if it fails. A
-   *     call that takes more than 10 seconds counts as failed
+   *     closes it. It may be called concurrently, and is called again later if it fails. A call
+   *     that takes more than 10 seconds counts as failed
    * @param resource returns the XA resource of such a connection
    */
   public static <C extends AutoCloseable> Participant resource(

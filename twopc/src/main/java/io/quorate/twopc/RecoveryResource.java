@@ -62,7 +62,7 @@ final class RecoveryResource<C extends AutoCloseable> implements XaResourceManag
   private SQLException notADatabase() {
     return new SQLFeatureNotSupportedException(
         "participant: %s is for recovery only and has no JDBC connection; enlist its XAResource instead"
-              .formatted(name));
+            .formatted(name));
   }
 
   @Override
@@ -80,7 +80,8 @@ final class RecoveryResource<C extends AutoCloseable> implements XaResourceManag
       return task.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException failed) {
       Throwable cause = failed.getCause();
-      throw new SQLException(name + ": " + (cause instanceof XAException xa ? XaErrors.text(xa) : cause), cause);
+      throw new SQLException(
+          name + ": " + (cause instanceof XAException xa ? XaErrors.text(xa) : cause), cause);
     } catch (TimeoutException | InterruptedException unanswered) {
       abandoned = new Abandoned(thread, Ticker.system().nanos());
       if (unanswered instanceof InterruptedException) {
@@ -93,7 +94,8 @@ final class RecoveryResource<C extends AutoCloseable> implements XaResourceManag
   private <T> T connectAndCall(XaCall<T> call) throws Exception {
     C connection = requireNonNull(connect.call(), "connect returned null");
     try {
-      return call.withResource(requireNonNull(resource.apply(connection), "resource returned null"));
+      return call.withResource(
+          requireNonNull(resource.apply(connection), "resource returned null"));
     } finally {
       disconnect(connection);
     }

@@ -64,8 +64,9 @@ final class TransactionGuard {
   static SQLException refusal(String what) {
     return new SQLException(
         what
-              + ": not allowed on this connection, because only the coordinator may commit or"
-              + " roll back", "2D000");
+            + ": not allowed on this connection, because only the coordinator may commit or"
+            + " roll back",
+        "2D000");
   }
 
   boolean hasBegun() {

@@ -146,7 +146,7 @@ public final class TwoPhaseCoordinator implements AutoCloseable {
       if (participant.isLastResource() && !(log instanceof JoinableLog)) {
         throw new IllegalArgumentException(
             "participant: %s is a last resource, which does not work with a %s; use a JdbcTransactionLog in its database"
-              .formatted(participant, log.getClass().getSimpleName()));
+                .formatted(participant, log.getClass().getSimpleName()));
       }
     }
     RuntimeConfig observed = config.runtime().withObserver(event -> onEvent(branches, event));

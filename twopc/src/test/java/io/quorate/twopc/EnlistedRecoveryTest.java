@@ -65,10 +65,11 @@ final class EnlistedRecoveryTest {
     tx.enlist(lost);
     tx.enlist(
         new ScriptedXaResource()
-            .whilePreparing(() -> {
-              broker.prepared.addAll(lost.prepared);
-              lost.unavailable = true;
-            }));
+            .whilePreparing(
+                () -> {
+                  broker.prepared.addAll(lost.prepared);
+                  lost.unavailable = true;
+                }));
     return tx.commit();
   }
 
@@ -129,7 +130,9 @@ final class EnlistedRecoveryTest {
   @Tag("integration")
   void a_hanging_resource_is_skipped_until_it_responds_again() {
     CompletableFuture<AutoCloseable> connected = new CompletableFuture<>();
-    var stores = EnlistedRecovery.of(List.of(Participant.resource("other", connected::join, connection -> other), atBroker));
+    var stores =
+        EnlistedRecovery.of(
+            List.of(Participant.resource("other", connected::join, connection -> other), atBroker));
     broker.prepared.add(ID.xid());
 
     assertThat(stores.finish(ID, true, 1)).isInstanceOf(Verdict.Ok.class);

@@ -144,7 +144,8 @@ class TwoPhaseCoordinatorTest {
       connection.close();
       assertThat(connection.isClosed()).isFalse();
       assertThat(tx.connection(banks.atA)).isSameAs(connection);
-      assertThatThrownBy(connection::commit).hasMessageContaining("commit: not allowed on this connection");
+      assertThatThrownBy(connection::commit)
+          .hasMessageContaining("commit: not allowed on this connection");
       assertThatThrownBy(connection::rollback).isInstanceOf(SQLException.class);
       assertThatThrownBy(() -> connection.setAutoCommit(true)).isInstanceOf(SQLException.class);
       tx.rollback("enough");

@@ -49,8 +49,7 @@ public final class WalContents {
 
   private static WalUnavailableException unreadable(Disk disk, IOException why) {
     return new WalUnavailableException(
-        "%s: cannot read the log: %s; fix the cause and try again"
-              .formatted(disk.describe(), why),
+        "%s: cannot read the log: %s; fix the cause and try again".formatted(disk.describe(), why),
         why);
   }
 

@@ -16,9 +16,9 @@ public final class WalCorruptException extends WalException {
   WalCorruptException(String directory, List<LostRange> lost) {
     super(
         "%s: cannot read %s, so acknowledged records may be lost; inspect the log with ./quorate wal verify %s"
-              .formatted(directory, lost, directory)
-              + " (WalTool), restore a copy, or open with onRot REPORT to skip the lost"
-              + " records",
+                .formatted(directory, lost, directory)
+            + " (WalTool), restore a copy, or open with onRot REPORT to skip the lost"
+            + " records",
         null);
     this.lost = List.copyOf(lost);
   }

@@ -12,9 +12,6 @@ public final class WalFullException extends WalException {
   private static final long serialVersionUID = 1;
 
   WalFullException(String directory, String reason, @Nullable Throwable cause) {
-    super(
-        "%s: %s; free space or truncate the log"
-              .formatted(directory, reason),
-        cause);
+    super("%s: %s; free space or truncate the log".formatted(directory, reason), cause);
   }
 }

@@ -11,8 +11,7 @@ public final class WalOwnedException extends WalException {
 
   WalOwnedException(String directory, String owner, Throwable cause) {
     super(
-        "%s: owned by %s; close the log there, or stop that process"
-              .formatted(directory, owner),
+        "%s: owned by %s; close the log there, or stop that process".formatted(directory, owner),
         cause);
     this.owner = owner;
   }

@@ -14,8 +14,8 @@ public final class WalPoisonedException extends WalException {
   WalPoisonedException(String directory, long durablePosition, Throwable cause) {
     super(
         "%s: a write failed: %s; the log is durable up to %d, and later records may be lost;"
-              .formatted(directory, cause, durablePosition)
-              + " close it, check the disk, then reopen and replay it",
+                .formatted(directory, cause, durablePosition)
+            + " close it, check the disk, then reopen and replay it",
         cause);
     this.durablePosition = durablePosition;
   }

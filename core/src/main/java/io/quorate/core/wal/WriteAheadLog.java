@@ -154,7 +154,7 @@ public final class WriteAheadLog implements AutoCloseable {
     }
     return new WalUnavailableException(
         "%s: cannot open the log: %s; check that the directory can be read and written, and open again"
-              .formatted(opening.disk.describe(), e),
+            .formatted(opening.disk.describe(), e),
         e);
   }
 
@@ -469,7 +469,8 @@ public final class WriteAheadLog implements AutoCloseable {
    */
   public void pump() {
     if (!inline) {
-      throw new IllegalStateException("pump() needs an inline runtime, but this log has its own writer thread");
+      throw new IllegalStateException(
+          "pump() needs an inline runtime, but this log has its own writer thread");
     }
     writer.pump();
   }

@@ -12,8 +12,8 @@ import java.util.Map;
  * @param connections the maximum size of a service's database connection pool
  * @param callTimeout the timeout for calls from the order service to other services; by default
  *     shorter than the simulated delays of slow payments and shipments
- * @param outcomeTimeout how long a request waits for the outcome of an order before it returns {@code
- *     PENDING}, after which the client may retry
+ * @param outcomeTimeout how long a request waits for the outcome of an order before it returns
+ *     {@code PENDING}, after which the client may retry
  * @param stockDelay the artificial delay added to each call to the stock service
  */
 public record Settings(

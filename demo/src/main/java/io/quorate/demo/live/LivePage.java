@@ -128,7 +128,11 @@ public final class LivePage implements AutoCloseable {
 
   private void act(HttpExchange exchange) throws IOException {
     if (!Actions.isSameOrigin(exchange.getRequestHeaders())) {
-      respond(exchange, 403, "plain", "cross-site request rejected; only this page may send actions, as JSON");
+      respond(
+          exchange,
+          403,
+          "plain",
+          "cross-site request rejected; only this page may send actions, as JSON");
       return;
     }
     try {

@@ -66,7 +66,8 @@ final class OrderService extends OrdersGrpc.OrdersImplBase {
         () -> {
           Pricing.check(order);
           TxId id = new TxId(order.getId());
-          return toResponse(coordinator.run(placeOrder, id, order, settings.get().outcomeTimeout()));
+          return toResponse(
+              coordinator.run(placeOrder, id, order, settings.get().outcomeTimeout()));
         });
   }
 

@@ -95,7 +95,8 @@ final class IdempotentCalls {
         .orElseThrow(
             () ->
                 Status.INVALID_ARGUMENT
-                    .withDescription("the call has no branch headers; call this method from a saga step")
+                    .withDescription(
+                        "the call has no branch headers; call this method from a saga step")
                     .asRuntimeException());
   }
 

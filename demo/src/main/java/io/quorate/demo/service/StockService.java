@@ -33,7 +33,8 @@ final class StockService extends StockGrpc.StockImplBase {
    *
    * @param delay supplies the artificial delay that is added to each call
    */
-  StockService(IdempotentCalls calls, DataSource database, Supplier<Duration> delay, String version) {
+  StockService(
+      IdempotentCalls calls, DataSource database, Supplier<Duration> delay, String version) {
     this.version = version;
     this.calls = calls;
     this.database = database;

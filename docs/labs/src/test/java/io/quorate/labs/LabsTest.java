@@ -136,7 +136,8 @@ class LabsTest {
     "new HashSet<>(), null, at Payments.java:",
     "labs.programs;, mine;, expected a public class"
   })
-  void compilation_and_setup_errors_are_explained(String before, String after, String explanation) throws Exception {
+  void compilation_and_setup_errors_are_explained(String before, String after, String explanation)
+      throws Exception {
     Lab<?> lab = Lab.ALL.getFirst();
     Files.writeString(
         folder.resolve("Payments.java"),

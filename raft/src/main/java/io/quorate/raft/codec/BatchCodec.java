@@ -166,8 +166,9 @@ public final class BatchCodec {
     int length = header.getInt();
     if (length < 0 || length > source.remaining() - HEADER_BYTES) {
       throw new CodecException(
-          "length", length, "0..%d, the remaining bytes"
-              .formatted(source.remaining() - HEADER_BYTES));
+          "length",
+          length,
+          "0..%d, the remaining bytes".formatted(source.remaining() - HEADER_BYTES));
     }
     ByteBuffer bytes = source.slice(source.position() + HEADER_BYTES, length);
     EntryBatch batch = new EntryBatch(term, firstIndex, payload(kind, count, bytes));

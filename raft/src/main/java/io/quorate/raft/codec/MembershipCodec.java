@@ -86,7 +86,8 @@ public final class MembershipCodec {
 
   private static NodeIds ids(String field, ByteBuffer source) {
     if (source.remaining() < Short.BYTES) {
-      throw new CodecException(field, source.remaining() + " bytes", "at least 2 bytes for the count");
+      throw new CodecException(
+          field, source.remaining() + " bytes", "at least 2 bytes for the count");
     }
     int count = source.getShort() & 0xFFFF;
     if (count > IDS_MAX) {

@@ -66,9 +66,7 @@ final class Followers {
     }
   }
 
-  /**
-   * Returns whether a message with this boot number comes from the member's current start.
-   */
+  /** Returns whether a message with this boot number comes from the member's current start. */
   boolean isLatest(Progress member, long boot) {
     if (member.speaksOf(boot)) {
       return true;

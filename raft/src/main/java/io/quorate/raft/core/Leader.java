@@ -104,7 +104,10 @@ final class Leader {
     followers.recordResponse(progress);
     if (ack.matchIndex() > state.log.lastIndex()) {
       Invariant.require(
-          false, "a follower acknowledged an index beyond the leader's log", ack.matchIndex(), state.log.lastIndex());
+          false,
+          "a follower acknowledged an index beyond the leader's log",
+          ack.matchIndex(),
+          state.log.lastIndex());
     }
     progress.acknowledged(ack.matchIndex(), ack.commitIndex());
     if (progress.state() == Progress.State.SNAPSHOT && progress.match() >= state.log.baseIndex()) {
@@ -145,8 +148,8 @@ final class Leader {
   }
 
   /**
-   * Handles a member's start announcement: discards its acknowledgements from earlier starts and, if
-   * it reports data loss, advances its readmission.
+   * Handles a member's start announcement: discards its acknowledgements from earlier starts and,
+   * if it reports data loss, advances its readmission.
    */
   void onStarted(long from, StartMessage.Started started) {
     followers.started(from);

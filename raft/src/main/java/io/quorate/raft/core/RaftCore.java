@@ -321,7 +321,9 @@ public final class RaftCore {
       case Message.AppendReject reject -> leader.onReject(from, reject);
       case Message.HeartbeatAck ack -> leader.onHeartbeatAck(from, ack);
       case Message.ReadIndex request -> reads.onRequest(from, request.request());
-      default -> throw new IllegalArgumentException("the leader cannot handle this type of message: " + message);
+      default ->
+          throw new IllegalArgumentException(
+              "the leader cannot handle this type of message: " + message);
     }
   }
 
@@ -428,7 +430,8 @@ public final class RaftCore {
    */
   public long forgetElections(long nowNanos, Effects out) {
     begin(nowNanos, out);
-    Invariant.require(isBlank(), "cannot discard a log that contains data", state.log.lastIndex(), 0);
+    Invariant.require(
+        isBlank(), "cannot discard a log that contains data", state.log.lastIndex(), 0);
     becomeFollower(state.term, 0);
     if (state.log.lastIndex() > 0) {
       state.truncate(1);

@@ -36,7 +36,8 @@ final class Reads {
   private record IndexRequest(long number, long sentAt, long timeoutNanos, List<Long> reads) {}
 
   /**
-   * The position of the boot number in a request id. The lower bits count the requests of one start.
+   * The position of the boot number in a request id. The lower bits count the requests of one
+   * start.
    */
   private static final int BOOT_SHIFT = 40;
 

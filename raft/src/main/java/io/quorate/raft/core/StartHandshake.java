@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * committed entry, which violates Leader Completeness. The node cannot detect this from its own
  * disk, so its peers act as witnesses.
  *
- * <p>Each start of a node is identified by a partly random <em>boot number</em>.
- * The invariant is that a node sends no Raft message to a peer until that peer has durably recorded
- * its current boot number. The peer first replies with the boot number that it recorded previously.
- * If that number is missing from the node's own start history, the node has lost data.
+ * <p>Each start of a node is identified by a partly random <em>boot number</em>. The invariant is
+ * that a node sends no Raft message to a peer until that peer has durably recorded its current boot
+ * number. The peer first replies with the boot number that it recorded previously. If that number
+ * is missing from the node's own start history, the node has lost data.
  *
  * <pre>
  *   node 3, boot 8                             node 1, knows boot 7 of node 3
@@ -368,9 +368,9 @@ final class StartHandshake {
 
   /**
    * Returns whether this node is not a voter and still needs its non-voter index. Peers may have
-   * recorded a start that it does not remember, from an earlier node with the same id or from before
-   * its directory was restored. Without the index, such a record would be mistaken for a new data
-   * loss after its promotion.
+   * recorded a start that it does not remember, from an earlier node with the same id or from
+   * before its directory was restored. Without the index, such a record would be mistaken for a new
+   * data loss after its promotion.
    */
   private boolean needsNonVoterIndex(long leader) {
     boolean isVoter = state.log.membership().quorum().voters().contains(state.self);

@@ -51,8 +51,7 @@ public record Starts(
     others = Collections.unmodifiableSortedMap(new TreeMap<>(others));
     if (own.size() > OWN_MAX) {
       throw new IllegalArgumentException(
-          "own: %d boot numbers (expected: at most %d)"
-              .formatted(own.size(), OWN_MAX));
+          "own: %d boot numbers (expected: at most %d)".formatted(own.size(), OWN_MAX));
     }
   }
 

@@ -153,7 +153,11 @@ final class Writes {
    * them. Acknowledgements to the same leader are coalesced into the last one.
    */
   void persisted(long write, Effects out) {
-    Invariant.require(write <= issued, "storage reported a write as durable that was never issued", write, issued);
+    Invariant.require(
+        write <= issued,
+        "storage reported a write as durable that was never issued",
+        write,
+        issued);
     while (persisted < write) {
       long end = logEnds[head];
       if (end != NO_LOG) {

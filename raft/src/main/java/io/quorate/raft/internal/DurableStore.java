@@ -81,7 +81,11 @@ public final class DurableStore implements StateMachine {
       } catch (IOException noSnapshot) {
         throw new StateMismatchException(
             "it %s, but must contain entry %d, up to which the log is compacted"
-                .formatted( store.openedIndex == RESTORING ? "is partly restored" : "ends at entry " + store.openedIndex, log.snapshot().index()));
+                .formatted(
+                    store.openedIndex == RESTORING
+                        ? "is partly restored"
+                        : "ends at entry " + store.openedIndex,
+                    log.snapshot().index()));
       }
     }
     return store;
@@ -98,7 +102,7 @@ public final class DurableStore implements StateMachine {
       } catch (IOException noSnapshot) {
         throw new StateMismatchException(
             ("it is in memory, but the log is compacted up to entry %d and has no"
-                + " snapshot, so the durable state machine is needed")
+                    + " snapshot, so the durable state machine is needed")
                 .formatted(log.snapshot().index()));
       }
     }

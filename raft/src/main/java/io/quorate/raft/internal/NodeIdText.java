@@ -38,9 +38,7 @@ public final class NodeIdText {
       return NodeIds.of(Arrays.stream(value.split(",", -1)).mapToLong(NodeIdText::parse).toArray());
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "%s: %s (expected: non-zero node ids, separated by commas)"
-              .formatted(name, value),
-          e);
+          "%s: %s (expected: non-zero node ids, separated by commas)".formatted(name, value), e);
     }
   }
 }

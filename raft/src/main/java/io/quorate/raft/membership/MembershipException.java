@@ -10,8 +10,7 @@ public final class MembershipException extends Exception {
   /** The rules for membership changes. */
   public enum Rule {
     /** The group is already in joint consensus: leave it first. */
-    ALREADY_JOINT(
-        "the group is in joint consensus; leave joint consensus first"),
+    ALREADY_JOINT("the group is in joint consensus; leave joint consensus first"),
     /** The group is not in joint consensus, so it cannot leave it. */
     NOT_JOINT("the group is not in joint consensus, so it cannot leave it"),
     /** Entering joint consensus requires at least one current voter. */

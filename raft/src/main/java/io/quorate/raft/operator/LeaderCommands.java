@@ -114,7 +114,7 @@ final class LeaderCommands {
                 throw new OperatorException(
                     Reason.REFUSED,
                     ("address %s already belongs to node %s; use another address, or remove"
-                        + " that node first")
+                            + " that node first")
                         .formatted(address, NodeReport.text(other)));
               }
             });

@@ -230,7 +230,7 @@ public final class OperatorService implements AutoCloseable {
       throw new OperatorException(
           Reason.REFUSED,
           ("node %s was removed from group %d and may lack the latest writes; use a"
-              + " current member")
+                  + " current member")
               .formatted(NodeReport.text(nodes.self()), group));
     }
     return read.isDone() && time.await(read, late);

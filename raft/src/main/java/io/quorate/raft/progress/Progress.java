@@ -79,8 +79,8 @@ public final class Progress {
   private long boot;
 
   /**
-   * Whether the follower announced this start in the start handshake. If so, messages with any other
-   * boot number are ignored.
+   * Whether the follower announced this start in the start handshake. If so, messages with any
+   * other boot number are ignored.
    */
   private boolean announced;
 
@@ -229,7 +229,9 @@ public final class Progress {
           inflight.add(lastIndex, bytes);
         }
       }
-      case SNAPSHOT -> throw new IllegalStateException("cannot send entries to a follower that is receiving a snapshot");
+      case SNAPSHOT ->
+          throw new IllegalStateException(
+              "cannot send entries to a follower that is receiving a snapshot");
     }
   }
 

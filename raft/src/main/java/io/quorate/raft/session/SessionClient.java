@@ -94,7 +94,7 @@ public final class SessionClient {
               if (SessionReply.of(reply) != SessionReply.OPENED) {
                 throw new IllegalStateException(
                     ("cannot open a session: the reply was %s instead of OPENED; check that"
-                        + " the group's state machine is a SessionMachine")
+                            + " the group's state machine is a SessionMachine")
                         .formatted(SessionReply.of(reply)));
               }
               return new SessionClient(
@@ -109,7 +109,8 @@ public final class SessionClient {
 
   /**
    * Proposes a copy of a command like {@link #call(byte[])}, but queues it while too many calls are
-   * open. Use this method if many threads share the session. Overlapping calls may be applied in any order.
+   * open. Use this method if many threads share the session. Overlapping calls may be applied in
+   * any order.
    *
    * <p>A command whose future is cancelled or times out while it is queued is never sent.
    * Cancelling does not stop one that has been sent, so the outcome of a cancelled call is unknown.
@@ -150,7 +151,7 @@ public final class SessionClient {
     if (slot == null) {
       throw new IllegalStateException(
           ("the session has reached its limit of %d calls since the oldest"
-              + " unfinished one; wait for that call's result, or use submit()")
+                  + " unfinished one; wait for that call's result, or use submit()")
               .formatted(SessionMachine.ANSWERS_MAX));
     }
     return slot.send(command);

@@ -13,7 +13,7 @@ public final class SessionExpiredException extends RuntimeException {
   SessionExpiredException(long session, boolean mayHaveBeenApplied) {
     super(
         ("session %d has expired or was closed; open a new session. If idle"
-            + " sessions are evicted too early, raise sessionsMax")
+                + " sessions are evicted too early, raise sessionsMax")
             .formatted(session));
     this.applied = mayHaveBeenApplied;
   }

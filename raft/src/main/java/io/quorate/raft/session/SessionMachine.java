@@ -247,8 +247,9 @@ public final class SessionMachine implements StateMachine {
         int length = count("length", data.readInt(), Integer.MAX_VALUE);
         byte[] answer = data.readNBytes(length);
         if (answer.length < length) {
-          throw new IOException("a session's stored result is truncated: read %d of %d bytes"
-              .formatted(answer.length, length));
+          throw new IOException(
+              "a session's stored result is truncated: read %d of %d bytes"
+                  .formatted(answer.length, length));
         }
         session.results.put(number, answer);
       }

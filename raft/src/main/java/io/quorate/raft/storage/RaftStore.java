@@ -206,8 +206,7 @@ public final class RaftStore implements AutoCloseable {
       }
       if (dropping().contains(group)) {
         throw new IllegalStateException(
-            "group %d is being dropped; wait until drop() has finished"
-                .formatted(group));
+            "group %d is being dropped; wait until drop() has finished".formatted(group));
       }
       GroupOpening opening = new GroupOpening(this, group, beginning, snapshots, changed);
       GroupStore store = opening.open(replayed.group(group), identity);

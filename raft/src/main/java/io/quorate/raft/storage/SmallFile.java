@@ -47,7 +47,8 @@ record SmallFile(Disk disk, String name) {
         }
       }
       throw new IOException(
-          name + ": both copies are corrupt; restore an intact file, or start with an"
+          name
+              + ": both copies are corrupt; restore an intact file, or start with an"
               + " empty directory");
     }
   }

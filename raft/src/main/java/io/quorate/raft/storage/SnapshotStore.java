@@ -470,7 +470,8 @@ public final class SnapshotStore {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available; check the JVM's security providers", e);
+      throw new IllegalStateException(
+          "SHA-256 is not available; check the JVM's security providers", e);
     }
   }
 }

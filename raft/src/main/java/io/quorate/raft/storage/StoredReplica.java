@@ -166,7 +166,8 @@ public final class StoredReplica implements ReplicaStore, SnapshotVault {
     String otherwise = ", or restore a backup with 'quorate raft restore'";
     if (restored.inDoubt()) {
       throw new IllegalArgumentException(
-          "the log is corrupt or incomplete, so this node cannot lead; use another node" + otherwise);
+          "the log is corrupt or incomplete, so this node cannot lead; use another node"
+              + otherwise);
     }
     long self = restored.starts().node();
     // Until the new voters are committed, a voter of the snapshot may campaign too.

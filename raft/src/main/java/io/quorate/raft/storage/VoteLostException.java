@@ -10,8 +10,8 @@ public final class VoteLostException extends StorageException {
 
   VoteLostException(int group) {
     super(
-        "group %d: the last vote may be lost, because no stored copy is readable;"
-            .formatted(group) + " remove this node from the group, and add it under another id",
+        "group %d: the last vote may be lost, because no stored copy is readable;".formatted(group)
+            + " remove this node from the group, and add it under another id",
         null);
   }
 }

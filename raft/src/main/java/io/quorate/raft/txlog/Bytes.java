@@ -33,8 +33,8 @@ final class Bytes {
     try {
       read = decoder.from(in);
     } catch (BufferUnderflowException e) {
-      throw new TableFormatException("the encoded data is truncated: it has only %d bytes"
-          .formatted(bytes.remaining()), e);
+      throw new TableFormatException(
+          "the encoded data is truncated: it has only %d bytes".formatted(bytes.remaining()), e);
     } catch (IllegalArgumentException | DateTimeException | ArithmeticException e) {
       throw new TableFormatException(String.valueOf(e.getMessage()), e);
     }

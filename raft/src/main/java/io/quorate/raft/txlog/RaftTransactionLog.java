@@ -199,7 +199,7 @@ public final class RaftTransactionLog implements TransactionLog {
       case Full full ->
           throw new LogFullException(
               ("transaction %s: open transactions hold %d bytes, and the liveBytesMax"
-                  + " limit is reached; retry when some have finished, or raise it")
+                      + " limit is reached; retry when some have finished, or raise it")
                   .formatted(first.tx(), full.liveBytes()));
       default -> throw unexpected(outcome);
     }
@@ -239,8 +239,7 @@ public final class RaftTransactionLog implements TransactionLog {
 
   private IllegalStateException unexpected(Outcome outcome) {
     return new IllegalStateException(
-        "%s returned %s, which this release does not support"
-            .formatted(name(), outcome));
+        "%s returned %s, which this release does not support".formatted(name(), outcome));
   }
 
   private <T> ReadResult<T> linearizableRead(Supplier<ReadResult<T>> lookup) {

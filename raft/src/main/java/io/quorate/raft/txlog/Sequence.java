@@ -25,7 +25,7 @@ final class Sequence {
           || before.kind() == LogRecord.Kind.END) {
         throw new IllegalArgumentException(
             ("records: %s after %s (expected: consecutive records of one transaction,"
-                + " and none after END)")
+                    + " and none after END)")
                 .formatted(next, before));
       }
       before = next;

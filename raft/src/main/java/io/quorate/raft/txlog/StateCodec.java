@@ -133,7 +133,7 @@ final class StateCodec {
       if (startedAt.isAfter(changedAt) || changedAt.isAfter(state.latest())) {
         throw new IllegalArgumentException(
             ("transaction %s has inconsistent times: started at %s and changed at %s,"
-                + " while the log's latest time is %s")
+                    + " while the log's latest time is %s")
                 .formatted(id, startedAt, changedAt, state.latest()));
       }
       int count = in.readInt();

@@ -184,8 +184,7 @@ final class TableState {
       TxId other = locks.put(lock, tx.id());
       if (other != null) {
         throw new IllegalArgumentException(
-            "lock %s is held by two transactions, %s and %s"
-                .formatted(lock, other, tx.id()));
+            "lock %s is held by two transactions, %s and %s".formatted(lock, other, tx.id()));
       }
     }
     account(tx, tx.bytes());

@@ -70,8 +70,7 @@ class LostDataTest {
     one.receive(2, announcement(0, 100));
     assertThat(one.takeEffects()).noneMatch(line -> line.startsWith("to 2: StartKnown"));
     one.persistAll();
-    assertThat(one.takeEffects())
-        .contains("to 2: " + recorded(0, 200, 0));
+    assertThat(one.takeEffects()).contains("to 2: " + recorded(0, 200, 0));
   }
 
   /**
@@ -256,8 +255,7 @@ class LostDataTest {
   void a_leader_reports_non_voter_status_before_its_first_commit() {
     OneCore one = core(Starts.NONE.started(7), 1, 3).elected();
     one.receive(2, announcement(0, 40)).persistAll();
-    assertThat(one.takeEffects())
-        .contains("to 2: " + recordedAsNonVoter(one.term(), 40, 0));
+    assertThat(one.takeEffects()).contains("to 2: " + recordedAsNonVoter(one.term(), 40, 0));
   }
 
   /**
@@ -276,8 +274,7 @@ class LostDataTest {
     long committed = one.status().commitIndex();
     StartMessage started = announcement(one.term(), 40);
     one.clearEffects().receive(2, started).persistAll();
-    assertThat(one.takeEffects())
-        .contains("to 2: " + recordedAsNonVoter(one.term(), 40, 0));
+    assertThat(one.takeEffects()).contains("to 2: " + recordedAsNonVoter(one.term(), 40, 0));
 
     one.receive(2, started).persistAll();
     assertThat(one.takeEffects())

@@ -288,7 +288,7 @@ final class Members {
   static Status foreign(Endpoint member) {
     return Status.UNAVAILABLE.withDescription(
         ("this etcd member belongs to cluster %x, which is not the cluster of most"
-            + " configured members; check the endpoints")
+                + " configured members; check the endpoints")
             .formatted(member.cluster));
   }
 

@@ -69,9 +69,9 @@ abstract class DelegatingSagas implements Sagas {
     if (sources.isInTransaction()) {
       throw new IllegalStateException(
           ("saga %s: run() was called within a transaction; call start(), which joins"
-              + " the transaction, or call run() outside it. The saga could not see the"
-              + " transaction's changes, would wait for its locks, and would not be rolled"
-              + " back with it")
+                  + " the transaction, or call run() outside it. The saga could not see the"
+                  + " transaction's changes, would wait for its locks, and would not be rolled"
+                  + " back with it")
               .formatted(id));
     }
     if (lifecycle != null && lifecycle.isWaitingForThisThread()) {

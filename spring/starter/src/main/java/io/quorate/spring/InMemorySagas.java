@@ -32,7 +32,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /**
  * Implements {@link Sagas} for tests, on {@link TestSagas}. A start or signal is validated
  * immediately and applied when the caller's transaction commits. By the time the commit returns,
- * the saga has ended or is waiting. A cancellation is recorded immediately, as in production, and only its calls wait for the end of the transaction.
+ * the saga has ended or is waiting. A cancellation is recorded immediately, as in production, and
+ * only its calls wait for the end of the transaction.
  */
 final class InMemorySagas extends DelegatingSagas {
   private static final int BLOCKED_AFTER_SECONDS = 5;
@@ -109,7 +110,9 @@ final class InMemorySagas extends DelegatingSagas {
   private static boolean isTransactionalTest() {
     try {
       return (boolean)
-          Class.forName("org.springframework.test.context.transaction.TestTransaction").getMethod("isActive").invoke(null);
+          Class.forName("org.springframework.test.context.transaction.TestTransaction")
+              .getMethod("isActive")
+              .invoke(null);
     } catch (ReflectiveOperationException noTestFramework) {
       return false;
     }

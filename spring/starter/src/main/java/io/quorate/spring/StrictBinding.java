@@ -50,7 +50,8 @@ final class StrictBinding {
       String name, @Nullable T value, String formerName, @Nullable T formerValue) {
     if (value != null && formerValue != null) {
       throw new IllegalArgumentException(
-          "%s: %s is set together with %s, which replaces it; remove the old property".formatted(formerName, formerValue, name));
+          "%s: %s is set together with %s, which replaces it; remove the old property"
+              .formatted(formerName, formerValue, name));
     }
     return value == null ? formerValue : value;
   }

@@ -324,7 +324,8 @@ class BranchTest {
 
     assertThat(accounts.debitFor(ref(Phase.TRY), id)).isEqualTo(90);
     assertThat(accounts.debitFor(ref(Phase.TRY), id)).isEqualTo(90);
-    assertThatThrownBy(() -> accounts.debit(id)).hasMessageContaining("outside a distributed transaction");
+    assertThatThrownBy(() -> accounts.debit(id))
+        .hasMessageContaining("outside a distributed transaction");
     assertThatThrownBy(
             () ->
                 bean(TransactionTemplate.class)

@@ -35,7 +35,8 @@ class CancelInTransactionTest {
               steps.compensatable(
                   "place",
                   (call, id) -> jdbc.update("insert into purchase values (?, 'placed')", id),
-                  (call, id) -> jdbc.update("update purchase set status = 'cancelled' where id = ?", id)))
+                  (call, id) ->
+                      jdbc.update("update purchase set status = 'cancelled' where id = ?", id)))
           .then(steps.await("packed", String.class, Duration.ofDays(3)))
           .build();
     }

@@ -51,7 +51,8 @@ class CancelInTransactionalTest {
   }
 
   private boolean isCancelled() {
-    return jdbc.queryForObject("select status = 'cancelled' from purchase where id = ?", Boolean.class, id);
+    return jdbc.queryForObject(
+        "select status = 'cancelled' from purchase where id = ?", Boolean.class, id);
   }
 
   @Test

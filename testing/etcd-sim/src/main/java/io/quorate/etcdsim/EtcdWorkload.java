@@ -44,8 +44,10 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clients of a simulated etcd cluster. They run gets, puts and compare-and-set operations, whose history must be linearizable. They also run multi-key transactions, renew leases, which must not expire early, compact the store, and watch keys while nodes crash and restart. {@link LocalClients} use followers, and a {@link
- * RestoreScenario} ends each run.
+ * The clients of a simulated etcd cluster. They run gets, puts and compare-and-set operations,
+ * whose history must be linearizable. They also run multi-key transactions, renew leases, which
+ * must not expire early, compact the store, and watch keys while nodes crash and restart. {@link
+ * LocalClients} use followers, and a {@link RestoreScenario} ends each run.
  */
 final class EtcdWorkload implements Workload {
   private static final int REGISTERS = 3;
@@ -54,7 +56,8 @@ final class EtcdWorkload implements Workload {
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   /**
-   * The minimum lifetime of a one-second lease, given that a node's clock may run three times too fast.
+   * The minimum lifetime of a one-second lease, given that a node's clock may run three times too
+   * fast.
    */
   private static final long LEASE_NANOS_MIN = 300_000_000;
 
@@ -89,7 +92,8 @@ final class EtcdWorkload implements Workload {
   }
 
   private SimulatedEtcd start(SimMember member) {
-    return new SimulatedEtcd(member, eventHistory, running, new SplittableRandom(++starts).nextLong());
+    return new SimulatedEtcd(
+        member, eventHistory, running, new SplittableRandom(++starts).nextLong());
   }
 
   @Override
@@ -147,7 +151,9 @@ final class EtcdWorkload implements Workload {
   /** Checks that a response is no older than the latest revision at the start of its operation. */
   private void checkRevision(long before, long revision) {
     if (revision < before) {
-      onViolation.accept("a response has revision %d, although %d was returned earlier".formatted(revision, before));
+      onViolation.accept(
+          "a response has revision %d, although %d was returned earlier"
+              .formatted(revision, before));
     }
     latestRevision = Math.max(latestRevision, revision);
   }
@@ -204,7 +210,8 @@ final class EtcdWorkload implements Workload {
                 call,
                 outcome,
                 result -> {
-                  checkRevision(before + 1, read(result, PutResponse.parser()).getHeader().getRevision());
+                  checkRevision(
+                      before + 1, read(result, PutResponse.parser()).getHeader().getRevision());
                   return null;
                 }));
   }
@@ -251,7 +258,9 @@ final class EtcdWorkload implements Workload {
       request
           .addSuccessBuilder()
           .setRequestRange(
-              RangeRequest.newBuilder().setKey(bytes("s")).setRevision(latestRevision - random.nextInt(9)));
+              RangeRequest.newBuilder()
+                  .setKey(bytes("s"))
+                  .setRevision(latestRevision - random.nextInt(9)));
     }
     long last = operations;
     client.propose(
@@ -278,7 +287,9 @@ final class EtcdWorkload implements Workload {
         Command.of(CompactionRequest.newBuilder().setRevision(revision).build()), outcome -> {});
   }
 
-  /** Grants a lease, attaches a key to it, or renews it through the log or locally at the leader. */
+  /**
+   * Grants a lease, attaches a key to it, or renews it through the log or locally at the leader.
+   */
   private void renew(SimClient client) {
     SplittableRandom random = client.random();
     long id = Math.max(1, leases - random.nextInt(3));
@@ -313,7 +324,9 @@ final class EtcdWorkload implements Workload {
     }
   }
 
-  /** Records a successful renewal, whose TTL counts at the earliest from the time of its request. */
+  /**
+   * Records a successful renewal, whose TTL counts at the earliest from the time of its request.
+   */
   private void renewed(long lease, long requestedNanos) {
     renewals.merge(lease, requestedNanos, Math::max);
   }
@@ -360,14 +373,18 @@ final class EtcdWorkload implements Workload {
     eventHistory.events().stream()
         .map(event -> event.getKv().getValue().toStringUtf8())
         .filter(value -> !value.isEmpty() && refused.contains(Long.parseLong(value)))
-        .forEach(value -> onViolation.accept("value %s was stored although its transaction was rejected".formatted(value)));
+        .forEach(
+            value ->
+                onViolation.accept(
+                    "value %s was stored although its transaction was rejected".formatted(value)));
     WatchChecker checker = new WatchChecker(eventHistory.events(), false);
     for (WatchTranscript each : transcripts) {
       Optional<Guarantee> violated = checker.check(each);
       violated.ifPresent(
           guarantee ->
               onViolation.accept(
-                  "a watcher violates the guarantee %s: %s".formatted(guarantee, checker.describe(each))));
+                  "a watcher violates the guarantee %s: %s"
+                      .formatted(guarantee, checker.describe(each))));
       checkProgress(each);
     }
     renewals.forEach(

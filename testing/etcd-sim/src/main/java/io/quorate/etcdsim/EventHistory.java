@@ -17,7 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the key events and lease expirations of a run from the first node that applies each command, and checks that the other nodes produce the same events.
+ * Records the key events and lease expirations of a run from the first node that applies each
+ * command, and checks that the other nodes produce the same events.
  */
 final class EventHistory {
   private final List<Event> events = new ArrayList<>();
@@ -74,7 +75,10 @@ final class EventHistory {
         .forEach(lease -> ended.putIfAbsent(lease, timeNanos));
   }
 
-  /** Returns the key-value pairs without their previous values, which may be compacted on some nodes. */
+  /**
+   * Returns the key-value pairs without their previous values, which may be compacted on some
+   * nodes.
+   */
   private static List<KeyValue> keys(List<Event> events) {
     return events.stream().map(Event::getKv).toList();
   }

@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node of a {@link RestoreScenario}: a real replica and etcd's state on a simulated disk. Like
- * the gRPC transport, it exchanges messages only with nodes of its lineage, which identifies the backup that a cluster was restored from.
+ * the gRPC transport, it exchanges messages only with nodes of its lineage, which identifies the
+ * backup that a cluster was restored from.
  */
 final class RestorableNode implements Endpoint {
   static final Duration ELECTION_TIMEOUT = Duration.ofMillis(50);

@@ -28,8 +28,8 @@ import java.util.stream.LongStream;
  * they are. A majority that has the same origin must accept writes, whenever the other nodes start,
  * and every node that serves a linearizable read must have exactly the majority's data.
  *
- * <p>It runs in a separate simulation, because a restore discards committed entries, which the invariants
- * of the Raft simulation forbid.
+ * <p>It runs in a separate simulation, because a restore discards committed entries, which the
+ * invariants of the Raft simulation forbid.
  */
 final class RestoreScenario {
   private static final long TIMEOUT_NANOS = RestorableNode.ELECTION_TIMEOUT.toNanos();

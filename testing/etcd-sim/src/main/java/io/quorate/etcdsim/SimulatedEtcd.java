@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Runs etcd's production state machine on a simulated node, from one start until the next crash. */
+/**
+ * Runs etcd's production state machine on a simulated node, from one start until the next crash.
+ */
 final class SimulatedEtcd implements StateMachine {
   private static final long TICK_NANOS = 10_000_000;
 
@@ -33,7 +35,8 @@ final class SimulatedEtcd implements StateMachine {
   /** The revision of the last snapshot that replaced the state. */
   private long restoredRevision;
 
-  /** Creates the state machine of a node that is starting.
+  /**
+   * Creates the state machine of a node that is starting.
    *
    * @param running the latest start of each node, by id; proposals are forwarded to the leader
    *     there

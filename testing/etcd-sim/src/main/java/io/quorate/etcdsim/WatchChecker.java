@@ -76,13 +76,15 @@ public final class WatchChecker {
 
   private boolean holds(Guarantee guarantee, WatchTranscript transcript) {
     return switch (guarantee) {
-      case FILTER -> events(transcript).stream().allMatch(each -> matches(transcript.request(), each));
+      case FILTER ->
+          events(transcript).stream().allMatch(each -> matches(transcript.request(), each));
       case ORDERED -> isOrdered(events(transcript));
       case UNIQUE -> isUnique(events(transcript));
       case ATOMIC -> isAtomic(transcript);
       case BOOKMARKABLE -> isBookmarkable(transcript);
       case RESUMABLE -> isResumable(transcript);
-      case IS_CREATE -> matchesHistory(transcript, (received, event) -> isCreate(received) == isCreate(event));
+      case IS_CREATE ->
+          matchesHistory(transcript, (received, event) -> isCreate(received) == isCreate(event));
       case RELIABLE -> isReliable(transcript);
       case PREVIOUS ->
           matchesHistory(
@@ -102,7 +104,8 @@ public final class WatchChecker {
   }
 
   private static boolean matches(WatchCreateRequest request, Event event) {
-    FilterType excluding = event.getType() == EventType.PUT ? FilterType.NOPUT : FilterType.NODELETE;
+    FilterType excluding =
+        event.getType() == EventType.PUT ? FilterType.NOPUT : FilterType.NODELETE;
     return KeyRange.of(request.getKey().toByteArray(), request.getRangeEnd().toByteArray())
             .contains(event.getKv().getKey().toByteArray())
         && !request.getFiltersList().contains(excluding);
@@ -158,7 +161,8 @@ public final class WatchChecker {
         }
         last = revision(event);
       }
-      // With a start revision, the creation response has the current revision but implies no progress.
+      // With a start revision, the creation response has the current revision but implies no
+      // progress.
       boolean isPast = each.getCreated() && transcript.request().getStartRevision() != 0;
       if (isProgress(each) && !isPast) {
         long now = each.getHeader().getRevision();

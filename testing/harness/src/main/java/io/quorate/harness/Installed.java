@@ -30,7 +30,9 @@ public final class Installed {
     Path found =
         find(program)
             .orElseThrow(
-                () -> new IOException(program + ": not installed; install it, or add it to the PATH"));
+                () ->
+                    new IOException(
+                        program + ": not installed; install it, or add it to the PATH"));
     return Command.of(found, arguments).named(program);
   }
 

@@ -26,7 +26,9 @@ import java.util.stream.Stream;
 
 /**
  * Recovers a group from a disaster, with {@code raft recover}, {@code raft restore} or a copied
- * backup. A damaged backup must be refused, and a tool may crash and be repeated. The recovered group is a fork of the old one. It must keep the data of its backup or surviving node, reject old nodes that return, and replicate to empty ones.
+ * backup. A damaged backup must be refused, and a tool may crash and be repeated. The recovered
+ * group is a fork of the old one. It must keep the data of its backup or surviving node, reject old
+ * nodes that return, and replicate to empty ones.
  */
 final class DisasterRecovery {
   private static final String HISTORIES_APART = "histories-apart";
@@ -78,7 +80,10 @@ final class DisasterRecovery {
     List<SimNode> initialNodes = List.of(first);
     Method method = Method.values()[random.nextInt(4)];
     long term =
-        method == Method.RESTORE_WITH_MEMBERS || (method != Method.COPY_BACKUP && random.nextBoolean()) ? usedTerm + random.nextLong(1, 1L << 40) : 0;
+        method == Method.RESTORE_WITH_MEMBERS
+                || (method != Method.COPY_BACKUP && random.nextBoolean())
+            ? usedTerm + random.nextLong(1, 1L << 40)
+            : 0;
     if (method == Method.RECOVER) {
       inherited = survived;
       recover(survivor, first, term);
@@ -96,9 +101,11 @@ final class DisasterRecovery {
       }
     }
     initialNodes.forEach(SimNode::start);
-    inherit(parent.judge.agreed(), fork.judge.agreed(), first, method == Method.RESTORE_WITH_MEMBERS);
+    inherit(
+        parent.judge.agreed(), fork.judge.agreed(), first, method == Method.RESTORE_WITH_MEMBERS);
     String text = fork.writeSeveral();
-    fork.require(text.startsWith(inherited), KEEPS_DATA, "'%s' became '%s'".formatted(inherited, text));
+    fork.require(
+        text.startsWith(inherited), KEEPS_DATA, "'%s' became '%s'".formatted(inherited, text));
     fork.require(fork.term() > term, "term-advances", "the term did not advance beyond " + term);
     restartOldNodes(parent, fork);
     grow(fork, text);
@@ -190,7 +197,10 @@ final class DisasterRecovery {
     }
   }
 
-  /** Starts the old nodes whose ids the fork does not use yet, connects the two groups, and checks that neither changes the other's logs. */
+  /**
+   * Starts the old nodes whose ids the fork does not use yet, connects the two groups, and checks
+   * that neither changes the other's logs.
+   */
   private void restartOldNodes(ScriptedGroup parent, ScriptedGroup fork) {
     List<SimNode> returned =
         parent.nodes.stream().filter(node -> !fork.node(node.id()).isUp()).toList();
@@ -209,7 +219,8 @@ final class DisasterRecovery {
     parent.connectTo(fork);
     fork.connectTo(parent);
     fork.advance(4);
-    fork.require(logs.get().equals(before), HISTORIES_APART, "%s became %s".formatted(before, logs.get()));
+    fork.require(
+        logs.get().equals(before), HISTORIES_APART, "%s became %s".formatted(before, logs.get()));
     returned.forEach(SimNode::crash);
   }
 

@@ -52,7 +52,8 @@ final class MembershipCheck {
       if (other != node
           && members.voters().contains(other.id())
           && (known == null || known.boot() != startNumber)) {
-        return "node %d has not recorded the latest start of node %d".formatted(other.id(), node.id());
+        return "node %d has not recorded the latest start of node %d"
+            .formatted(other.id(), node.id());
       }
     }
     return null;

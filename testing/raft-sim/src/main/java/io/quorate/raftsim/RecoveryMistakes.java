@@ -68,10 +68,12 @@ final class RecoveryMistakes {
         recoverCorruptSurvivor(group.node(random.nextLong(1, 4)));
         return;
       }
-      OperatorAction usual = random.nextBoolean() ? OperatorAction.RESTORED : OperatorAction.EMPTY_WITH_MEMBERS;
+      OperatorAction usual =
+          random.nextBoolean() ? OperatorAction.RESTORED : OperatorAction.EMPTY_WITH_MEMBERS;
       List<OperatorAction> all = List.of(OperatorAction.values());
       for (SimNode node : group.nodes) {
-        applyAction(node, random.nextBoolean() ? usual : all.get(random.nextInt(all.size())), backup);
+        applyAction(
+            node, random.nextBoolean() ? usual : all.get(random.nextInt(all.size())), backup);
       }
       startInAnyOrder();
       writeEverywhere(12);
@@ -89,7 +91,8 @@ final class RecoveryMistakes {
     survivor.disk().rot();
     counts.fault("slip-corrupt-survivor");
     try {
-      DisasterRecovery.disk(survivor).run(DisasterRecovery.recovery(NodeIds.of(survivor.id()), 0, random));
+      DisasterRecovery.disk(survivor)
+          .run(DisasterRecovery.recovery(NodeIds.of(survivor.id()), 0, random));
       survivor.start();
     } catch (IllegalArgumentException refused) {
       group.nodes.forEach(SimNode::start);
@@ -114,16 +117,21 @@ final class RecoveryMistakes {
     switch (action) {
       case KEPT, EMPTY, EMPTY_WITH_MEMBERS -> {}
       case RESTORED -> DisasterRecovery.disk(node).run(backup.restore(ALL, TERM));
-      case RESTORED_WITH_ANOTHER_TERM -> DisasterRecovery.disk(node).run(backup.restore(ALL, TERM + 1));
-      case RESTORED_ALONE -> DisasterRecovery.disk(node).run(backup.restoreAlone(node.id(), 0, random));
+      case RESTORED_WITH_ANOTHER_TERM ->
+          DisasterRecovery.disk(node).run(backup.restore(ALL, TERM + 1));
+      case RESTORED_ALONE ->
+          DisasterRecovery.disk(node).run(backup.restoreAlone(node.id(), 0, random));
       case RECOVERED ->
           DisasterRecovery.disk(node)
-              .run(DisasterRecovery.recovery(random.nextBoolean() ? ALL : NodeIds.of(node.id()), 0, random));
+              .run(
+                  DisasterRecovery.recovery(
+                      random.nextBoolean() ? ALL : NodeIds.of(node.id()), 0, random));
     }
   }
 
   private boolean keepsData(SimNode node) {
-    return actions.get(node) == OperatorAction.KEPT || actions.get(node) == OperatorAction.RECOVERED;
+    return actions.get(node) == OperatorAction.KEPT
+        || actions.get(node) == OperatorAction.RECOVERED;
   }
 
   private List<SimNode> nodesWith(OperatorAction action) {
@@ -152,7 +160,10 @@ final class RecoveryMistakes {
     }
   }
 
-  /** Checks that two empty nodes do not bootstrap a second group. The one that started last sends its start handshake to the node with data before it can vote. */
+  /**
+   * Checks that two empty nodes do not bootstrap a second group. The one that started last sends
+   * its start handshake to the node with data before it can vote.
+   */
   private void requireNoSecondGroup(SimNode known, List<SimNode> empty) {
     world.runUntil(world.nowNanos() + ScriptedGroup.ELECTION_NANOS / 2);
     if (empty.stream().anyMatch(node -> node.status().lastIndex() > 0)) {
@@ -166,7 +177,8 @@ final class RecoveryMistakes {
       group.require(
           identity(node).isEmpty() || origins.containsKey(identity(node)),
           "no-second-group",
-          "node %d has bootstrapped a second group beside that of node %d".formatted(node.id(), known.id()));
+          "node %d has bootstrapped a second group beside that of node %d"
+              .formatted(node.id(), known.id()));
     }
     known.start();
   }
@@ -205,19 +217,26 @@ final class RecoveryMistakes {
     String text = group.text(node);
     String origin = origins.getOrDefault(identity(node), "");
     boolean isOwn =
-        isOnePrefixOfOther(text, origin) && !text.replace("#" + identity(node) + ".", "").contains("#");
+        isOnePrefixOfOther(text, origin)
+            && !text.replace("#" + identity(node) + ".", "").contains("#");
     for (SimNode other : group.nodes) {
-      isOwn &= !identity(other).equals(identity(node)) || isOnePrefixOfOther(text, group.text(other));
+      isOwn &=
+          !identity(other).equals(identity(node)) || isOnePrefixOfOther(text, group.text(other));
     }
     group.require(
-        isOwn, HISTORIES_APART, "node %d of group %s has '%s'".formatted(node.id(), identity(node), text));
+        isOwn,
+        HISTORIES_APART,
+        "node %d of group %s has '%s'".formatted(node.id(), identity(node), text));
   }
 
   private static boolean isOnePrefixOfOther(String one, String other) {
     return one.startsWith(other) || other.startsWith(one);
   }
 
-  /** Checks that nodes report a peer of another group while it sends them handshakes. After it has stopped, only those that have it in their membership still report it. */
+  /**
+   * Checks that nodes report a peer of another group while it sends them handshakes. After it has
+   * stopped, only those that have it in their membership still report it.
+   */
   private void requireReports() {
     SimNode sender = group.node(random.nextLong(1, 4));
     List<SimNode> refusing =

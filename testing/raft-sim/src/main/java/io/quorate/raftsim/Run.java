@@ -145,7 +145,8 @@ final class Run {
   }
 
   /**
-   * Runs at most one scripted scenario. It has its own event queue, so that this group's nodes are no longer simulated.
+   * Runs at most one scripted scenario. It has its own event queue, so that this group's nodes are
+   * no longer simulated.
    */
   private void runScenario() {
     World scenario = new World(plan.seed(), plan.traceOutput());

@@ -156,7 +156,8 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
         && transfer.attempts.size() > attempts) {
       world.violate(
           "one-transfer-at-a-time",
-          "node %d sends another snapshot while %s is still being sent".formatted(leader.id(), latest));
+          "node %d sends another snapshot while %s is still being sent"
+              .formatted(leader.id(), latest));
     }
   }
 

@@ -79,7 +79,8 @@ final class TwoGroups {
             && !after.inDoubt(),
         HISTORIES_APART,
         "a node of another group has changed from %s to %s".formatted(before, after));
-    group.require(group.term() == term, HISTORIES_APART, "a node of another group has caused an election");
+    group.require(
+        group.term() == term, HISTORIES_APART, "a node of another group has caused an election");
   }
 
   /** Gives a follower the disk of a group that crashed whenever its leader had stored an entry. */
@@ -110,7 +111,9 @@ final class TwoGroups {
     String text = group.write();
     for (SimNode node : group.nodes) {
       group.require(
-          group.read(node).startsWith(text), HISTORIES_APART, "node " + node.id() + " has another history");
+          group.read(node).startsWith(text),
+          HISTORIES_APART,
+          "node " + node.id() + " has another history");
     }
   }
 }

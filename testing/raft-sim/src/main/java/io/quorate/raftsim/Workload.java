@@ -12,8 +12,8 @@ public interface Workload {
   /**
    * Called once at the start of the run.
    *
-   * @param onViolation accepts the description of an incorrect result, and fails the run with a {@code
-   *     workload} violation
+   * @param onViolation accepts the description of an incorrect result, and fails the run with a
+   *     {@code workload} violation
    */
   default void begin(Consumer<String> onViolation) {}
 

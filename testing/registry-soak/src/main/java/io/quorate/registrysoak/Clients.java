@@ -28,7 +28,8 @@ final class Clients {
   private static final Duration TIMEOUT = Duration.ofMillis(500);
 
   /**
-   * The latency histogram since the last report, with eight buckets for each power of two of microseconds.
+   * The latency histogram since the last report, with eight buckets for each power of two of
+   * microseconds.
    */
   private final AtomicLongArray latencies = new AtomicLongArray(8 * 40);
 
@@ -56,7 +57,9 @@ final class Clients {
     Worker.serve(clients::metrics);
   }
 
-  /** Calls on a fixed schedule, and measures from the scheduled time to avoid coordinated omission. */
+  /**
+   * Calls on a fixed schedule, and measures from the scheduled time to avoid coordinated omission.
+   */
   private void callAll(KVGrpc.KVBlockingStub stub, long firstNanos, long intervalNanos) {
     // The first one waits until the channel is connected.
     var unused = stub.withWaitForReady().range(RangeRequest.getDefaultInstance());

@@ -9,9 +9,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/**
- * Repeatedly acquires a lock, and writes its fencing token to a key under that lock.
- */
+/** Repeatedly acquires a lock, and writes its fencing token to a key under that lock. */
 final class LockContender implements Runnable {
   private static final int WRITES = 50;
 

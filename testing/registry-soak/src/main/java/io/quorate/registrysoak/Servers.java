@@ -50,7 +50,8 @@ final class Servers {
       Thread.ofPlatform().daemon().start(servers::replaceAll);
     }
     LockContender jobs = LockContender.start(() -> registry.lock("jobs"), "soak/jobs");
-    LockContender leader = LockContender.start(() -> registry.campaign("leader", "me"), "soak/leader");
+    LockContender leader =
+        LockContender.start(() -> registry.campaign("leader", "me"), "soak/leader");
     Worker.serve(
         () -> {
           Map<String, Long> metrics = new TreeMap<>(ResourceUsage.now());

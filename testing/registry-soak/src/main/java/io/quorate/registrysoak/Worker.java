@@ -15,7 +15,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A child process of the soak test. It prints its metrics for each line on standard input, and exits when that is closed, so it never outlives its parent.
+ * A child process of the soak test. It prints its metrics for each line on standard input, and
+ * exits when that is closed, so it never outlives its parent.
  */
 final class Worker implements AutoCloseable {
   private static final String READY = "ready";
@@ -66,7 +67,9 @@ final class Worker implements AutoCloseable {
     return new Report(metrics);
   }
 
-  /** Runs in the child process, and prints its metrics on request until standard input is closed. */
+  /**
+   * Runs in the child process, and prints its metrics on request until standard input is closed.
+   */
   static void serve(MetricSource metrics) throws IOException {
     System.out.println(READY);
     BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, UTF_8));

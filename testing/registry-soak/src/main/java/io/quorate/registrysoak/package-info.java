@@ -1,5 +1,6 @@
 /**
- * The registry's soak test. It runs services, clients and lock holders as separate processes, and kills and suspends the services and etcd. See {@code ./quorate soak --help}.
+ * The registry's soak test. It runs services, clients and lock holders as separate processes, and
+ * kills and suspends the services and etcd. See {@code ./quorate soak --help}.
  */
 @NullMarked
 package io.quorate.registrysoak;

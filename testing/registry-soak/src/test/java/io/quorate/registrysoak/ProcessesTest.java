@@ -23,7 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the registry while the processes of lock holders and etcd members are killed or suspended. */
+/**
+ * Tests the registry while the processes of lock holders and etcd members are killed or suspended.
+ */
 @Timeout(300)
 @Tag("long")
 class ProcessesTest {
@@ -36,7 +38,8 @@ class ProcessesTest {
   }
 
   private Worker holder(Nodes etcd) throws Exception {
-    return Worker.start(LockHolder.class, directory.resolve("holder.log"), etcd.endpoints().getFirst());
+    return Worker.start(
+        LockHolder.class, directory.resolve("holder.log"), etcd.endpoints().getFirst());
   }
 
   private static Registry connect(Nodes etcd) {

@@ -8,7 +8,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Checks that a replica never skips a transaction, reports it as parked or repeats a call unless an injected fault justifies that.
+ * Checks that a replica never skips a transaction, reports it as parked or repeats a call unless an
+ * injected fault justifies that.
  */
 final class ReplicaChecker {
   private final Simulation sim;

@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The workload of {@code sim saga}: runs order sagas while releases with different versions of their definition are deployed. */
+/**
+ * The workload of {@code sim saga}: runs order sagas while releases with different versions of
+ * their definition are deployed.
+ */
 final class SagaWorkload implements Workload {
   private final Simulation sim;
   private final Participants participants;

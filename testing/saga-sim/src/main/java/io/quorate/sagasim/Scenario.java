@@ -38,7 +38,10 @@ record Scenario(
 
   static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
 
-  /** The minimum retention of a barrier, scaled down from one hour. A younger saga records no due times. */
+  /**
+   * The minimum retention of a barrier, scaled down from one hour. A younger saga records no due
+   * times.
+   */
   static final Duration RETENTION_LEAST = Duration.ofSeconds(2);
 
   /** Returns whether the saga has signals, timers and requests, which need {@code EVERY_STEP}. */

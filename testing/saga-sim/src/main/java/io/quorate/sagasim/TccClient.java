@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A client that runs one TCC transaction through a random method of the coordinator, and may repeat or cancel it.
+ * A client that runs one TCC transaction through a random method of the coordinator, and may repeat
+ * or cancel it.
  */
 final class TccClient {
   private final Simulation sim;
@@ -96,7 +97,8 @@ final class TccClient {
   }
 
   /**
-   * Waits with a client-side timeout. After a timeout the outcome is unknown, so the request is repeated.
+   * Waits with a client-side timeout. After a timeout the outcome is unknown, so the request is
+   * repeated.
    */
   private static Outcome<?> await(
       Replica replica, CompletableFuture<? extends Outcome<?>> future, Duration timeout) {

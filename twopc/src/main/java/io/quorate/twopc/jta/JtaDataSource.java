@@ -45,7 +45,7 @@ final class JtaDataSource implements DataSource {
   public void setLoginTimeout(int seconds) throws SQLException {
     throw new SQLFeatureNotSupportedException(
         "setLoginTimeout() is not supported; set the timeout on the participant's"
-              + " data source");
+            + " data source");
   }
 
   @Override

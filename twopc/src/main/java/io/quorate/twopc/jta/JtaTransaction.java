@@ -90,7 +90,8 @@ final class JtaTransaction implements Transaction {
   private void requireActive() {
     if (status != Status.STATUS_ACTIVE) {
       throw new IllegalStateException(
-          "transaction %s is no longer active: its jakarta.transaction.Status is %d".formatted(tx.id(), status));
+          "transaction %s is no longer active: its jakarta.transaction.Status is %d"
+              .formatted(tx.id(), status));
     }
   }
 

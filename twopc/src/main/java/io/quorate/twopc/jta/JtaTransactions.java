@@ -181,10 +181,12 @@ public final class JtaTransactions
   public void resume(Transaction suspended) throws InvalidTransactionException {
     if (!(suspended instanceof JtaTransaction tx) || (tx.isOver() && !tx.isCompleting())) {
       throw new InvalidTransactionException(
-          suspended + " cannot be resumed: it has ended, or belongs to another transaction manager");
+          suspended
+              + " cannot be resumed: it has ended, or belongs to another transaction manager");
     }
     if (open() != null) {
-      throw new IllegalStateException("this thread has a transaction already; commit, roll back or suspend it"
+      throw new IllegalStateException(
+          "this thread has a transaction already; commit, roll back or suspend it"
               + " before calling resume()");
     }
     threadState.get().tx = tx;

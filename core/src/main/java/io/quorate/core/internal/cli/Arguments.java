@@ -82,7 +82,8 @@ public final class Arguments {
   /** Rejects repeated options, for commands that must not act on an ambiguous request. */
   public Arguments eachOnce() {
     if (!repeated.isEmpty()) {
-      throw new IllegalArgumentException(repeated.getFirst() + ": repeated; give this option only once");
+      throw new IllegalArgumentException(
+          repeated.getFirst() + ": repeated; give this option only once");
     }
     return this;
   }

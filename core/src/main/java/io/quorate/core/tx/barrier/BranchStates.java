@@ -120,9 +120,13 @@ record BranchStates(BranchRows rows, BarrierDialect dialect) {
    */
   private BranchRow lock(Connection connection, BranchRef ref) throws SQLException {
     return rows.lock(connection, ref)
-        .orElseThrow(() -> new SQLException("the barrier row of "
-              + ref.key()
-              + " was changed concurrently; retry the transaction", "40001"));
+        .orElseThrow(
+            () ->
+                new SQLException(
+                    "the barrier row of "
+                        + ref.key()
+                        + " was changed concurrently; retry the transaction",
+                    "40001"));
   }
 
   /** Derives the result of a call whose work must not run from the existing, locked row. */
@@ -142,7 +146,9 @@ record BranchStates(BranchRows rows, BarrierDialect dialect) {
             case TRY -> new BarrierResult.Duplicate<>(row.tryResult());
             // The epoch is not stale, so the compare-and-set would have matched this row. The row
             // must have changed since, and the call has to be retried.
-            case CONFIRM, CANCEL -> throw new SQLException("the barrier row was changed concurrently; retry the transaction", "40001");
+            case CONFIRM, CANCEL ->
+                throw new SQLException(
+                    "the barrier row was changed concurrently; retry the transaction", "40001");
           };
       case BranchRow.CONFIRMED ->
           switch (phase) {
@@ -172,7 +178,7 @@ record BranchStates(BranchRows rows, BarrierDialect dialect) {
       default ->
           throw new IllegalStateException(
               "state of %s#%s: %d (expected: 1..5); use the release that wrote this barrier row"
-              .formatted(ref.tx(), ref.branch(), row.state()));
+                  .formatted(ref.tx(), ref.branch(), row.state()));
     };
   }
 

@@ -153,7 +153,8 @@ public final class SqlChanges implements SqlWork<byte[]> {
   public SqlChanges orRefuse(String reason) {
     requireNonNull(reason, "reason");
     if (changes.isEmpty()) {
-      throw new IllegalStateException("orRefuse() applies to the preceding statement, but there is none; add a"
+      throw new IllegalStateException(
+          "orRefuse() applies to the preceding statement, but there is none; add a"
               + " statement first");
     }
     List<Change> same = new ArrayList<>(changes);

@@ -190,7 +190,8 @@ public final class Codec<T extends @Nullable Object> {
       return new byte[0];
     }
     if (value == null) {
-      throw new PayloadException(name, "null (expected: a value); use Codec.nothing() if there is no value");
+      throw new PayloadException(
+          name, "null (expected: a value); use Codec.nothing() if there is no value");
     }
     byte[] bytes = guarded("encoded", () -> encoder.encode(value));
     if (bytes == null) {

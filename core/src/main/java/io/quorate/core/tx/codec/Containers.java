@@ -165,7 +165,8 @@ final class Containers {
       for (boolean more = in.enter("[]", expected()); more; more = in.more("[]")) {
         in.path().index(index++);
         if (!set.add(Shape.readElement(of, in))) {
-          throw in.path().error("a set contains the same element twice (expected: distinct elements)");
+          throw in.path()
+              .error("a set contains the same element twice (expected: distinct elements)");
         }
       }
       return Collections.unmodifiableSet(set);

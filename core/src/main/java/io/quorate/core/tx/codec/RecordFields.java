@@ -54,11 +54,8 @@ public final class RecordFields {
   public static byte[] bytes(DataInputStream in) throws IOException {
     int length = in.readInt();
     if (length < 0 || length > in.available()) {
-      throw new IOException("invalid field length "
-              + length
-              + ": the record has "
-              + in.available()
-              + " bytes left");
+      throw new IOException(
+          "invalid field length " + length + ": the record has " + in.available() + " bytes left");
     }
     return in.readNBytes(length);
   }

@@ -124,7 +124,10 @@ final class RecordShape implements Shape {
     try {
       return constructor.invokeExact(parts);
     } catch (Throwable thrown) {
-      throw wrap("the constructor of " + type.getSimpleName() + " rejected the decoded values", thrown, path);
+      throw wrap(
+          "the constructor of " + type.getSimpleName() + " rejected the decoded values",
+          thrown,
+          path);
     }
   }
 

@@ -197,7 +197,8 @@ public final class SqlScript {
   private static String text(Class<?> home, String name) {
     try (InputStream in = home.getResourceAsStream(name)) {
       if (in == null) {
-        throw new IllegalStateException("resource " + name + " was not found in the jar of " + home.getName());
+        throw new IllegalStateException(
+            "resource " + name + " was not found in the jar of " + home.getName());
       }
       return new String(in.readAllBytes(), UTF_8);
     } catch (IOException e) {

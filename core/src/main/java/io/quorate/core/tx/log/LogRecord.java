@@ -73,11 +73,7 @@ public record LogRecord(
     Require.atLeast("seq", seq, 0);
     if ((seq == 0) != (kind == Kind.BEGIN)) {
       throw new IllegalArgumentException(
-          "seq: "
-              + seq
-              + " with kind "
-              + kind
-              + " (expected: kind BEGIN if and only if seq is 0)");
+          "seq: " + seq + " with kind " + kind + " (expected: kind BEGIN if and only if seq is 0)");
     }
     Require.atMost("body", body.length, BODY_BYTES_MAX, "bytes");
     locks = Set.copyOf(locks);

@@ -10,7 +10,9 @@ public final class SequenceConflictException extends TransactionLogException {
   private static final long serialVersionUID = 1;
 
   public SequenceConflictException(TxId tx, int seq, int expected) {
-    this("transaction %s: cannot append record %d, because the next record must be %d; read the transaction again".formatted(tx, seq, expected));
+    this(
+        "transaction %s: cannot append record %d, because the next record must be %d; read the transaction again"
+            .formatted(tx, seq, expected));
   }
 
   private SequenceConflictException(String message) {
@@ -32,6 +34,7 @@ public final class SequenceConflictException extends TransactionLogException {
    */
   public static SequenceConflictException ended(TxId tx, int seq) {
     return new SequenceConflictException(
-        "transaction %s: cannot append record %d, because the transaction has ended".formatted(tx, seq));
+        "transaction %s: cannot append record %d, because the transaction has ended"
+            .formatted(tx, seq));
   }
 }

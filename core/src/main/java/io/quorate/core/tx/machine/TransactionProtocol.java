@@ -201,6 +201,7 @@ public interface TransactionProtocol<S> {
    */
   default Input withResult(Resolution resolution, byte[] result, Instant now) {
     throw new ResolutionRefusedException(
-        "result: given for a branch of %s, which accepts no result; resolve the branch without one".formatted(id()));
+        "result: given for a branch of %s, which accepts no result; resolve the branch without one"
+            .formatted(id()));
   }
 }

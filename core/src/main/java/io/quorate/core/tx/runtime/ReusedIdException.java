@@ -14,6 +14,6 @@ public final class ReusedIdException extends IllegalArgumentException {
   public ReusedIdException(TxId tx, String what) {
     super(
         "transaction %s exists with %s; use a new id, or repeat the start with the same definition and input"
-              .formatted(tx, what));
+            .formatted(tx, what));
   }
 }

@@ -55,7 +55,8 @@ public final class EtcdExtension
   public EtcdCluster cluster() {
     EtcdCluster running = cluster;
     if (running == null) {
-      throw new IllegalStateException("the etcd cluster is not started; use it only while a test is running");
+      throw new IllegalStateException(
+          "the etcd cluster is not started; use it only while a test is running");
     }
     return running;
   }

@@ -121,7 +121,8 @@ public final class Command {
     try {
       return parser.parseFrom(command);
     } catch (InvalidProtocolBufferException damaged) {
-      throw new IllegalStateException("a command in the Raft log is corrupt and cannot be parsed", damaged);
+      throw new IllegalStateException(
+          "a command in the Raft log is corrupt and cannot be parsed", damaged);
     }
   }
 

@@ -56,8 +56,9 @@ public enum EtcdError {
         return each;
       }
     }
-    throw new IllegalArgumentException("the result contains error number %d, which this release does not support"
-        .formatted(number));
+    throw new IllegalArgumentException(
+        "the result contains error number %d, which this release does not support"
+            .formatted(number));
   }
 
   /** Returns the gRPC exception that reports this error to a client. */

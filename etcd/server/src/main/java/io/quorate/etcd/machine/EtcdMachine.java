@@ -144,7 +144,8 @@ public final class EtcdMachine implements StateMachine {
 
   @Override
   public byte[] apply(long index, ByteBuffer command) {
-    throw new UnsupportedOperationException("this state machine needs the command's term; call apply(index, term, command)");
+    throw new UnsupportedOperationException(
+        "this state machine needs the command's term; call apply(index, term, command)");
   }
 
   @Override

@@ -33,7 +33,8 @@ public final class Result {
     try {
       return parser.parseFrom(result, 1, result.length - 1);
     } catch (InvalidProtocolBufferException damaged) {
-      throw new IllegalStateException("the result of a command is corrupt and cannot be parsed", damaged);
+      throw new IllegalStateException(
+          "the result of a command is corrupt and cannot be parsed", damaged);
     }
   }
 }

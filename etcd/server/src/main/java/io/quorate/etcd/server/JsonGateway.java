@@ -106,7 +106,8 @@ final class JsonGateway implements AutoCloseable {
     // HTTP clients renew a lease with one request, which has one response.
     if (isStream && !path.endsWith("/keepalive")) {
       return error(
-          Status.UNIMPLEMENTED.withDescription(path + " is a streaming method; call it with a gRPC client"));
+          Status.UNIMPLEMENTED.withDescription(
+              path + " is a streaming method; call it with a gRPC client"));
     }
     try {
       String json =

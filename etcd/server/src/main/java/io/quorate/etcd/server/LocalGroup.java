@@ -65,7 +65,7 @@ public final class LocalGroup implements ServerGroup {
 
   @Override
   public CompletableFuture<Void> moveLeader(long to) {
-    throw new IllegalStateException("cannot move leadership to node %d: node 1 is the only member"
-        .formatted(to));
+    throw new IllegalStateException(
+        "cannot move leadership to node %d: node 1 is the only member".formatted(to));
   }
 }

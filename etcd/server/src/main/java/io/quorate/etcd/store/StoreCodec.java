@@ -157,8 +157,7 @@ public final class StoreCodec {
     byte[] bytes = in.readNBytes(length);
     if (bytes.length < length) {
       throw new IOException(
-          "the stored data is truncated: %d bytes are missing"
-              .formatted(length - bytes.length));
+          "the stored data is truncated: %d bytes are missing".formatted(length - bytes.length));
     }
     return bytes;
   }

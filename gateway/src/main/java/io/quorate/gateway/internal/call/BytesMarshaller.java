@@ -42,8 +42,8 @@ enum BytesMarshaller implements MethodDescriptor.Marshaller<byte[]> {
       byte[] message = new byte[stream.available()];
       int read = stream.readNBytes(message, 0, message.length);
       if (read < message.length) {
-        throw new EOFException("the message is truncated: read %d of %d bytes"
-            .formatted(read, message.length));
+        throw new EOFException(
+            "the message is truncated: read %d of %d bytes".formatted(read, message.length));
       }
       return message;
     } catch (IOException e) {

@@ -88,7 +88,8 @@ public record Canary(int millionths, Optional<Metadata.Key<String>> by, Optional
       byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
       return (int) Long.remainderUnsigned(ByteBuffer.wrap(hash).getLong(), ALL);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available; check the JVM's security providers", e);
+      throw new IllegalStateException(
+          "SHA-256 is not available; check the JVM's security providers", e);
     }
   }
 }

@@ -63,7 +63,10 @@ public final class Dispatcher implements Exchange.Handler {
     boolean isWeb = contentType.startsWith(GRPC_WEB);
     if (!isWeb && !exchange.hasTrailers()) {
       JsonError.send(
-          exchange, 505, Code.UNIMPLEMENTED, "gRPC over HTTP/1.1 is not supported; use HTTP/2 or gRPC-Web");
+          exchange,
+          505,
+          Code.UNIMPLEMENTED,
+          "gRPC over HTTP/1.1 is not supported; use HTTP/2 or gRPC-Web");
       return Exchange.Listener.ANSWERED;
     }
     if (!exchange.method().equals("POST")) {
@@ -154,8 +157,7 @@ public final class Dispatcher implements Exchange.Handler {
   }
 
   private static Exchange.Listener refuseMethod(Exchange exchange, String path, String allowed) {
-    String why = "%s %s is not allowed; use %s"
-        .formatted(exchange.method(), path, allowed);
+    String why = "%s %s is not allowed; use %s".formatted(exchange.method(), path, allowed);
     JsonError.send(exchange, 405, Head.empty().set("allow", allowed), Code.UNIMPLEMENTED, why);
     return Exchange.Listener.ANSWERED;
   }

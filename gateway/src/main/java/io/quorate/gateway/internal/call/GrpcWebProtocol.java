@@ -55,7 +55,9 @@ final class GrpcWebProtocol implements ClientProtocol {
     try {
       return Unpooled.wrappedBuffer(Base64.getDecoder().decode(text));
     } catch (IllegalArgumentException e) {
-      throw Status.INVALID_ARGUMENT.withDescription("the body is not valid base64").asRuntimeException();
+      throw Status.INVALID_ARGUMENT
+          .withDescription("the body is not valid base64")
+          .asRuntimeException();
     }
   }
 

@@ -73,7 +73,7 @@ final class JsonProtocol implements ClientProtocol {
             502,
             Status.INTERNAL,
             ("the service sent an invalid %s: \"%s\" (expected: 200 to 599; for a"
-                + " stream, a status that allows a body)")
+                    + " stream, a status that allows a body)")
                 .formatted(STATUS.name(), status));
       }
       head.status(status);

@@ -106,7 +106,9 @@ final class MessageFrames {
 
   void end() {
     if (prefixBytes > 0) {
-      throw Status.INTERNAL.withDescription("the body ends in the middle of a message").asRuntimeException();
+      throw Status.INTERNAL
+          .withDescription("the body ends in the middle of a message")
+          .asRuntimeException();
     }
   }
 }

@@ -336,7 +336,9 @@ final class Relay extends ClientCall.Listener<byte[]>
 
   private static StatusRuntimeException slowBody() {
     return HttpRefusal.of(
-        408, Status.DEADLINE_EXCEEDED, "the request body arrives too slowly, so the request timed out");
+        408,
+        Status.DEADLINE_EXCEEDED,
+        "the request body arrives too slowly, so the request timed out");
   }
 
   /**

@@ -37,8 +37,9 @@ public final class RequestMemory {
       bytes += more;
       long used = counted() > before ? usedBytes.addAndGet(counted() - before) : 0;
       if (used > limitBytes && (used != counted() || used > SOLE_REQUEST_BYTES_MAX)) {
-        throw new OutOfBuffers("large requests in flight exceed the gateway's limit of %d bytes; retry later"
-            .formatted(limitBytes));
+        throw new OutOfBuffers(
+            "large requests in flight exceed the gateway's limit of %d bytes; retry later"
+                .formatted(limitBytes));
       }
     }
 

@@ -100,7 +100,8 @@ final class DescriptorFiles {
         return withFiles(file(file.getName()).findServiceByName(name.substring(prefix.length())));
       }
     }
-    throw new IllegalArgumentException("has no service " + name + "; check the name, or add its descriptor to the set");
+    throw new IllegalArgumentException(
+        "has no service " + name + "; check the name, or add its descriptor to the set");
   }
 
   private Service withFiles(ServiceDescriptor service) {
@@ -133,7 +134,8 @@ final class DescriptorFiles {
       built.put(name, descriptor);
       return descriptor;
     } catch (DescriptorValidationException e) {
-      throw new IllegalArgumentException("contains an invalid file descriptor: " + e.getMessage(), e);
+      throw new IllegalArgumentException(
+          "contains an invalid file descriptor: " + e.getMessage(), e);
     }
   }
 

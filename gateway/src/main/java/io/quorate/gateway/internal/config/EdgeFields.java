@@ -117,7 +117,8 @@ final class EdgeFields {
     addresses.forEach(each -> each.parse(Proxies::network));
     YamlValue header = fields.required("header");
     if (!Proxies.HEADERS.contains(header.text())) {
-      throw header.wrong("the header that the proxies set: " + String.join(" or ", Proxies.HEADERS));
+      throw header.wrong(
+          "the header that the proxies set: " + String.join(" or ", Proxies.HEADERS));
     }
     return new Proxies.Config(
         addresses.stream().map(YamlValue::text).toList(),

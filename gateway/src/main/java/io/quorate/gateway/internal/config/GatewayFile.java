@@ -83,7 +83,8 @@ public record GatewayFile(
     if (edge.proxies().filter(proxies -> proxies.trust().isEmpty()).isPresent()
         && http.stream().anyMatch(route -> !route.hosts().contains(HttpRoute.ANY))) {
       warnings.add(
-          fields.required("proxies").place() + "proxies: no trust is set, so a forwarded host selects the route, and"
+          fields.required("proxies").place()
+              + "proxies: no trust is set, so a forwarded host selects the route, and"
               + " clients can choose it unless the proxy replaces it; list what the proxy"
               + " sets, such as trust: [proto]");
     }

@@ -40,7 +40,9 @@ final class GuardFields {
     List<TokenIssuer> issuers = issuers(fields.items("tokens"));
     for (String name : List.of("cookie", "claims")) {
       if (issuers.isEmpty() && fields.has(name)) {
-        throw fields.required(name).problem(name + " without tokens", "an issuer under callers.tokens");
+        throw fields
+            .required(name)
+            .problem(name + " without tokens", "an issuer under callers.tokens");
       }
     }
     return new Callers(

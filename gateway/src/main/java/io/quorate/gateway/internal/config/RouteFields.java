@@ -32,7 +32,9 @@ final class RouteFields {
   static void warnIfNoTimeout(String name, YamlFields fields, List<String> warnings) {
     if (!fields.has("timeout") && !fields.has("policy")) {
       warnings.add(
-          fields.mapping().place() + name + ": no timeout, so requests to a hanging upstream wait forever; set one,"
+          fields.mapping().place()
+              + name
+              + ": no timeout, so requests to a hanging upstream wait forever; set one,"
               + " such as timeout: 10s, or timeout: none");
     }
   }

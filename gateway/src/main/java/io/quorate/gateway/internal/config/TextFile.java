@@ -29,7 +29,8 @@ final class TextFile {
       String text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
       return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
     } catch (CharacterCodingException e) {
-      throw new GatewayConfigException(file + ": is not valid " + charset + "; save the file as UTF-8");
+      throw new GatewayConfigException(
+          file + ": is not valid " + charset + "; save the file as UTF-8");
     }
   }
 

@@ -174,7 +174,8 @@ public final class AccessControl {
       return HexFormat.of()
           .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available; check the JVM's security providers", e);
+      throw new IllegalStateException(
+          "SHA-256 is not available; check the JVM's security providers", e);
     }
   }
 
@@ -209,8 +210,9 @@ public final class AccessControl {
   private void enforce(RateLimitDecision decision) {
     if (!decision.isAllowed()) {
       Rate rate = rules.limit().orElseThrow().rate();
-      String why = "rate limit exceeded: more than %d calls in %d s"
-          .formatted(rate.calls(), rate.period().toSeconds());
+      String why =
+          "rate limit exceeded: more than %d calls in %d s"
+              .formatted(rate.calls(), rate.period().toSeconds());
       throw Refusals.retryAfter(Code.RESOURCE_EXHAUSTED, why, decision.retryAfter());
     }
   }

@@ -30,7 +30,9 @@ public record GuardRules(
   public GuardRules {
     if (admitsTransactions && (isPublic || !callers.areRequired())) {
       throw new IllegalArgumentException(
-          "admitsTransactions is set for " + name + ", which does not authenticate its callers; require authentication, or"
+          "admitsTransactions is set for "
+              + name
+              + ", which does not authenticate its callers; require authentication, or"
               + " set it to false");
     }
   }

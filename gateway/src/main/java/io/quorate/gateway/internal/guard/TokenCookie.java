@@ -28,7 +28,8 @@ final class TokenCookie {
         if (token != null && !token.equals(value)) {
           // A sibling domain can add a cookie of the same name, to sign the user in as someone
           // else.
-          throw Refusals.invalidToken("the request has several cookies named " + name + "; send only one");
+          throw Refusals.invalidToken(
+              "the request has several cookies named " + name + "; send only one");
         }
         token = value;
       }
@@ -37,7 +38,7 @@ final class TokenCookie {
       throw Status.PERMISSION_DENIED
           .withDescription(
               ("cookie %s: sent from another or an unknown origin; it is accepted only"
-                  + " from the gateway's own origin, or one that cors allows with credentials")
+                      + " from the gateway's own origin, or one that cors allows with credentials")
                   .formatted(name))
           .asRuntimeException();
     }

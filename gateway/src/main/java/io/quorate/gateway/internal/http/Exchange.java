@@ -217,7 +217,8 @@ public abstract sealed class Exchange implements Response permits Http1Exchange,
     try {
       return Optional.of((X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);
     } catch (SSLPeerUnverifiedException e) {
-      throw new IllegalStateException("the client presented no certificate, although the listener requires one", e);
+      throw new IllegalStateException(
+          "the client presented no certificate, although the listener requires one", e);
     }
   }
 
@@ -314,7 +315,9 @@ public abstract sealed class Exchange implements Response permits Http1Exchange,
   /** Records the authenticated caller. Checks the thread, because tokens are verified on others. */
   public void authenticated(String name) {
     if (!eventLoop().inEventLoop()) {
-      throw new IllegalStateException("this method must run on the connection's event loop, but was called on " + Thread.currentThread());
+      throw new IllegalStateException(
+          "this method must run on the connection's event loop, but was called on "
+              + Thread.currentThread());
     }
     caller = name;
   }

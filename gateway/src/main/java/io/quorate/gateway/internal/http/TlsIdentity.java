@@ -44,7 +44,8 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key) {
       KeyPairs.requirePair(secret, certified);
       return new TlsIdentity(chain, secret);
     } catch (IOException e) {
-      throw new IllegalArgumentException(key + ": cannot be read; check the path and permissions of this PEM file", e);
+      throw new IllegalArgumentException(
+          key + ": cannot be read; check the path and permissions of this PEM file", e);
     } catch (GeneralSecurityException e) {
       throw new IllegalArgumentException(
           key + ": the private key does not match the certificate in " + certificates, e);
@@ -61,7 +62,8 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key) {
     // An encrypted key in the older formats begins with the header Proc-Type (RFC 1421).
     if ("ENCRYPTED ".equals(pem.group(1)) || pem.group(2).strip().equals("Proc")) {
       throw new IllegalArgumentException(
-          file + ": encrypted keys are not supported; remove the passphrase with openssl"
+          file
+              + ": encrypted keys are not supported; remove the passphrase with openssl"
               + " pkey -in FILE");
     }
     byte[] key;
@@ -124,7 +126,8 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key) {
       }
       return all;
     } catch (IOException | GeneralSecurityException e) {
-      throw new IllegalArgumentException(file + ": cannot be read; check the path and permissions of this PEM file", e);
+      throw new IllegalArgumentException(
+          file + ": cannot be read; check the path and permissions of this PEM file", e);
     }
   }
 

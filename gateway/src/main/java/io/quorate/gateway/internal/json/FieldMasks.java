@@ -80,7 +80,8 @@ final class FieldMasks {
   private static int add(String path, List<String> paths, int chars) {
     if (chars + path.length() > INFERRED_CHARS_MAX) {
       throw new InvalidRequestException(
-          "update_mask", "is missing, and a mask derived from the body would exceed 64 KiB; send"
+          "update_mask",
+          "is missing, and a mask derived from the body would exceed 64 KiB; send"
               + " the field mask explicitly");
     }
     paths.add(path);

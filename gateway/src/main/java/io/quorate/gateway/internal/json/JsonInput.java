@@ -191,7 +191,8 @@ final class JsonInput {
   }
 
   private InvalidRequestException malformed(String rule) {
-    return new InvalidRequestException("", "invalid JSON at byte " + at + " (expected: " + rule + ")");
+    return new InvalidRequestException(
+        "", "invalid JSON at byte " + at + " (expected: " + rule + ")");
   }
 
   /** Skips whitespace and returns the next byte, or -1 at the end. */

@@ -225,13 +225,18 @@ final class Attempt {
   private void onHead(HttpResponse head) {
     int status = head.status().code();
     if (status < 100 || status > 999 || Http1Headers.hasAmbiguousFraming(head)) {
-      connection().fail(new IOException("the upstream's response has an invalid status or ambiguous framing"));
+      connection()
+          .fail(
+              new IOException(
+                  "the upstream's response has an invalid status or ambiguous framing"));
     } else if (status == 101
         && !(request.isUpgrade()
             && head.headers()
                 .contains(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET, true))) {
       connection()
-          .fail(new IOException("the upstream switched to a protocol that the client did not request"));
+          .fail(
+              new IOException(
+                  "the upstream switched to a protocol that the client did not request"));
     } else if (status >= 200 || status == 101) {
       response = head;
       // 501 and 505 concern the request, not the server's health.

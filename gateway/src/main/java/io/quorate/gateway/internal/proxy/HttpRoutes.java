@@ -144,7 +144,8 @@ public final class HttpRoutes {
             || find(host, other, path, false) != binding
             || find(host, other, path, true) != binding) {
           throw new IllegalArgumentException(
-              name + ": cannot override the method with one that has different rules; send the"
+              name
+                  + ": cannot override the method with one that has different rules; send the"
                   + " request with that method");
         }
       }

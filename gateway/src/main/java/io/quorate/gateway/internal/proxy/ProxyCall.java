@@ -113,7 +113,8 @@ final class ProxyCall implements Exchange.Listener {
     if (check.isCompletedExceptionally()) {
       finish();
       if (!(check.exceptionNow() instanceof StatusRuntimeException refusal)) {
-        throw new IllegalStateException("internal error during the access check", check.exceptionNow());
+        throw new IllegalStateException(
+            "internal error during the access check", check.exceptionNow());
       }
       JsonError.send(exchange, refusal);
       return;
@@ -300,7 +301,10 @@ final class ProxyCall implements Exchange.Listener {
     if (isClientsFault) {
       finish();
       JsonError.send(
-          exchange, 408, Code.DEADLINE_EXCEEDED, "the request body arrives too slowly, so the request timed out");
+          exchange,
+          408,
+          Code.DEADLINE_EXCEEDED,
+          "the request body arrives too slowly, so the request timed out");
       return;
     }
     if (!attempts.isEmpty()) {

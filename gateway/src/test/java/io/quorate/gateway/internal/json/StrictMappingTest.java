@@ -160,6 +160,7 @@ class StrictMappingTest {
         json("{'oneString': '")
             .concat(ByteString.copyFrom(HexFormat.of().parseHex(hex)))
             .concat(json("'}"));
-    assertThatThrownBy(() -> oracle.read(text)).hasMessageStartingWith("oneString: invalid JSON at");
+    assertThatThrownBy(() -> oracle.read(text))
+        .hasMessageStartingWith("oneString: invalid JSON at");
   }
 }

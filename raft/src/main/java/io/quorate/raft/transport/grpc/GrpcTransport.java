@@ -164,7 +164,8 @@ public final class GrpcTransport implements Transport {
     lock.lock();
     try {
       if (receiver != null) {
-        throw new IllegalStateException("the transport is already started; call admit() before start()");
+        throw new IllegalStateException(
+            "the transport is already started; call admit() before start()");
       }
       config = config.admitting(bytes);
       net.use(config);
@@ -222,7 +223,8 @@ public final class GrpcTransport implements Transport {
     lock.lock();
     try {
       if (receiver != null) {
-        throw new IllegalStateException("the transport is already started; set its lineage before start()");
+        throw new IllegalStateException(
+            "the transport is already started; set its lineage before start()");
       }
       handshake = handshake.withLineage(lineage);
     } finally {
@@ -289,7 +291,9 @@ public final class GrpcTransport implements Transport {
         && !addresses.containsKey(node)
         && withoutAddress.size() < UNKNOWN_PEERS_MAX
         && withoutAddress.add(node)) {
-      var unused = net.loop().schedule(() -> warnIfWithoutAddress(node), ADDRESS_WAIT_SECONDS, TimeUnit.SECONDS);
+      var unused =
+          net.loop()
+              .schedule(() -> warnIfWithoutAddress(node), ADDRESS_WAIT_SECONDS, TimeUnit.SECONDS);
     }
     return peer;
   }

@@ -59,7 +59,9 @@ final class InboundCall extends ServerCall.Listener<ByteBuffer> {
   public void onHalfClose() {
     ByteBuffer bytes = request;
     if (bytes == null || bytes.remaining() < Short.BYTES) {
-      call.close(Status.INVALID_ARGUMENT.withDescription("the call ended without a request"), new Metadata());
+      call.close(
+          Status.INVALID_ARGUMENT.withDescription("the call ended without a request"),
+          new Metadata());
       return;
     }
     int group = bytes.getShort() & 0xFFFF;
@@ -82,8 +84,7 @@ final class InboundCall extends ServerCall.Listener<ByteBuffer> {
     } else if (answer.remaining() > responseBytesMax) {
       call.close(
           Status.RESOURCE_EXHAUSTED.withDescription(
-              "the response has %d bytes, which is too large"
-                  .formatted(answer.remaining())),
+              "the response has %d bytes, which is too large".formatted(answer.remaining())),
           new Metadata());
     } else {
       call.sendMessage(Outgoing.of(answer.slice()));

@@ -80,7 +80,8 @@ final class NodeTrust extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    throw new CertificateException("this trust manager verifies only server certificates, not client certificates");
+    throw new CertificateException(
+        "this trust manager verifies only server certificates, not client certificates");
   }
 
   @Override

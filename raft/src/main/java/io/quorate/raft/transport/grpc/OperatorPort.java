@@ -117,7 +117,9 @@ public final class OperatorPort implements AutoCloseable {
                   } else {
                     call.close(
                         Status.RESOURCE_EXHAUSTED.withDescription(
-                            "too many concurrent calls (the limit is " + CALLS_MAX + "); retry later"),
+                            "too many concurrent calls (the limit is "
+                                + CALLS_MAX
+                                + "); retry later"),
                         new Metadata());
                   }
                 }

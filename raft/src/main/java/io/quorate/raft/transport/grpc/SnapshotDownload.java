@@ -83,7 +83,9 @@ final class SnapshotDownload extends ServerCall.Listener<ByteBuffer> {
    * completes when the new download may open the sink.
    */
   CompletableFuture<Void> supersede() {
-    later(() -> end(Status.ABORTED.withDescription("another stream took over the snapshot transfer")));
+    later(
+        () ->
+            end(Status.ABORTED.withDescription("another stream took over the snapshot transfer")));
     return released;
   }
 
@@ -152,7 +154,9 @@ final class SnapshotDownload extends ServerCall.Listener<ByteBuffer> {
       return;
     }
     if (first == null || target == null || offset != first.size()) {
-      end(Status.DATA_LOSS.withDescription("the snapshot transfer ended early, at byte %d".formatted(offset)));
+      end(
+          Status.DATA_LOSS.withDescription(
+              "the snapshot transfer ended early, at byte %d".formatted(offset)));
       return;
     }
     try {

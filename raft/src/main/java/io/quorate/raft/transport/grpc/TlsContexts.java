@@ -86,7 +86,8 @@ final class TlsContexts {
         return x509;
       }
     }
-    throw new GeneralSecurityException("no X.509 trust manager is available; check the JVM's security providers");
+    throw new GeneralSecurityException(
+        "no X.509 trust manager is available; check the JVM's security providers");
   }
 
   SslContext server() {

@@ -81,7 +81,7 @@ final class RegistryPropertySource
             () ->
                 new IllegalStateException(
                     "quorate.registry.config: %s was not read within %s; check that etcd is reachable, or provide a cached copy in quorate.registry.directory"
-              .formatted(name, timeout)));
+                        .formatted(name, timeout)));
   }
 
   /**

@@ -27,9 +27,15 @@ public final class OpenInView {
   }
 
   private static final class OfHibernate {
-    /** Hibernate does not track the statements of {@code Session.doWork}, nor that it is running. */
+    /**
+     * Hibernate does not track the statements of {@code Session.doWork}, nor that it is running.
+     */
     private static boolean isInDoWork() {
-      return StackWalker.getInstance().walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals("org.hibernate.jdbc.WorkExecutor")));
+      return StackWalker.getInstance()
+          .walk(
+              frames ->
+                  frames.anyMatch(
+                      frame -> frame.getClassName().equals("org.hibernate.jdbc.WorkExecutor")));
     }
 
     static void release(Object resource) {

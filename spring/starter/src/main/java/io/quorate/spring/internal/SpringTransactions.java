@@ -118,7 +118,7 @@ public final class SpringTransactions implements BeanPostProcessor, PriorityOrde
     }
     throw new IllegalStateException(
         "the current transaction may have ended already; declare the transaction"
-              + " manager as a bean, or make this call before the commit");
+            + " manager as a bean, or make this call before the commit");
   }
 
   /** Returns the connection of an open transaction on one of the data sources. Do not close it. */
@@ -136,9 +136,9 @@ public final class SpringTransactions implements BeanPostProcessor, PriorityOrde
     }
     throw new IllegalStateException(
         purpose
-              + ": the current transaction does not cover the primary DataSource, or the one"
-              + " chosen instead; use a transaction of that DataSource's"
-              + " JdbcTransactionManager or JpaTransactionManager");
+            + ": the current transaction does not cover the primary DataSource, or the one"
+            + " chosen instead; use a transaction of that DataSource's"
+            + " JdbcTransactionManager or JpaTransactionManager");
   }
 
   /**

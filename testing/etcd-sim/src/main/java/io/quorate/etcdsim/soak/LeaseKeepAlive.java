@@ -56,7 +56,10 @@ final class LeaseKeepAlive implements StreamObserver<LeaseKeepAliveResponse>, Au
     retry();
   }
 
-  /** Restarts the keep-alive on another thread, because jetcd calls this while iterating over its observers. */
+  /**
+   * Restarts the keep-alive on another thread, because jetcd calls this while iterating over its
+   * observers.
+   */
   private void retry() {
     CompletableFuture.delayedExecutor(RETRY_MILLIS, MILLISECONDS)
         .execute(

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * Command line tool that kills the leader of three etcd processes repeatedly. Exit code 0:
- * nothing acknowledged was lost, and watchers have seen each event once.
+ * Command line tool that kills the leader of three etcd processes repeatedly. Exit code 0: nothing
+ * acknowledged was lost, and watchers have seen each event once.
  */
 public final class SoakEtcd {
   private static final int NODES = 3;
@@ -108,7 +108,8 @@ public final class SoakEtcd {
               ? "no etcdctl"
               : String.format(Locale.ROOT, "%,d with etcdctl", tool.revisions().size()));
       violations.forEach(System.out::println);
-      System.out.println(violations.isEmpty() ? "sound" : violations.size() + " faults, see " + directory);
+      System.out.println(
+          violations.isEmpty() ? "sound" : violations.size() + " faults, see " + directory);
       writers.forEach(Writer::close);
       if (tool != null) {
         tool.close();

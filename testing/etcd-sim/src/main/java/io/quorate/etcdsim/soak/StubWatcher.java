@@ -15,7 +15,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Watches all keys through the generated gRPC stubs, and resumes on the next node when its stream fails. Only one stream is open at a time.
+ * Watches all keys through the generated gRPC stubs, and resumes on the next node when its stream
+ * fails. Only one stream is open at a time.
  */
 final class StubWatcher implements AutoCloseable {
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);

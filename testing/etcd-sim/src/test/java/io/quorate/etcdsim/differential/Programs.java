@@ -132,7 +132,9 @@ final class Programs implements AutoCloseable {
 
   /** Sends a watch request to both servers, and waits until all creations are acknowledged. */
   private void create(
-      WatchRequest request, ServerClient.WatchRecorder expectedWatch, ServerClient.WatchRecorder foundWatch) {
+      WatchRequest request,
+      ServerClient.WatchRecorder expectedWatch,
+      ServerClient.WatchRecorder foundWatch) {
     expectedWatch.send(request);
     foundWatch.send(request);
     while (!expectedWatch.isAcknowledged() || !foundWatch.isAcknowledged()) {
@@ -143,7 +145,8 @@ final class Programs implements AutoCloseable {
   /**
    * Writes a sentinel key, and waits until the synced watchers have received all earlier events.
    */
-  private void settle(long seed, ServerClient.WatchRecorder expectedWatch, ServerClient.WatchRecorder foundWatch) {
+  private void settle(
+      long seed, ServerClient.WatchRecorder expectedWatch, ServerClient.WatchRecorder foundWatch) {
     PutRequest last = PutRequest.newBuilder().setKey(Requests.SENTINEL_KEY).build();
     // The first sentinel event may overtake pending events of other watchers; the second cannot.
     for (int round = 0; round < 2; round++) {

@@ -73,7 +73,10 @@ public final class WalDisk implements NodeDisk {
   private long stalledUntilNanos;
   private long opens;
 
-  /** Whether a flush has scheduled the store's I/O. A crash clears it; the other flags describe the disk and survive crashes. */
+  /**
+   * Whether a flush has scheduled the store's I/O. A crash clears it; the other flags describe the
+   * disk and survive crashes.
+   */
   private boolean isIoScheduled;
 
   /** Whether the log may have lost acknowledged entries and has not been repaired yet. */

@@ -28,7 +28,8 @@ final class DurableWritesSurvive implements Invariant {
       return;
     }
     for (EntryBatch batch : durable.log().all()) {
-      if (batch.lastIndex() > recovered.baseIndex() && recovered.term(batch.lastIndex()) != batch.term()) {
+      if (batch.lastIndex() > recovered.baseIndex()
+          && recovered.term(batch.lastIndex()) != batch.term()) {
         // A later truncation may have reached the disk without being reported as durable, so a
         // missing entry is a violation only if it is committed.
         if (batch.lastIndex() <= group.agreed().lastIndex()

@@ -18,7 +18,8 @@ public interface Invariant {
   String name();
 
   /**
-   * Called when a node has started, with its durable state before the crash and the log that it has recovered.
+   * Called when a node has started, with its durable state before the crash and the log that it has
+   * recovered.
    */
   default void onStart(GroupView group, NodeView node, DiskState durable, StoredLog recovered) {}
 

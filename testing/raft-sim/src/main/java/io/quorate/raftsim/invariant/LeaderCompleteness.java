@@ -43,7 +43,8 @@ final class LeaderCompleteness implements Invariant {
   public void onAgreed(GroupView group, NodeView node, EntryBatch batch) {
     // An entry of an old term may be committed in a later one.
     committedInTerm = node.status().hardState().term();
-    for (Map.Entry<Long, StoredLog> each : logsAtElection.tailMap(committedInTerm, false).entrySet()) {
+    for (Map.Entry<Long, StoredLog> each :
+        logsAtElection.tailMap(committedInTerm, false).entrySet()) {
       require(group, each.getKey(), each.getValue(), batch);
     }
   }

@@ -149,7 +149,8 @@ public final class SimNetwork {
       links.cut(other, node);
     }
     world.note("deaf", node, 0, 0);
-    world.after((long) (-Math.log(1 - random.nextDouble()) * 2 * settings.lateNanos()), links::heal);
+    world.after(
+        (long) (-Math.log(1 - random.nextDouble()) * 2 * settings.lateNanos()), links::heal);
   }
 
   private void scheduleDelivery(long from, long to, Consumer<Endpoint> delivery) {
@@ -167,7 +168,8 @@ public final class SimNetwork {
   }
 
   private long delay() {
-    long mean = random.nextDouble() < settings.late() ? settings.lateNanos() : settings.delayNanos();
+    long mean =
+        random.nextDouble() < settings.late() ? settings.lateNanos() : settings.delayNanos();
     return (long) (-Math.log(1 - random.nextDouble()) * mean) + 10_000;
   }
 

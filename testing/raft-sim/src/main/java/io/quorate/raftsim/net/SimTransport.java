@@ -62,7 +62,8 @@ public final class SimTransport implements Transport {
 
   @Override
   public void start(Receiver receiver) {
-    throw new IllegalStateException("start() is not supported; register the node with SimNetwork.join()");
+    throw new IllegalStateException(
+        "start() is not supported; register the node with SimNetwork.join()");
   }
 
   @Override

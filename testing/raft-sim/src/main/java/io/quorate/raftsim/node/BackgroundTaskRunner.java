@@ -9,7 +9,8 @@ import java.util.function.BooleanSupplier;
  *
  * @param isRunning returns false once the node has crashed, after which tasks are discarded
  */
-record BackgroundTaskRunner(World world, long node, BooleanSupplier isRunning) implements SimThread.Consumer {
+record BackgroundTaskRunner(World world, long node, BooleanSupplier isRunning)
+    implements SimThread.Consumer {
   @Override
   public void task(Runnable task) {
     if (!isRunning.getAsBoolean()) {

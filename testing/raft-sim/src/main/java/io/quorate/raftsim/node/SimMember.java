@@ -44,6 +44,7 @@ public interface SimMember {
 
   /** Returns the node's store, in which a durable state machine keeps its state across restarts. */
   default SimStore store() {
-    throw new UnsupportedOperationException("this member has no store; use one from RaftSimulation.ofMembers()");
+    throw new UnsupportedOperationException(
+        "this member has no store; use one from RaftSimulation.ofMembers()");
   }
 }

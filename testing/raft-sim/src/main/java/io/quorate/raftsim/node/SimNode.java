@@ -88,7 +88,8 @@ public final class SimNode implements NodeView, Endpoint {
             () -> randomDelay(settings.laneNanos()),
             () -> 1 + schedulingRandom.nextInt(settings.tasksMax()),
             new LoopTurn(this));
-    private final BackgroundTaskRunner background = new BackgroundTaskRunner(world, id(), () -> running == this);
+    private final BackgroundTaskRunner background =
+        new BackgroundTaskRunner(world, id(), () -> running == this);
     private final SimThread apply =
         new SimThread(world, () -> randomDelay(settings.applyNanos()), () -> 1, background);
     private final SimThread fileIo =
@@ -234,7 +235,8 @@ public final class SimNode implements NodeView, Endpoint {
       SnapshotMark beginning,
       Supplier<StateMachine> machines,
       NodeHabits settings) {
-    this(world, network, judge, counts, config, disk, beginning, member -> machines.get(), settings);
+    this(
+        world, network, judge, counts, config, disk, beginning, member -> machines.get(), settings);
   }
 
   /** Creates and starts a node. Each start gets a new state machine from {@code machines}. */

@@ -19,7 +19,8 @@ final class SimThread implements Executor {
   private final Consumer turn;
   private final Deque<Runnable> tasks = new ArrayDeque<>();
 
-  // At most one turn is scheduled. It does nothing if the thread is paused, blocked or dead by then; resuming or unblocking schedules another. A dead thread has no tasks and stays dead.
+  // At most one turn is scheduled. It does nothing if the thread is paused, blocked or dead by
+  // then; resuming or unblocking schedules another. A dead thread has no tasks and stays dead.
   private boolean scheduled;
   private boolean paused;
   private boolean dead;

@@ -110,7 +110,10 @@ public final class RegisterWorkload implements Workload {
   }
 
   private void record(
-      SimClient client, Call call, Outcome outcome, Function<ByteBuffer, @Nullable Object> decoder) {
+      SimClient client,
+      Call call,
+      Outcome outcome,
+      Function<ByteBuffer, @Nullable Object> decoder) {
     nowNanos = client.nowNanos();
     switch (outcome) {
       case Outcome.Done done -> call.ok(decoder.apply(ByteBuffer.wrap(done.result())));

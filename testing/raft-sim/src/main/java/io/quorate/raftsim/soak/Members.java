@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/**
- * Queries and changes the membership of the group. Thread-safe.
- */
+/** Queries and changes the membership of the group. Thread-safe. */
 final class Members {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final String[] NO_RESPONSE = {"unknown"};
@@ -67,7 +65,8 @@ final class Members {
    */
   boolean tryChange(String change) {
     String[] response = request(monitor.leader(), change);
-    return response[0].equals("done") || (response[0].equals("refused") && response[1].equals("BAD_CHANGE"));
+    return response[0].equals("done")
+        || (response[0].equals("refused") && response[1].equals("BAD_CHANGE"));
   }
 
   /** Whether a node is a voter according to the leader, and the group is not in joint consensus. */
@@ -89,7 +88,9 @@ final class Members {
     for (long node : nodes) {
       String[] response = request(node, "members");
       if (View.parse(response).filter(view -> view.hasConvergedOn(all)).isEmpty()) {
-        findings.add("node %d reports the membership '%s', but the running nodes are %s".formatted(node, String.join(" ", response), all));
+        findings.add(
+            "node %d reports the membership '%s', but the running nodes are %s"
+                .formatted(node, String.join(" ", response), all));
       }
     }
   }

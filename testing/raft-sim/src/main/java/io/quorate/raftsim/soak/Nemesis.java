@@ -209,7 +209,9 @@ final class Nemesis {
       waitMillis(POLL_MILLIS);
     }
     if (startedInDoubt) {
-      report("  [%d] had an incomplete log, and was repaired %d ms later".formatted(node, millisSince(since)));
+      report(
+          "  [%d] had an incomplete log, and was repaired %d ms later"
+              .formatted(node, millisSince(since)));
     }
   }
 
@@ -236,7 +238,8 @@ final class Nemesis {
       case ISOLATE_LEADER -> partition("cut off", LinkState.CUT, true, true, description);
       case STALL_LEADER -> partition("stalled", LinkState.STALLED, true, true, description);
       case MUTE_LEADER -> partition("outbound links cut:", LinkState.CUT, true, false, description);
-      case DEAFEN_LEADER -> partition("inbound links stalled:", LinkState.STALLED, false, true, description);
+      case DEAFEN_LEADER ->
+          partition("inbound links stalled:", LinkState.STALLED, false, true, description);
       case ONE_WAY -> links.oneWay(description);
       case RING -> links.ring(description);
       case LATE -> links.delay(description);

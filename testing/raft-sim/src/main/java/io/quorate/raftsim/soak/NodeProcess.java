@@ -176,7 +176,8 @@ final class NodeProcess {
   Process pause(Duration lasts) throws IOException {
     Child paused = child;
     if (paused == null) {
-      throw new IllegalStateException("node %d cannot be paused, because it is down".formatted(node));
+      throw new IllegalStateException(
+          "node %d cannot be paused, because it is down".formatted(node));
     }
     long pid = paused.process.pid();
     String seconds = String.format(Locale.ROOT, "%d.%03d", lasts.toSeconds(), lasts.toMillisPart());

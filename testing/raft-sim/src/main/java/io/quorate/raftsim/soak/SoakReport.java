@@ -68,8 +68,8 @@ public record SoakReport(
     words.append(
         String.format(
             Locale.ROOT,
-            "%nnodes that started in doubt: %d; elections seen: %d; longest time without a successful"
-                + " operation: %.3f s%n",
+            "%nnodes that started in doubt: %d; elections seen: %d; longest time without a"
+                + " successful operation: %.3f s%n",
             doubts,
             elections,
             longestGap.toMillis() / 1e3));

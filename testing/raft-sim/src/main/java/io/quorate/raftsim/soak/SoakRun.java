@@ -139,7 +139,8 @@ public final class SoakRun {
       output.accept(monitor.describe());
       int[] snapshots = monitor.snapshots();
       output.accept("snapshots: %d taken, %d restored".formatted(snapshots[0], snapshots[1]));
-      Observation seen = new Observation(monitor.elections(), Duration.ofNanos(longestGap), converged);
+      Observation seen =
+          new Observation(monitor.elections(), Duration.ofNanos(longestGap), converged);
       return report(load, nemesis, group.links().describe(), seen);
     }
   }

@@ -71,7 +71,8 @@ final class WriteChecker {
   private void see(int key, Key state, long version, long value) {
     Long other = state.values.putIfAbsent(version, value);
     if (other != null && other != value) {
-      findings.add("k%d: version %d has two values, %d and %d".formatted(key, version, other, value));
+      findings.add(
+          "k%d: version %d has two values, %d and %d".formatted(key, version, other, value));
     }
     state.highest = Math.max(state.highest, version);
   }

@@ -6,8 +6,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The trace of a run: a hash of all events and, if an output is set, a line
- * of text for each. Runs with the same hash are identical, except with negligible probability.
+ * The trace of a run: a hash of all events and, if an output is set, a line of text for each. Runs
+ * with the same hash are identical, except with negligible probability.
  *
  * <pre>
  *   h' = mix(h ⊕ event) × φ

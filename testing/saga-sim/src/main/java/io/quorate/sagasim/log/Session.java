@@ -9,7 +9,10 @@ import java.util.Collection;
 import java.util.Map;
 import org.slf4j.Logger;
 
-/** One process's access to the database, with its own clock. It detects a rewind, in which a failover has lost commits that this process has seen. */
+/**
+ * One process's access to the database, with its own clock. It detects a rewind, in which a
+ * failover has lost commits that this process has seen.
+ */
 final class Session implements RewindDetector.Storage {
   interface Query<T, X extends Exception> {
     T run(Tables tables) throws X;

@@ -85,7 +85,8 @@ final class CorrectProtocolTest {
 
   @Test
   void two_transactions_that_compete_for_a_lock_both_finish() {
-    CrashReport report = of(ToyProtocol.chain("a", "b").lock("sku:1")).and(INPUT).faultsMax(1).exhaust();
+    CrashReport report =
+        of(ToyProtocol.chain("a", "b").lock("sku:1")).and(INPUT).faultsMax(1).exhaust();
     assertThat(report.ends()).containsOnlyKeys("done", "undone", "never begun");
     assertThat(report.faults()).containsKey(Fault.PUT_ASIDE);
     assertThat(report.ends().values().stream().mapToLong(Long::longValue).sum())

@@ -58,7 +58,10 @@ final class CrashPointsTest {
   @Test
   void every_crash_point_is_explored_once() {
     CrashReport report =
-        CrashPoints.of(ToyProtocol.chain("a"), INPUT).only(Set.of(Fault.CRASH)).crashesMax(1).exhaust();
+        CrashPoints.of(ToyProtocol.chain("a"), INPUT)
+            .only(Set.of(Fault.CRASH))
+            .crashesMax(1)
+            .exhaust();
     // One run has no crash. The others crash before BEGIN, after BEGIN (three runs: the call is
     // lost, arrives before its retry, or arrives last), before END and after END.
     assertThat(report.runs()).isEqualTo(7);

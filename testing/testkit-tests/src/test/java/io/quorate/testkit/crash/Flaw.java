@@ -1,8 +1,8 @@
 package io.quorate.testkit.crash;
 
 /**
- * The protocol bugs that can be enabled in a {@link ToyProtocol}, to test that the simulator detects
- * them.
+ * The protocol bugs that can be enabled in a {@link ToyProtocol}, to test that the simulator
+ * detects them.
  */
 enum Flaw {
   /** Participants are called before the BEGIN record is durable. */

@@ -78,7 +78,8 @@ final class FlawsAreFoundTest {
 
   private record Case(CrashPoints points, String invariant) {}
 
-  private static void expect(Map<Flaw, Case> cases, Flaw flaw, String invariant, ToyProtocol relay) {
+  private static void expect(
+      Map<Flaw, Case> cases, Flaw flaw, String invariant, ToyProtocol relay) {
     CrashPoints points =
         CrashPoints.of(relay.with(flaw), INPUT).twoPhase(relay.twoPhase()).forgettingRefusals();
     cases.put(flaw, new Case(points, invariant));

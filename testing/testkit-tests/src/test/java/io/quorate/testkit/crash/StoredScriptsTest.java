@@ -34,7 +34,10 @@ final class StoredScriptsTest {
   @Test
   void competing_transactions_are_explored_in_the_recorded_order() {
     CrashReport report =
-        CrashPoints.of(ToyProtocol.chain("a", "b").lock("k"), INPUT).and(INPUT).faultsMax(1).exhaust();
+        CrashPoints.of(ToyProtocol.chain("a", "b").lock("k"), INPUT)
+            .and(INPUT)
+            .faultsMax(1)
+            .exhaust();
     assertThat(report.runs()).isEqualTo(286);
     assertThat(report.hash()).isEqualTo(0xcc95c2e082b8cb08L);
   }

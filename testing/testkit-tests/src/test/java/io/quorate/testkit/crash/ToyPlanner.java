@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Decides the next calls and timers of a {@link ToyProtocol} from its state and the current time. */
+/**
+ * Decides the next calls and timers of a {@link ToyProtocol} from its state and the current time.
+ */
 final class ToyPlanner {
   private static final Duration LOCK_BACKOFF = Duration.ofMillis(10);
 
@@ -98,7 +100,8 @@ final class ToyPlanner {
         transition.call(branch, Phase.TRY);
       }
     }
-    boolean enough = done == protocol.after().size() || protocol.has(Flaw.DECIDES_TOO_EARLY) && done > 0;
+    boolean enough =
+        done == protocol.after().size() || protocol.has(Flaw.DECIDES_TOO_EARLY) && done > 0;
     if (enough && protocol.twoPhase()) {
       transition.decide(true);
     } else if (enough) {
@@ -143,7 +146,9 @@ final class ToyPlanner {
     boolean left = false;
     for (String branch : order) {
       if (!isSettled(branch)) {
-        if (!transition.state().is(branch, Status.CONFLICT) && mayUndo(branch, left) && mayCall(branch)) {
+        if (!transition.state().is(branch, Status.CONFLICT)
+            && mayUndo(branch, left)
+            && mayCall(branch)) {
           transition.call(branch, Phase.CANCEL);
         }
         left = true;
@@ -177,7 +182,8 @@ final class ToyPlanner {
    */
   private boolean mayCall(String branch) {
     var inFlight = transition.state().inFlight().get(branch);
-    if (inFlight != null && (transition.state().forward() == null || inFlight.ref().phase() != Phase.TRY)) {
+    if (inFlight != null
+        && (transition.state().forward() == null || inFlight.ref().phase() != Phase.TRY)) {
       return false;
     }
     Instant retryAt = transition.state().step(branch).retryAt();

@@ -74,7 +74,8 @@ record ToyProtocol(
 
   /** Returns a two-phase protocol with parallel branches. */
   static ToyProtocol reserving(String... branches) {
-    return new ToyProtocol(parallel(branches).after, true, null, null, null, ToyProtocol::nothing, Set.of());
+    return new ToyProtocol(
+        parallel(branches).after, true, null, null, null, ToyProtocol::nothing, Set.of());
   }
 
   private static Verdict nothing(ToyState state, Call call) {
@@ -237,15 +238,19 @@ record ToyProtocol(
     int attempt = call.ref().attempt();
     boolean undecided = transition.state().forward() == null;
     if (has(Flaw.UNKNOWN_TAKEN_AS_DONE) && call.ref().phase() != Phase.TRY) {
-      transition.addFact((call.ref().phase() == Phase.CONFIRM ? "CONFIRMED " : "CANCELLED ") + branch);
+      transition.addFact(
+          (call.ref().phase() == Phase.CONFIRM ? "CONFIRMED " : "CANCELLED ") + branch);
     } else if (has(Flaw.HAZARD_FROM_SILENCE)) {
-      transition.answer(new Outcome.Hazard<>(transition.state().tx(), List.of("no answer of " + branch)));
-      transition.addFact("tried %s %d %s".formatted(branch, attempt, transition.now().plus(BACKOFF)));
+      transition.answer(
+          new Outcome.Hazard<>(transition.state().tx(), List.of("no answer of " + branch)));
+      transition.addFact(
+          "tried %s %d %s".formatted(branch, attempt, transition.now().plus(BACKOFF)));
     } else if (undecided && attempt >= ATTEMPTS && !branch.equals(pivot)) {
       transition.addFact("tried %s %d %s".formatted(branch, attempt, transition.now()));
       transition.decide(false);
     } else {
-      transition.addFact("tried %s %d %s".formatted(branch, attempt, transition.now().plus(BACKOFF)));
+      transition.addFact(
+          "tried %s %d %s".formatted(branch, attempt, transition.now().plus(BACKOFF)));
     }
   }
 

@@ -11,7 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The immutable state of a {@link ToyProtocol}, derived from its logged facts, plus the calls in flight.
+ * The immutable state of a {@link ToyProtocol}, derived from its logged facts, plus the calls in
+ * flight.
  *
  * @param forward true after the decision to commit, false after that to roll back, else null
  * @param done true once it has committed, false once it has rolled back, else null

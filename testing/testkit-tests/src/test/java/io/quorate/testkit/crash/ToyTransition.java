@@ -71,7 +71,8 @@ final class ToyTransition {
     if (!facts.isEmpty()) {
       seq++;
       LogRecord.Kind kind = kind(seq, parks);
-      boolean waits = state.inFlight().isEmpty() && state.done() == null && !protocol.has(Flaw.RETRY_LOST);
+      boolean waits =
+          state.inFlight().isEmpty() && state.done() == null && !protocol.has(Flaw.RETRY_LOST);
       records =
           List.of(
               new LogRecord(

@@ -4,7 +4,9 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The transaction log contract on H2 in a file, which loses what was not fsynced when it crashes. */
+/**
+ * The transaction log contract on H2 in a file, which loses what was not fsynced when it crashes.
+ */
 @Tag("integration")
 final class H2FileTransactionLogTest extends TransactionLogContract {
   @TempDir Path folder;

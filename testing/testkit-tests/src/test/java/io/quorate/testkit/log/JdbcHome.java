@@ -267,7 +267,9 @@ public final class JdbcHome implements LogHome {
     };
   }
 
-  /** A database on the MySQL or MariaDB that all tests share; each fixture has a shard of its own. */
+  /**
+   * A database on the MySQL or MariaDB that all tests share; each fixture has a shard of its own.
+   */
   public static Server mysql(MySql.Product product) {
     return new Server() {
       @Override

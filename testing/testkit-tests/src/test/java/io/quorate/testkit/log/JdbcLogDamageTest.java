@@ -110,7 +110,10 @@ final class JdbcLogDamageTest {
           log.append(epoch, List.of(step(tx("t"), 1), step(tx("t"), 2)));
           alter("update tx_log set seq = seq + 5");
           assertDamaged(
-              () -> log.read(tx("t")), "transaction t", "column seq holds 5", "next record should be 0");
+              () -> log.read(tx("t")),
+              "transaction t",
+              "column seq holds 5",
+              "next record should be 0");
         });
   }
 

@@ -36,7 +36,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that the cost of the log's periodic queries depends on the due transactions, not on the size of the log. */
+/**
+ * Tests that the cost of the log's periodic queries depends on the due transactions, not on the
+ * size of the log.
+ */
 @Timeout(900)
 class LogCostTest {
   private static final Duration LEASE = SharedLogContract.LEASE;

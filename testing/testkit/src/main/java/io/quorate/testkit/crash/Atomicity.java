@@ -7,8 +7,7 @@ import io.quorate.core.tx.machine.Call;
 import io.quorate.core.tx.machine.Standing;
 
 /**
- * Checks {@link Invariants#ATOMICITY}: no transaction has both a confirmed and a cancelled
- * branch.
+ * Checks {@link Invariants#ATOMICITY}: no transaction has both a confirmed and a cancelled branch.
  *
  * <p>Participants that obey the coordinator never report a conflict, so a hazard among them means
  * that the coordinator has sent conflicting decisions. The other checks apply only to protocols
@@ -40,7 +39,8 @@ final class Atomicity extends Invariant {
     require(
         !(end.outcome() instanceof Outcome.Hazard) || !tx.areParticipantsTrusted(),
         tx,
-        "is a Hazard, although every participant followed the coordinator's decision: " + tx.branches());
+        "is a Hazard, although every participant followed the coordinator's decision: "
+            + tx.branches());
     if (!tx.isTwoPhase()) {
       return;
     }

@@ -4,8 +4,8 @@ import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.machine.Call;
 
 /**
- * Checks {@link Invariants#CONSERVATION}: CONFIRM and CANCEL take effect only after TRY and exclude each
- * other, and TRY never takes effect after CANCEL.
+ * Checks {@link Invariants#CONSERVATION}: CONFIRM and CANCEL take effect only after TRY and exclude
+ * each other, and TRY never takes effect after CANCEL.
  */
 final class Conservation extends Invariant {
   Conservation() {

@@ -117,8 +117,8 @@ public final class CrashPoints {
 
   /**
    * Sets whether TRY only reserves and CONFIRM makes the reservation final, which determines
-   * whether {@code INV-tx-ATOMICITY} or {@code INV-tx-SAGA_ORDER} applies. The default is true for the protocol
-   * families {@code tcc} and {@code twopc}, and false otherwise.
+   * whether {@code INV-tx-ATOMICITY} or {@code INV-tx-SAGA_ORDER} applies. The default is true for
+   * the protocol families {@code tcc} and {@code twopc}, and false otherwise.
    */
   public CrashPoints twoPhase(boolean twoPhase) {
     return with(settings.twoPhase(twoPhase));
@@ -145,7 +145,8 @@ public final class CrashPoints {
    * is {@value #MISHAPS_MAX}; the value must not be negative.
    */
   public CrashPoints mishapsMax(int mishapsMax) {
-    return with(settings.limits(settings.limits().transientFaults(requireCount("mishapsMax", mishapsMax))));
+    return with(
+        settings.limits(settings.limits().transientFaults(requireCount("mishapsMax", mishapsMax))));
   }
 
   /**

@@ -76,7 +76,8 @@ final class DepthFirst extends Choices {
     Fork fork = forks[passed++];
     if (fork.at != at || fork.count != count) {
       throw new NotDeterministicException(
-          "reached choice point %d with %d alternatives, but an earlier run reached point %d with %d".formatted(at, count, fork.at, fork.count));
+          "reached choice point %d with %d alternatives, but an earlier run reached point %d with %d"
+              .formatted(at, count, fork.at, fork.count));
     }
     return fork.code();
   }

@@ -118,7 +118,8 @@ final class Explorer<S> {
           return removeUnneededChoices(script, violated);
         }
         Violated found =
-            violation(choices, settings.limits().total(faults), SimTrace.hashed(), new Statistics());
+            violation(
+                choices, settings.limits().total(faults), SimTrace.hashed(), new Statistics());
         if (found != null && found.statement().equals(violated.statement())) {
           return choices.script();
         }

@@ -62,9 +62,7 @@ public enum Fault {
   /** Like {@link #LOG_AWAY_WRITTEN}, except that nothing was written. */
   LOG_AWAY_LOST(14, Kind.TRANSIENT);
 
-  /**
-   * The category of a fault, each with its own limit per run.
-   */
+  /** The category of a fault, each with its own limit per run. */
   enum Kind {
     /** The coordinator crashes or pauses. */
     CRASH,

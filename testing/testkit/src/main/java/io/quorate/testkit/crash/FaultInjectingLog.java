@@ -68,7 +68,8 @@ final class FaultInjectingLog<S> implements TransactionLog {
     requireAvailable();
     Fault fault = null;
     try {
-      fault = run.faultBeforeAppend(crashPoint(process.port().current().input(), records.getFirst()));
+      fault =
+          run.faultBeforeAppend(crashPoint(process.port().current().input(), records.getFirst()));
       appendWith(fault, epoch, records);
     } catch (RuntimeException | Error failed) {
       run.fail(failed);

@@ -78,7 +78,17 @@ public final class Invariants {
   static final Statement CHECK =
       new Statement("CHECK", "what the test itself checks when nothing moves any more", "the test");
 
-  private static final List<Statement> ALL = List.of(ATOMICITY, CONSERVATION, AT_MOST_ONCE, STABLE_DECISION, CONSISTENT_OUTCOME, LIVENESS, NO_LEAKS, SAGA_ORDER, FENCING);
+  private static final List<Statement> ALL =
+      List.of(
+          ATOMICITY,
+          CONSERVATION,
+          AT_MOST_ONCE,
+          STABLE_DECISION,
+          CONSISTENT_OUTCOME,
+          LIVENESS,
+          NO_LEAKS,
+          SAGA_ORDER,
+          FENCING);
 
   private Invariants() {}
 
@@ -88,8 +98,8 @@ public final class Invariants {
   }
 
   /**
-   * Creates the checkers for one run. {@link AtMostOnce} precedes {@link Conservation}, so that a duplicate effect that violates both
-   * is reported as a duplicate.
+   * Creates the checkers for one run. {@link AtMostOnce} precedes {@link Conservation}, so that a
+   * duplicate effect that violates both is reported as a duplicate.
    */
   static List<Invariant> forOneRun() {
     return List.of(

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Records the events of one simulated run and passes each to the invariant checkers: log appends, state transitions, outcomes returned to callers, and the effects
- * and responses of participants. Not thread-safe.
+ * Records the events of one simulated run and passes each to the invariant checkers: log appends,
+ * state transitions, outcomes returned to callers, and the effects and responses of participants.
+ * Not thread-safe.
  */
 final class Monitor {
   private final boolean twoPhase;

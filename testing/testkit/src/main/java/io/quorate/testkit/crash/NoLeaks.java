@@ -1,8 +1,8 @@
 package io.quorate.testkit.crash;
 
 /**
- * Checks {@link Invariants#NO_LEAKS}: a finished transaction leaks no lock or reservation, and one that
- * never began has no effect.
+ * Checks {@link Invariants#NO_LEAKS}: a finished transaction leaks no lock or reservation, and one
+ * that never began has no effect.
  *
  * <p>A transaction's head is null if it never began.
  */

@@ -6,8 +6,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks {@link Invariants#CONSISTENT_OUTCOME}: the outcomes that callers receive agree with each other, the log and
- * the participants.
+ * Checks {@link Invariants#CONSISTENT_OUTCOME}: the outcomes that callers receive agree with each
+ * other, the log and the participants.
  */
 final class OutcomeMatchesLog extends Invariant {
   OutcomeMatchesLog() {
@@ -64,7 +64,8 @@ final class OutcomeMatchesLog extends Invariant {
   }
 
   /**
-   * Returns whether one transaction can have the outcome {@code earlier} and afterwards {@code later}.
+   * Returns whether one transaction can have the outcome {@code earlier} and afterwards {@code
+   * later}.
    */
   private static boolean isConsistent(Outcome<byte[]> earlier, @Nullable Outcome<byte[]> later) {
     return switch (earlier) {

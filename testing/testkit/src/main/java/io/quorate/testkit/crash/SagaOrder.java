@@ -4,8 +4,8 @@ import io.quorate.core.tx.machine.Call;
 import io.quorate.core.tx.machine.Standing;
 
 /**
- * Checks {@link Invariants#SAGA_ORDER}: steps run in dependency order, compensations run
- * in reverse order, and either all steps remain in effect or none.
+ * Checks {@link Invariants#SAGA_ORDER}: steps run in dependency order, compensations run in reverse
+ * order, and either all steps remain in effect or none.
  */
 final class SagaOrder extends Invariant {
   SagaOrder() {
@@ -33,7 +33,8 @@ final class SagaOrder extends Invariant {
       require(
           tx.branch(earlier).isInEffect(),
           tx,
-          "%s took effect although its prerequisite %s is not in effect".formatted(branch.name(), earlier));
+          "%s took effect although its prerequisite %s is not in effect"
+              .formatted(branch.name(), earlier));
     }
   }
 

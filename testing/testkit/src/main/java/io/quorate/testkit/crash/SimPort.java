@@ -100,7 +100,9 @@ final class SimPort<S> implements RuntimePort {
           () -> "%s %s, attempt %d".formatted(ref.branch(), ref.phase(), ref.attempt()));
       current().onCallSent();
       run.network()
-          .send(new SentCall<>(process, current(), call, () -> protocol.perform(state, call), handler));
+          .send(
+              new SentCall<>(
+                  process, current(), call, () -> protocol.perform(state, call), handler));
     }
     return () -> {}; // An interrupt cannot recall a message.
   }

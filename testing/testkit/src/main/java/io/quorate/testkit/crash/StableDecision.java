@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Checks {@link Invariants#STABLE_DECISION}: a durable decision to commit ({@code FORWARD}) or roll back ({@code
- * BACKWARD}) never changes. A decision counts as durable once all records appended so far are
- * durable.
+ * Checks {@link Invariants#STABLE_DECISION}: a durable decision to commit ({@code FORWARD}) or roll
+ * back ({@code BACKWARD}) never changes. A decision counts as durable once all records appended so
+ * far are durable.
  */
 final class StableDecision extends Invariant {
   private final Map<TxFacts, Outcome.Direction> durable = new HashMap<>();

@@ -47,7 +47,9 @@ public interface Choices {
     List<Integer> limits = new ArrayList<>();
     for (int run = 1; ; run++) {
       if (run > runsMax) {
-        throw new IllegalStateException("trying all choices takes more than %d runs; raise runsMax, or use seeded()".formatted(runsMax));
+        throw new IllegalStateException(
+            "trying all choices takes more than %d runs; raise runsMax, or use seeded()"
+                .formatted(runsMax));
       }
       int[] position = {0};
       body.accept(

@@ -182,7 +182,8 @@ public final class SimDisk implements Disk {
   private SimDisk copied() {
     SimDisk copy = new SimDisk();
     Map<SimFile, SimFile> copies = new HashMap<>();
-    names.forEach((name, file) -> copy.names.put(name, copies.computeIfAbsent(file, SimFile::copy)));
+    names.forEach(
+        (name, file) -> copy.names.put(name, copies.computeIfAbsent(file, SimFile::copy)));
     durableNames.forEach(
         (name, file) -> copy.durableNames.put(name, copies.computeIfAbsent(file, SimFile::copy)));
     for (NameChange change : unsynced) {

@@ -105,7 +105,7 @@ public final class PendingAppend {
           || previous.kind() == LogRecord.Kind.END) {
         throw new IllegalArgumentException(
             "records: %s after %s (expected: consecutive records of one transaction, and none after END)"
-              .formatted(next, previous));
+                .formatted(next, previous));
       }
       previous = next;
     }

@@ -123,7 +123,7 @@ public final class HeadQueries {
       throw RowLocation.transaction(shard, tx.value())
           .damaged(
               "column seq holds %d, but the next record should be %d; a record is missing"
-              .formatted(seq, history.size()));
+                  .formatted(seq, history.size()));
     }
     history.add(record(tx, seq, row));
   }
@@ -214,7 +214,7 @@ public final class HeadQueries {
         long last = orNone(row, 2);
         String problem =
             "the tables disagree: the head row has seq %d, but the last record has seq %d (-1 means that the row is missing)"
-              .formatted(headSeq, last);
+                .formatted(headSeq, last);
         return headSeq == last
             ? Optional.empty()
             : Optional.of(RowLocation.transaction(shard, tx.value()).damaged(problem));

@@ -71,7 +71,8 @@ public final class Columns {
       case 3 -> Kind.PARK;
       case 4 -> Kind.RESOLVE;
       case 5 -> Kind.END;
-      default -> throw new IllegalStateException("stored record kind: " + code + " (expected: 0..5)");
+      default ->
+          throw new IllegalStateException("stored record kind: " + code + " (expected: 0..5)");
     };
   }
 
@@ -101,7 +102,9 @@ public final class Columns {
       case 0 -> Status.OPEN;
       case 1 -> Status.PARKED;
       case 2 -> Status.ENDED;
-      default -> throw new IllegalStateException("stored transaction status: " + code + " (expected: 0..2)");
+      default ->
+          throw new IllegalStateException(
+              "stored transaction status: " + code + " (expected: 0..2)");
     };
   }
 

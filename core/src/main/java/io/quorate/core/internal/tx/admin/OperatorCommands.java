@@ -317,6 +317,7 @@ public final class OperatorCommands {
       return saga;
     }
     throw new RequestRefusedException(
-        "transaction %s: %s is not a saga, and only sagas support this action".formatted(tx, protocol.id()));
+        "transaction %s: %s is not a saga, and only sagas support this action"
+            .formatted(tx, protocol.id()));
   }
 }

@@ -11,7 +11,7 @@ public final class ForeignConnectionException extends SQLException {
   public ForeignConnectionException(String actual, String expected) {
     super(
         "the transaction runs on %s; use a connection to %s, which holds the log"
-              .formatted(actual, expected),
+            .formatted(actual, expected),
         INVALID_CATALOG);
   }
 }

@@ -82,11 +82,11 @@ public final class LogWriter {
     }
     throw new IllegalStateException(
         "transaction "
-              + tx
-              + " could not write its next record: its locks were held by other transactions"
-              + " in "
-              + LOCK_REFUSALS_MAX
-              + " attempts");
+            + tx
+            + " could not write its next record: its locks were held by other transactions"
+            + " in "
+            + LOCK_REFUSALS_MAX
+            + " attempts");
   }
 
   /**

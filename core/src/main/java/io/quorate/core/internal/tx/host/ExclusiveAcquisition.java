@@ -28,7 +28,7 @@ record ExclusiveAcquisition(Duration timeout) implements Acquisition {
         if (SharedEpoch.isHeldHere(held, setup.config())) {
           throw new EpochHeldException(
               "the log (which the coordinators of this JVM must open through one log"
-              + " object, unless each has its own shard)",
+                  + " object, unless each has its own shard)",
               held.holder(),
               held.remaining());
         }

@@ -39,7 +39,7 @@ final class ReplicaAcquisition implements Acquisition {
       if (SharedEpoch.isHeldByOtherKinds(setup.log(), setup.protocols().families())) {
         throw new IllegalStateException(
             "log: held by a coordinator of this JVM that does not share it; open all"
-              + " coordinators on this log with share(), or give each its own shard",
+                + " coordinators on this log with share(), or give each its own shard",
             held);
       }
       throw held;

@@ -35,8 +35,8 @@ final class InboxCodec {
       case Input.Resolve(Resolution r, Instant now) ->
           frame('R', seq, utf8(r.branch()), utf8(r.action().name()), utf8(r.by()), utf8(r.why()));
       case Input local ->
-          throw new IllegalArgumentException(local
-              + " is not a request, so it cannot be forwarded to another replica");
+          throw new IllegalArgumentException(
+              local + " is not a request, so it cannot be forwarded to another replica");
     };
   }
 
@@ -55,8 +55,8 @@ final class InboxCodec {
           default ->
               throw new RequestRefusedException(
                   "the replica that runs the transaction does not support request type "
-              + tag
-              + "; upgrade that replica");
+                      + tag
+                      + "; upgrade that replica");
         });
   }
 
@@ -81,7 +81,8 @@ final class InboxCodec {
       case 'Q' -> throw new RequestRefusedException(message);
       case '?' ->
           throw new IndeterminateException(
-              message, new IllegalStateException("reported by the replica that runs the transaction"));
+              message,
+              new IllegalStateException("reported by the replica that runs the transaction"));
       default -> throw new IllegalStateException(message);
     }
   }

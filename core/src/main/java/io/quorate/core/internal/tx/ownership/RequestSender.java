@@ -93,8 +93,8 @@ final class RequestSender {
                     id,
                     new TimeoutException(
                         "no response within "
-              + timeout
-              + "; check that a running replica has this transaction's definition")));
+                            + timeout
+                            + "; check that a running replica has this transaction's definition")));
     var unused = result.whenComplete((standing, failure) -> timer.cancel());
     abandonAllIfStopped();
   }

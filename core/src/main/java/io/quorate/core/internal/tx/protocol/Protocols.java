@@ -30,7 +30,8 @@ public final class Protocols {
     TransactionProtocol<?> protocol = byId.get(id);
     if (protocol == null) {
       throw new IllegalArgumentException(
-          "%s is not registered with this coordinator; the registered definitions are %s".formatted(id, this));
+          "%s is not registered with this coordinator; the registered definitions are %s"
+              .formatted(id, this));
     }
     return protocol;
   }

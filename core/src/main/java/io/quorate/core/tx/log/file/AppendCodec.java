@@ -154,7 +154,8 @@ final class AppendCodec {
     Instant time = Instant.ofEpochSecond(in.getLong(), in.getInt());
     in.get(id);
     if (length < in.position() - start || length > in.limit() - start) {
-      throw new IllegalArgumentException("the stored field length " + length + " does not fit in its record");
+      throw new IllegalArgumentException(
+          "the stored field length " + length + " does not fit in its record");
     }
     return new Head(new TxId(new String(id, US_ASCII)), firstSeq, epoch, time, start + length);
   }
@@ -180,7 +181,8 @@ final class AppendCodec {
         (flags & HAS_DUE) == 0 ? null : Instant.ofEpochSecond(in.getLong(), in.getInt());
     Set<String> locks = (flags & HAS_LOCKS) == 0 ? Set.of() : locks(in);
     if (bodyBytes < 0 || bodyBytes > in.remaining()) {
-      throw new IllegalArgumentException("the stored body length " + bodyBytes + " does not fit in its batch");
+      throw new IllegalArgumentException(
+          "the stored body length " + bodyBytes + " does not fit in its batch");
     }
     byte[] body = new byte[bodyBytes];
     in.get(body);
@@ -219,7 +221,8 @@ final class AppendCodec {
       case 4 -> Kind.PARK;
       case 5 -> Kind.RESOLVE;
       case 6 -> Kind.END;
-      default -> throw new IllegalArgumentException("stored record kind: " + code + " (expected: 1..6)");
+      default ->
+          throw new IllegalArgumentException("stored record kind: " + code + " (expected: 1..6)");
     };
   }
 }

@@ -52,9 +52,7 @@ public record FileLogConfig(
     requireNonNull(retention, "retention");
     if (wal.onRot() != WalConfig.OnRot.REFUSE) {
       throw new IllegalArgumentException(
-          "wal.onRot: "
-              + wal.onRot()
-              + " (expected: REFUSE, because this log is the only copy)");
+          "wal.onRot: " + wal.onRot() + " (expected: REFUSE, because this log is the only copy)");
     }
     Require.atLeast("liveBytesMax", liveBytesMax, LIVE_BYTES_LEAST);
     long twoSegments = 2L * wal.segmentBytes();

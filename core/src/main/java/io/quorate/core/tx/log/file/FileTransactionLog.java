@@ -231,8 +231,9 @@ public final class FileTransactionLog implements TransactionLog {
   private static LogUnavailableException reserveUsedUp(WalFullException full) {
     return new LogUnavailableException(
         "nothing was written, because the disk is full and the log's reserved space"
-              + " is used up: "
-              + full.getMessage(), full);
+            + " is used up: "
+            + full.getMessage(),
+        full);
   }
 
   @Override
@@ -307,7 +308,8 @@ public final class FileTransactionLog implements TransactionLog {
             "records: %d after %d (expected: consecutive)".formatted(next.seq(), before.seq()));
       }
       if (before.kind() == LogRecord.Kind.END) {
-        throw new IllegalArgumentException("records: a record follows END, which must be the last one");
+        throw new IllegalArgumentException(
+            "records: a record follows END, which must be the last one");
       }
       before = next;
     }

@@ -183,7 +183,7 @@ final class Loader {
                 directory,
                 "",
                 "transaction %s: record %d is missing; the transaction had %d records"
-              .formatted(tx, found.missing(), Math.max(found.missing(), found.highest()) + 1),
+                    .formatted(tx, found.missing(), Math.max(found.missing(), found.highest()) + 1),
                 null);
           }
         });

@@ -18,9 +18,9 @@ public final class LogCorruptException extends RuntimeException {
   LogCorruptException(String directory, String at, String what, @Nullable Throwable cause) {
     super(
         "%s%s: %s (the log is damaged); inspect it with ./quorate txlog list %s"
-              .formatted(directory, at, what, directory)
-              + " (TransactionLogTool) and ./quorate wal verify %s (WalTool), and restore a copy"
-              .formatted(directory),
+                .formatted(directory, at, what, directory)
+            + " (TransactionLogTool) and ./quorate wal verify %s (WalTool), and restore a copy"
+                .formatted(directory),
         cause);
   }
 }

@@ -100,7 +100,7 @@ final class Table {
         if (liveBytes.get() >= liveBytesMax) {
           throw new LogFullException(
               "transaction %s: open transactions hold %d bytes, which reaches liveBytesMax (%d); wait for some to finish, or raise the limit"
-              .formatted(tx, liveBytes.get(), liveBytesMax));
+                  .formatted(tx, liveBytes.get(), liveBytesMax));
         }
         return write(entry, epoch, records, encoded, Room.NORMAL);
       } finally {

@@ -81,7 +81,8 @@ record ConsoleActions(ConsoleAccess access) {
       return command.text().map(Codec.string()::encode);
     }
     if (command.text().isPresent()) {
-      throw new AdminException(400, "value: given both as text and as base64; send only one of them");
+      throw new AdminException(
+          400, "value: given both as text and as base64; send only one of them");
     }
     try {
       return Optional.of(Base64.getDecoder().decode(command.base64().get().replaceAll("\\s", "")));

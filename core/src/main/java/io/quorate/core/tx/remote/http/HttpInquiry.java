@@ -77,7 +77,8 @@ public final class HttpInquiry implements Inquiry, AutoCloseable {
     }
     InquiryHandler.Answer found = InquiryHandler.ANSWERS.decode(response.body());
     if (!found.id().equals(tx.value())) {
-      throw new IOException("the coordinator was asked about transaction "
+      throw new IOException(
+          "the coordinator was asked about transaction "
               + tx
               + ", but responded about "
               + found.id());
@@ -91,9 +92,11 @@ public final class HttpInquiry implements Inquiry, AutoCloseable {
       case "done" -> Fate.DONE;
       case "undone" -> Fate.UNDONE;
       case "pending", "parked", "hazard" -> Fate.UNFINISHED;
-      default -> throw new IOException("the coordinator reported the unknown outcome "
-              + outcome
-              + "; it may run a newer version");
+      default ->
+          throw new IOException(
+              "the coordinator reported the unknown outcome "
+                  + outcome
+                  + "; it may run a newer version");
     };
   }
 

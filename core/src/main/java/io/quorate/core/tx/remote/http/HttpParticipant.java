@@ -32,8 +32,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls a participant over HTTP. Each call is a POST with the headers of {@link TxHeaders}, and
- * the response is mapped to a verdict as follows:
+ * Calls a participant over HTTP. Each call is a POST with the headers of {@link TxHeaders}, and the
+ * response is mapped to a verdict as follows:
  *
  * <ul>
  *   <li>2xx is {@link Verdict.Ok} with the body as the result. A participant that is still

@@ -122,7 +122,8 @@ record OperatorHandler(Operator operator, @Nullable ConsoleGuard guard, HttpHand
   private static void allow(HttpExchange exchange, String method) {
     if (!exchange.getRequestMethod().equals(method)) {
       exchange.getResponseHeaders().set("Allow", method);
-      throw new AdminException(405, "method " + exchange.getRequestMethod() + " is not allowed; use " + method);
+      throw new AdminException(
+          405, "method " + exchange.getRequestMethod() + " is not allowed; use " + method);
     }
   }
 

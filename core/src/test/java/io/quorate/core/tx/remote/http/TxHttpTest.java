@@ -290,7 +290,8 @@ class TxHttpTest {
     assertThat(answer.body()).isEqualTo("{\"id\":\"nobody\",\"outcome\":\"unknown\"}");
     var failed = get("/failing/t");
     assertThat(failed.statusCode()).isEqualTo(503);
-    assertThat(failed.body()).isEqualTo("{\"error\":\"the outcome cannot be read at the moment; try again later\"}");
+    assertThat(failed.body())
+        .isEqualTo("{\"error\":\"the outcome cannot be read at the moment; try again later\"}");
   }
 
   @Test

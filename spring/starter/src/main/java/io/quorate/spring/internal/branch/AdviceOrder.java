@@ -134,8 +134,8 @@ final class AdviceOrder {
       case null ->
           throw new IllegalStateException(
               ClassUtils.getQualifiedMethodName(call.getMethod())
-              + ": skipped by an aspect; an aspect around a @Branch must call the method or"
-              + " throw");
+                  + ": skipped by an aspect; an aspect around a @Branch must call the method or"
+                  + " throw");
       default -> result;
     };
   }

@@ -116,7 +116,7 @@ final class StoredResults {
       if (drift != null && drift.isLossy() && !isResponse) {
         throw new IllegalStateException(
             "result: a %s that changes when it is stored and read again; return a type whose properties Jackson can all set, such as a record"
-              .formatted(value.getClass().getName()));
+                .formatted(value.getClass().getName()));
       }
       return bytes;
     }

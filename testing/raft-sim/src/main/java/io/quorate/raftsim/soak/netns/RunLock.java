@@ -71,7 +71,8 @@ final class RunLock implements AutoCloseable {
    * file releases all locks that the process has on it.
    */
   static void sweep(Path folder, Cleanup cleanup) throws IOException {
-    try (DirectoryStream<Path> lockFiles = Files.newDirectoryStream(folder, PREFIX + "*" + SUFFIX)) {
+    try (DirectoryStream<Path> lockFiles =
+        Files.newDirectoryStream(folder, PREFIX + "*" + SUFFIX)) {
       for (Path runLock : lockFiles) {
         String name = nameOf(runLock);
         if (name.matches(PREFIX + "\\d+-[0-9a-f]{8}") && !name.startsWith(PREFIX + PID + "-")) {

@@ -45,7 +45,8 @@ final class Tool {
               .join();
     } catch (CompletionException e) {
       process.destroyForcibly();
-      throw new IOException("%s: timed out after %d s".formatted(commandLine(command), SECONDS_MAX), e);
+      throw new IOException(
+          "%s: timed out after %d s".formatted(commandLine(command), SECONDS_MAX), e);
     }
     if (process.exitValue() != 0) {
       throw new IOException("%s: %s".formatted(commandLine(command), output));

@@ -43,11 +43,11 @@ import java.util.stream.Stream;
  * no peers. The process serves clients on the socket file SOCKET and other nodes on HOST:PORT. It
  * prints {@code ready PORT DOUBT}, where DOUBT is {@code true} if the node may have lost entries
  * that it had acknowledged. It reads commands from standard input: {@code full true|false}, {@code
- * snapshots MILLISECONDS} for {@link SlowSnapshots}, {@code neighbour} for a {@link NoisyNeighbour},
- * {@code slow MILLISECONDS} delays each fsync of the log, and {@code peers PEER=HOST:PORT,...}
- * replaces the addresses of the other nodes. The end of standard input means that the parent
- * process has exited, so this one exits immediately, without closing anything. Exit code {@value
- * #STOPPED}: the node has stopped by itself.
+ * snapshots MILLISECONDS} for {@link SlowSnapshots}, {@code neighbour} for a {@link
+ * NoisyNeighbour}, {@code slow MILLISECONDS} delays each fsync of the log, and {@code peers
+ * PEER=HOST:PORT,...} replaces the addresses of the other nodes. The end of standard input means
+ * that the parent process has exited, so this one exits immediately, without closing anything. Exit
+ * code {@value #STOPPED}: the node has stopped by itself.
  *
  * @hidden
  */
