@@ -29,7 +29,7 @@ record Allowance(String rule, String where, String reason) {
               "reads a record that is opaque to applications, to recognize an unfinished restore"),
           new Allowance(
               "internals",
-              "io.quorate.raftsim.node.WatchedVault",
+              "io.quorate.raftsim.node.WatchedSnapshotStore",
               "reads a stamp that is opaque to applications, to check that the identity is final"),
           new Allowance(
               "open-classes",
