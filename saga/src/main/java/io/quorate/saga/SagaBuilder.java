@@ -270,7 +270,7 @@ public final class SagaBuilder<I> {
     Set<String> earlier = after.put(step.name(), Set.copyOf(needed));
     if (earlier != null) {
       throw new InvalidSagaException(
-          "saga %s: step \"%s\" twice (expected: unique names)".formatted(id, step.name()));
+          "saga %s defines step \"%s\" twice; rename one of them".formatted(id, step.name()));
     }
   }
 
@@ -300,7 +300,7 @@ public final class SagaBuilder<I> {
   public SagaBuilder<I> tag(String name, Function<? super I, ? extends @Nullable Object> value) {
     if (tags.containsKey(StoredTags.requireName(name))) {
       throw new InvalidSagaException(
-          "saga %s: tag \"%s\" twice (expected: unique names)".formatted(id, name));
+          "saga %s defines tag \"%s\" twice; rename one of them".formatted(id, name));
     }
     StoredTags.requireCount(tags.size() + 1);
     tags.put(name, requireNonNull(value, "value"));

@@ -79,7 +79,7 @@ final class SagaShape<I> {
     for (ForEach<I, ?> list : shape.lists) {
       if (shape.has(ForEach.itemName(list.name(), 0))) {
         throw new InvalidSagaException(
-            "saga %s: step \"%s/0\" twice (expected: unique names)".formatted(saga, list.name()));
+            "saga %s defines step \"%s/0\" twice; rename one of them".formatted(saga, list.name()));
       }
     }
     return shape;
@@ -195,7 +195,7 @@ final class SagaShape<I> {
     for (Step<I, ?> step : steps) {
       if (byName.putIfAbsent(step.name(), step) != null) {
         throw new InvalidSagaException(
-            "saga %s: step \"%s\" twice (expected: unique names)".formatted(saga, step.name()));
+            "saga %s defines step \"%s\" twice; rename one of them".formatted(saga, step.name()));
       }
     }
     for (var entry : after.entrySet()) {

@@ -89,7 +89,8 @@ final class SagasEndpoint {
   private Map<String, Object> inventory(String view, boolean hasFilters) {
     if (!view.equals("inventory") || hasFilters) {
       throw new IllegalArgumentException(
-          "view: " + view + " (expected: inventory, without other parameters)");
+          "cannot serve view=%s: the only view is inventory, and it accepts no other parameters"
+              .formatted(view));
     }
     return Map.of(
         "versions",

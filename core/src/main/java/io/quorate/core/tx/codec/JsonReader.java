@@ -228,7 +228,7 @@ final class JsonReader {
     String name = string("a member's name in quotes");
     if (!seen.add(name)) {
       throw path.error(
-          "member \"%s\" twice (expected: once)".formatted(JsonPath.abbreviated(name)));
+          "the JSON object has a duplicate key \"%s\"".formatted(JsonPath.abbreviated(name)));
     }
     skipWhitespace();
     if (at >= text.length() || text.charAt(at) != ':') {

@@ -78,12 +78,12 @@ final class RedisFields {
 
   private static Optional<String> sentinel(YamlFields fields, boolean isCluster) {
     if (fields.has("sentinel") && isCluster) {
-      throw fields.required("sentinel").wrong("either sentinel or cluster: true");
+      throw fields.required("sentinel").error("cannot be combined with cluster: true; remove one of them");
     }
     if (fields.has("sentinelPassword") && !fields.has("sentinel")) {
       throw fields
           .required("sentinelPassword")
-          .problem("set without sentinel", "sentinel: NAME too");
+          .error("applies only to Redis Sentinel; add sentinel: NAME, or remove the password");
     }
     return fields.text("sentinel");
   }
@@ -94,7 +94,7 @@ final class RedisFields {
       return isEncrypted ? Optional.of(() -> ClientTls.DEFAULTS) : Optional.empty();
     }
     if (!isEncrypted) {
-      throw tls.problem("set for a redis:// URL", "rediss://");
+      throw tls.error("a redis:// URL is not encrypted; use rediss://, or remove the tls settings");
     }
     return Optional.of(UpstreamTls.readWithoutName(tls)::load);
   }

@@ -249,7 +249,7 @@ final class YamlValue {
         int rule = why.lastIndexOf("(expected: ");
         why = found() + ": its value is invalid" + (rule < 0 ? "" : " " + why.substring(rule));
       }
-      throw new GatewayConfigException(place() + name + ": " + why);
+      throw error(why);
     }
   }
 
@@ -260,6 +260,11 @@ final class YamlValue {
 
   String place() {
     return place(file, node.getStartMark().orElse(null));
+  }
+
+  /** Returns an exception whose message begins with this value's position and name. */
+  GatewayConfigException error(String message) {
+    return new GatewayConfigException(place() + name + ": " + message);
   }
 
   GatewayConfigException wrong(String expected) {

@@ -77,7 +77,7 @@ class ReplicaSettingsTest {
         "redis: redis://:secret@a:70000|redis://",
         "redis: [redis://a, redis://b]|cluster: true",
         "redis: {url: redis://a/1, cluster: true}|0 in a cluster",
-        "redis: {url: redis://a, cluster: true, sentinel: main}|either sentinel or cluster",
+        "redis: {url: redis://a, cluster: true, sentinel: main}|cannot be combined with cluster",
         "redis: {url: redis://a, sentinelPassword: secret}|sentinel: NAME",
         "redis: {url: [redis://a, rediss://b], sentinel: main}|the same scheme",
         "redis: {url: redis://a, tls: {}}|rediss://",

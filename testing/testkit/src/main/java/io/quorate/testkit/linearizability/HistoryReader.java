@@ -130,7 +130,7 @@ public final class HistoryReader {
     try {
       return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes.toByteArray())).toString();
     } catch (CharacterCodingException notText) {
-      throw bad("line", "bytes that are not UTF-8", "UTF-8");
+      throw bad("line", "contains an invalid byte sequence", "a file encoded in UTF-8");
     }
   }
 
