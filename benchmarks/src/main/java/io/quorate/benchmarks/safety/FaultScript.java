@@ -1,7 +1,7 @@
 package io.quorate.benchmarks.safety;
 
 import io.quorate.benchmarks.kit.TransferMain;
-import io.quorate.benchmarks.kit.TransferMain.Order;
+import io.quorate.benchmarks.kit.TransferMain.Command;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -33,26 +33,26 @@ final class FaultScript {
     TransferProcess process = fixture.open();
     return switch (trap) {
       case COORDINATOR_KILLED -> killCoordinator(process);
-      case FAILURE_SWALLOWED -> execute(process, Order.MOVE_AFTER_FAILURE);
+      case FAILURE_SWALLOWED -> execute(process, Command.MOVE_AFTER_FAILURE);
       case SERVER_PROCESS_ENDED -> {
         fixture
             .proxy()
             .injectAt(COMMIT, 1, link -> fixture.server().terminate(link.server.getLocalPort()));
-        yield execute(process, Order.MOVE);
+        yield execute(process, Command.MOVE);
       }
       case CONNECTION_HALF_OPEN -> loseConnection(process);
       case STOPPED_IN_DOUBT -> stopInDoubt(process);
-      case COMMIT_AS_TEXT -> execute(process, Order.MOVE_AND_COMMIT);
-      case COMMIT_BY_METADATA -> execute(process, Order.MOVE_AND_COMMIT_BY_METADATA);
-      case DDL_INSIDE -> execute(process, Order.MOVE_AND_CREATE_TABLE);
-      case AUTOSAVE -> execute(process, Order.MOVE_WITHOUT_DEBIT);
+      case COMMIT_AS_TEXT -> execute(process, Command.MOVE_AND_COMMIT);
+      case COMMIT_BY_METADATA -> execute(process, Command.MOVE_AND_COMMIT_BY_METADATA);
+      case DDL_INSIDE -> execute(process, Command.MOVE_AND_CREATE_TABLE);
+      case AUTOSAVE -> execute(process, Command.MOVE_WITHOUT_DEBIT);
       case SESSION_SHARED -> {
-        Optional<String> outcome = execute(process, Order.CHOOSE_TENANT);
+        Optional<String> outcome = execute(process, Command.CHOOSE_TENANT);
         if (!outcome.equals(Optional.of(TransferMain.COMMITTED))) {
           throw new IllegalStateException(
               "choosing a tenant: " + outcome + " (expected: committed)");
         }
-        yield execute(process, Order.MOVE);
+        yield execute(process, Command.MOVE);
       }
       case BRANCH_ROLLED_BACK -> {
         CountDownLatch rolledBack = new CountDownLatch(1);
@@ -68,11 +68,11 @@ final class FaultScript {
         // Hold back both commit requests until the first database's branch is rolled back.
         fixture.proxy().injectAt(COMMIT, 1, link -> rolledBack.await());
         fixture.proxy().injectAt(COMMIT, 2, link -> rolledBack.await());
-        yield execute(process, Order.MOVE);
+        yield execute(process, Command.MOVE);
       }
       case POOLER_ERROR -> {
         fixture.proxy().injectAt(COMMIT, 1, FaultProxy::respondWithError);
-        yield execute(process, Order.MOVE);
+        yield execute(process, Command.MOVE);
       }
       case SILENCE -> hangSecondCommit(process);
       case FAILOVER -> failOver(process);
@@ -83,7 +83,7 @@ final class FaultScript {
     };
   }
 
-  private Optional<String> execute(TransferProcess process, Order command) throws Exception {
+  private Optional<String> execute(TransferProcess process, Command command) throws Exception {
     process.send(command);
     Optional<String> outcome = process.awaitOutcome(OUTCOME_TIMEOUT);
     fixture.awaitRecovery();
@@ -92,7 +92,7 @@ final class FaultScript {
 
   private Optional<String> killCoordinator(TransferProcess process) throws Exception {
     fixture.proxy().injectAt(COMMIT, 2, link -> process.killAndDropRequest());
-    process.send(Order.MOVE);
+    process.send(Command.MOVE);
     Optional<String> outcome = process.awaitOutcome(OUTCOME_TIMEOUT);
     process.kill();
     fixture.restart();
@@ -101,7 +101,7 @@ final class FaultScript {
 
   private Optional<String> loseConnection(TransferProcess process) throws Exception {
     fixture.proxy().injectAt(XA_COMMIT, 1, FaultProxy::disconnectClient);
-    process.send(Order.MOVE);
+    process.send(Command.MOVE);
     return awaitOutcomeAndEndFault(process, fixture.proxy()::closeHalfOpen);
   }
 
@@ -144,7 +144,7 @@ final class FaultScript {
               fixture.proxy().freeze();
               hangs.countDown();
             });
-    process.send(Order.MOVE);
+    process.send(Command.MOVE);
     if (!hangs.await(OUTCOME_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
       throw new IllegalStateException(
           "no commit after " + OUTCOME_TIMEOUT + " (expected: one that hangs)");

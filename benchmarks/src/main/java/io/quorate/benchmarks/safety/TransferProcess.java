@@ -62,7 +62,7 @@ final class TransferProcess implements AutoCloseable {
     return new TransferProcess(process);
   }
 
-  void send(TransferMain.Order command) {
+  void send(TransferMain.Command command) {
     process.send(command.name());
   }
 
@@ -75,7 +75,7 @@ final class TransferProcess implements AutoCloseable {
    * Shuts the application down gracefully, and kills it if that takes longer than {@code limit}.
    */
   void stop(Duration limit) throws InterruptedException {
-    send(TransferMain.Order.CLOSE);
+    send(TransferMain.Command.CLOSE);
     if (!process.awaitExit(limit)) {
       kill();
     }

@@ -15,7 +15,7 @@ import java.util.List;
 /**
  * The entry point of a process that runs a {@link TransferSubject} in a fault injection test.
  *
- * <p>Its arguments are those of a {@link ForkSpec}. The parent writes one command ({@link Order})
+ * <p>Its arguments are those of a {@link ForkSpec}. The parent writes one command ({@link Command})
  * per line to standard input. The process prints {@value #READY} once the subject is open, {@value
  * #TOLD} and the outcome after each transfer, and {@value #CLOSED} before a graceful exit. It exits
  * immediately when its input is closed, so that it never outlives the parent.
@@ -40,7 +40,7 @@ public final class TransferMain {
   private static final int MESSAGE_LENGTH_MAX = 200;
 
   /** A command from the parent process. */
-  public enum Order {
+  public enum Command {
     /** Moves money from the first database to the second in one transaction. */
     MOVE,
     /** Moves money, and ignores a failed statement in the first database before committing. */
@@ -84,14 +84,14 @@ public final class TransferMain {
     BufferedReader commands =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = commands.readLine(); line != null; line = commands.readLine()) {
-      Order command = Order.valueOf(line);
+      Command command = Command.valueOf(line);
       // One thread per command, so that CLOSE can run while a transfer is blocked.
       Thread.ofPlatform().name(line).start(() -> handle(command));
     }
     Runtime.getRuntime().halt(EXIT_INPUT_CLOSED);
   }
 
-  private void handle(Order command) {
+  private void handle(Command command) {
     switch (command) {
       case MOVE -> transactAndReport((first, second) -> Banks.move(first, second, 0, CENTS));
       case MOVE_AFTER_FAILURE ->
