@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,8 +28,8 @@ import org.junit.jupiter.api.Test;
  */
 interface DuePromises extends LogPromises {
 
-  /** A transaction becomes due at the due time of its last record. */
   @Test
+  @DisplayName("A transaction becomes due at the due time of its last record")
   default void a_transaction_is_due_from_its_time_on() throws Exception {
     Epoch epoch = acquire();
     TxId tx = tx("timer");
@@ -40,11 +41,11 @@ interface DuePromises extends LogPromises {
     home().advance(Duration.ofSeconds(11));
     assertThat(log().due(epoch, 10)).singleElement().isEqualTo(log().head(tx).orElseThrow());
     log().append(epoch, List.of(due(step(tx, 1), log().now().plusSeconds(30))));
-    assertThat(log().due(epoch, 10)).as("the last record decides").isEmpty();
+    assertThat(log().due(epoch, 10)).as("only the last record's due time counts").isEmpty();
   }
 
-  /** An open transaction without a due time becomes due when a new epoch is acquired. */
   @Test
+  @DisplayName("An open transaction without a due time becomes due when a new epoch is acquired")
   default void without_a_time_a_transaction_is_due_when_another_epoch_is_acquired()
       throws Exception {
     Epoch first = acquire();
@@ -62,8 +63,8 @@ interface DuePromises extends LogPromises {
     assertThat(dueIds(acquire(), 10)).containsExactly("in-hand");
   }
 
-  /** A takeover does not make a transaction due before its due time. */
   @Test
+  @DisplayName("A takeover does not make a transaction due before its due time")
   default void a_new_epoch_does_not_make_a_later_time_due() throws Exception {
     log().append(acquire(), List.of(due(begin(tx("later")), log().now().plusSeconds(60))));
     crashAndReopen();
@@ -73,8 +74,8 @@ interface DuePromises extends LogPromises {
     assertThat(dueIds(epoch, 10)).containsExactly("later");
   }
 
-  /** Results are ordered by due time, earliest first, and respect the limit. */
   @Test
+  @DisplayName("due() returns the most overdue transactions first, up to the limit")
   default void the_longest_due_come_first_and_no_more_than_asked_for() throws Exception {
     Epoch epoch = acquire();
     Instant now = log().now();
@@ -89,8 +90,9 @@ interface DuePromises extends LogPromises {
     assertThatIllegalArgumentException().isThrownBy(() -> log().due(epoch, 0));
   }
 
-  /** A transaction left by a fenced coordinator is ordered by the timestamp of its last record. */
   @Test
+  @DisplayName(
+      "A transaction left by a fenced coordinator is ordered by the timestamp of its last record")
   default void what_an_older_epoch_held_counts_as_due_since_its_last_record() throws Exception {
     Epoch first = acquire();
     log().append(first, List.of(due(begin(tx("early")), log().now())));
@@ -115,10 +117,11 @@ interface DuePromises extends LogPromises {
     assertThat(log().due(next, 10)).isEmpty();
 
     log().append(next, List.of(due(record(parked, 2, Kind.RESOLVE), past)));
-    assertThat(dueIds(next, 10)).as("a resolution opens it again").containsExactly("parked");
+    assertThat(dueIds(next, 10)).as("a RESOLVE record reopens the transaction").containsExactly("parked");
   }
 
   @Test
+  @DisplayName("A jump of the wall clock does not change when a transaction becomes due")
   default void a_wall_clock_that_jumps_moves_no_timer() throws Exception {
     Epoch epoch = acquire();
     log().append(epoch, List.of(due(begin(tx("timer")), log().now().plusSeconds(600))));
@@ -130,6 +133,7 @@ interface DuePromises extends LogPromises {
   }
 
   @Test
+  @DisplayName("A transaction becomes due on time if the wall clock is set back across a restart")
   default void a_wall_clock_set_back_while_the_log_was_down_stops_no_timer() throws Exception {
     log().append(acquire(), List.of(due(begin(tx("timer")), log().now().plusSeconds(30))));
     home().jumpWallClock(Duration.ofHours(-1));

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -44,10 +45,9 @@ interface DurabilityPromises extends LogPromises {
     assertThat(log().head(tx("durable"))).contains(head);
   }
 
-  /**
-   * A forced append also makes all earlier lazy appends durable, even those of other transactions.
-   */
   @Test
+  @DisplayName(
+      "A forced append makes all earlier lazy appends durable, even those of other transactions")
   default void a_forced_record_takes_all_that_was_appended_before_with_it() throws Exception {
     Epoch epoch = acquire();
     TxId tx = tx("before");
@@ -62,6 +62,7 @@ interface DurabilityPromises extends LogPromises {
   }
 
   @Test
+  @DisplayName("An append that contains a forced record is durable as a whole")
   default void an_append_with_one_forced_record_forces_all_of_it() throws Exception {
     Epoch epoch = acquire();
     TxId tx = tx("mixed");
@@ -73,6 +74,7 @@ interface DurabilityPromises extends LogPromises {
   }
 
   @Test
+  @DisplayName("A crash can lose only the most recent lazy appends, and never part of an append")
   default void a_crash_loses_lazy_records_only_as_a_suffix_and_whole_appends() throws Exception {
     List<LogRecord> all = new ArrayList<>(List.of(begin(tx("lazy"))));
     log().append(acquire(), all);
@@ -108,8 +110,8 @@ interface DurabilityPromises extends LogPromises {
     assertThat(reopen().read(tx("lazy"))).isEqualTo(all);
   }
 
-  /** Any record that a query has returned survives a crash. */
   @Test
+  @DisplayName("Any record that a query has returned survives a crash")
   default void what_was_shown_is_never_lost() throws Exception {
     TxId tx = tx("shown");
     log().append(acquire(), List.of(begin(tx)));
@@ -127,8 +129,8 @@ interface DurabilityPromises extends LogPromises {
     }
   }
 
-  /** A lazy record is eventually flushed without any further append. */
   @Test
+  @DisplayName("A lazy record is eventually flushed without any further append")
   default void a_lazy_record_alone_becomes_visible_by_itself() throws Exception {
     Epoch epoch = acquire();
     TxId tx = tx("alone");
@@ -142,6 +144,7 @@ interface DurabilityPromises extends LogPromises {
   }
 
   @Test
+  @DisplayName("A conflicting lazy append fails immediately, and the log stays usable")
   default void a_refused_lazy_append_is_refused_at_once_and_leaves_the_log_usable()
       throws Exception {
     Epoch epoch = acquire();
@@ -156,8 +159,8 @@ interface DurabilityPromises extends LogPromises {
     assertThat(log().read(tx)).hasSize(4);
   }
 
-  /** The log's clock advances monotonically. */
   @Test
+  @DisplayName("The log's clock advances monotonically")
   default void the_logs_time_goes_on_and_never_back() throws Exception {
     Instant last = log().now();
     for (Duration jump : List.of(Duration.ZERO, Duration.ofHours(1), Duration.ofHours(-2))) {
@@ -170,8 +173,8 @@ interface DurabilityPromises extends LogPromises {
     }
   }
 
-  /** The log's clock stays monotonic across a restart or a crash. */
   @Test
+  @DisplayName("The log's clock stays monotonic across a restart or a crash")
   default void the_logs_time_does_not_go_back_over_close_or_crash() throws Exception {
     Epoch epoch = acquire();
     Instant last = log().now();
@@ -187,8 +190,8 @@ interface DurabilityPromises extends LogPromises {
     assertThat(log().head(tx("stamped")).orElseThrow().startedAt()).isAfterOrEqualTo(last);
   }
 
-  /** A closed log rejects calls, and closing it is idempotent. */
   @Test
+  @DisplayName("A closed log rejects calls, and closing it is idempotent")
   default void a_closed_log_says_so_and_may_be_closed_again() throws Exception {
     Epoch epoch = acquire();
     TransactionLog closed = log();

@@ -17,6 +17,7 @@ import io.quorate.core.tx.log.FencedException;
 import io.quorate.core.tx.log.TransactionLog;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 interface FencingPromises extends LogPromises {
 
   @Test
+  @DisplayName("append(), renew() and due() reject a stale epoch")
   default void an_older_epoch_can_neither_append_nor_renew_nor_ask_what_is_due() throws Exception {
     Epoch old = acquire();
     TxId tx = tx("fenced");
@@ -59,8 +61,8 @@ interface FencingPromises extends LogPromises {
     assertThat(reopen().read(tx)).containsExactly(begin(tx), step(tx, 1));
   }
 
-  /** {@link Epoch#NONE} is always fenced. */
   @Test
+  @DisplayName("Epoch.NONE is always fenced, even before the first acquire()")
   default void nobodys_epoch_writes_nothing_not_even_before_the_first_acquire() throws Exception {
     TxId tx = tx("nobody");
     assertFenced(() -> log().append(Epoch.NONE, List.of(due(begin(tx), log().now()))));
@@ -72,6 +74,7 @@ interface FencingPromises extends LogPromises {
   }
 
   @Test
+  @DisplayName("An epoch that the log never issued is rejected")
   default void an_epoch_the_log_has_not_handed_out_is_refused() throws Exception {
     Epoch mine = acquire();
     Epoch forged = new Epoch("node-1", mine.number() + 1);
@@ -85,8 +88,8 @@ interface FencingPromises extends LogPromises {
     log().append(mine, List.of(lazy(step(tx("known"), 1))));
   }
 
-  /** Epoch numbers keep increasing across restarts and crashes. */
   @Test
+  @DisplayName("Epoch numbers keep increasing across restarts and crashes")
   default void epochs_grow_over_close_and_crash() throws Exception {
     Epoch first = acquire();
     assertThat(first.owner()).isEqualTo("node-1");
@@ -103,8 +106,8 @@ interface FencingPromises extends LogPromises {
     log().append(fourth, List.of(begin(tx("late"))));
   }
 
-  /** If the log uses leases, acquiring it while it is held fails and reports the holder. */
   @Test
+  @DisplayName("If the log uses leases, acquiring it while it is held fails and reports the holder")
   default void acquire_while_held_names_the_holder_where_there_are_leases() throws Exception {
     Epoch held = acquire("ann");
     if (home().leases()) {
@@ -124,6 +127,7 @@ interface FencingPromises extends LogPromises {
   }
 
   @Test
+  @DisplayName("A restarted owner reacquires the log without waiting for its old lease to expire")
   default void the_same_owner_started_again_takes_over_at_once() throws Exception {
     Epoch before = acquire();
     crashAndReopen();
@@ -132,8 +136,8 @@ interface FencingPromises extends LogPromises {
     assertFenced(() -> log().append(before, List.of(begin(tx("drained")))));
   }
 
-  /** Another owner can acquire the log immediately after the lease is released. */
   @Test
+  @DisplayName("Another owner can acquire the log immediately after the lease is released")
   default void a_released_lease_makes_nobody_wait() throws Exception {
     Epoch ann = acquire("ann");
     log().release(ann);
@@ -149,6 +153,7 @@ interface FencingPromises extends LogPromises {
   }
 
   @Test
+  @DisplayName("Closing the log releases the lease, but a crash does not")
   default void a_clean_close_gives_the_lease_up_and_a_crash_does_not() throws Exception {
     acquire("ann");
     reopen();
@@ -176,6 +181,7 @@ interface FencingPromises extends LogPromises {
   }
 
   @Test
+  @DisplayName("Each renewal restarts the full duration of the lease")
   default void a_renewed_lease_lasts_from_the_renewal_on() throws Exception {
     assumeTrue(home().leases(), "this log has no leases");
     Epoch ann = acquire("ann");
@@ -189,8 +195,8 @@ interface FencingPromises extends LogPromises {
     log().acquire("bob", LEASE);
   }
 
-  /** An expired lease does not fence its holder; only a newer epoch does. */
   @Test
+  @DisplayName("An expired lease does not fence its holder; only a newer epoch does")
   default void a_lease_that_ran_out_unnoticed_still_writes_until_somebody_takes_over()
       throws Exception {
     Epoch ann = acquire("ann");
@@ -212,6 +218,7 @@ interface FencingPromises extends LogPromises {
   }
 
   @Test
+  @DisplayName("After a takeover, only the new coordinator can write")
   default void of_two_coordinators_only_the_newer_writes() throws Exception {
     assumeTrue(home().manyOpen(), "this log has a single owner");
     TransactionLog zombie = log();
@@ -220,16 +227,16 @@ interface FencingPromises extends LogPromises {
     zombie.append(old, List.of(begin(tx), step(tx, 1)));
     home().advance(LEASE.plusSeconds(1));
 
-    TransactionLog taker = openAnother();
-    Epoch newer = taker.acquire("bob", LEASE);
-    taker.append(newer, List.of(step(tx, 2)));
+    TransactionLog successor = openAnother();
+    Epoch newer = successor.acquire("bob", LEASE);
+    successor.append(newer, List.of(step(tx, 2)));
     assertFenced(() -> zombie.append(old, List.of(step(tx, 3))));
     assertFenced(() -> zombie.append(old, List.of(begin(tx("own")))));
     assertFenced(() -> zombie.due(old, 10));
     assertFenced(() -> zombie.renew(old));
-    assertThat(taker.read(tx)).containsExactly(begin(tx), step(tx, 1), step(tx, 2));
-    assertThat(zombie.read(tx)).isEqualTo(taker.read(tx));
-    assertThat(taker.head(tx("own"))).isEmpty();
+    assertThat(successor.read(tx)).containsExactly(begin(tx), step(tx, 1), step(tx, 2));
+    assertThat(zombie.read(tx)).isEqualTo(successor.read(tx));
+    assertThat(successor.head(tx("own"))).isEmpty();
   }
 
   @Test

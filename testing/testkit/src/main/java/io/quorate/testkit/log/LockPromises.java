@@ -16,6 +16,7 @@ import io.quorate.core.tx.log.LockHeldException;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.LogRecord.Kind;
 import java.util.List;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 interface LockPromises extends LogPromises {
 
   @Test
+  @DisplayName("An append that needs a held lock writes nothing, and reports the lock and holder")
   default void a_held_lock_is_refused_by_name_and_holder_and_nothing_is_written() throws Exception {
     Epoch epoch = acquire();
     TxId holder = tx("holder");
@@ -47,6 +49,7 @@ interface LockPromises extends LogPromises {
   }
 
   @Test
+  @DisplayName("An END record releases the locks of its own transaction, and no others")
   default void an_end_frees_all_locks_of_its_transaction_and_only_those() throws Exception {
     Epoch epoch = acquire();
     TxId first = tx("first");
@@ -74,6 +77,7 @@ interface LockPromises extends LogPromises {
   }
 
   @Test
+  @DisplayName("A transaction that begins and ends in a single append leaves no lock behind")
   default void a_transaction_that_begins_and_ends_at_once_leaves_no_lock() throws Exception {
     Epoch epoch = acquire();
     log().append(epoch, List.of(locking(begin(tx("short")), "a"), end(tx("short"), 1)));

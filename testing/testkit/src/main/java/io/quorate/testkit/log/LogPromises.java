@@ -26,7 +26,7 @@ interface LogPromises {
   /** Opens one more log on the same storage; closed after the test. */
   TransactionLog openAnother();
 
-  /** How many appends the tests of contention make. */
+  /** Returns the number of appends in the contention tests. */
   int contendedAppends();
 
   /** Acquires a new epoch of the current log for the default owner. */

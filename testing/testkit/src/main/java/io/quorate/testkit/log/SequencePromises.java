@@ -28,6 +28,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -40,10 +41,10 @@ interface SequencePromises extends LogPromises {
   default void records_are_read_back_as_they_were_appended() throws Exception {
     Epoch epoch = acquire();
     TxId tx = tx("order/77?a=b&c='%;--\"\\");
-    Instant oddDue = Instant.ofEpochSecond(1_800_000_000L, 123_456_789);
+    Instant dueWithNanos = Instant.ofEpochSecond(1_800_000_000L, 123_456_789);
     List<LogRecord> all =
         List.of(
-            due(locking(begin(tx), "sku:1", "sku:2"), oddDue),
+            due(locking(begin(tx), "sku:1", "sku:2"), dueWithNanos),
             lazy(step(tx, 1)),
             due(record(tx, 2, Kind.DECIDE), Instant.MAX),
             due(record(tx, 3, Kind.PARK), Instant.EPOCH.minusNanos(1)),
@@ -57,17 +58,18 @@ interface SequencePromises extends LogPromises {
   }
 
   @Test
+  @DisplayName("Empty, binary and large record bodies are read back unchanged")
   default void bodies_of_any_size_and_any_bytes_come_back_the_same() throws Exception {
     Epoch epoch = acquire();
-    byte[] every = new byte[256];
-    for (int i = 0; i < every.length; i++) {
-      every[i] = (byte) i;
+    byte[] allByteValues = new byte[256];
+    for (int i = 0; i < allByteValues.length; i++) {
+      allByteValues[i] = (byte) i;
     }
     byte[] large = new byte[1 << 20];
     new Random(7).nextBytes(large);
     TxId tx = tx("bodies");
     List<LogRecord> all =
-        List.of(body(begin(tx), new byte[0]), body(step(tx, 1), every), body(step(tx, 2), large));
+        List.of(body(begin(tx), new byte[0]), body(step(tx, 1), allByteValues), body(step(tx, 2), large));
     log().append(epoch, all);
     assertThat(log().read(tx)).isEqualTo(all);
     assertThat(crashAndReopen().read(tx)).isEqualTo(all);
@@ -101,6 +103,7 @@ interface SequencePromises extends LogPromises {
   }
 
   @Test
+  @DisplayName("An append that skips a sequence number is rejected and writes nothing")
   default void a_gap_is_refused_and_writes_nothing() throws Exception {
     Epoch epoch = acquire();
     TxId tx = tx("gap");
@@ -120,6 +123,7 @@ interface SequencePromises extends LogPromises {
   }
 
   @Test
+  @DisplayName("A sequence number cannot be reused, even for an identical record")
   default void a_sequence_used_before_is_refused_even_with_the_same_record() throws Exception {
     Epoch epoch = acquire();
     TxId tx = tx("again");
@@ -132,8 +136,8 @@ interface SequencePromises extends LogPromises {
     assertThat(log().read(tx)).isEqualTo(all);
   }
 
-  /** No record can be appended after a transaction's END record. */
   @Test
+  @DisplayName("No record can be appended after a transaction's END record")
   default void nothing_follows_an_end() throws Exception {
     Epoch epoch = acquire();
     TxId tx = tx("ended");
@@ -146,14 +150,14 @@ interface SequencePromises extends LogPromises {
     assertRefused(newer, List.of(step(tx, 2)));
   }
 
-  /** An append must consist of consecutive records of one transaction. */
   @Test
+  @DisplayName("An append must consist of consecutive records of one transaction")
   default void an_append_that_is_no_sequence_of_one_transaction_is_a_callers_error()
       throws Exception {
     Epoch epoch = acquire();
     TxId tx = tx("odd");
     log().append(epoch, List.of(begin(tx)));
-    for (List<LogRecord> odd :
+    for (List<LogRecord> invalid :
         List.of(
             List.<LogRecord>of(),
             List.of(step(tx, 1), step(tx, 3)),
@@ -161,14 +165,14 @@ interface SequencePromises extends LogPromises {
             List.of(step(tx, 2), step(tx, 1)),
             List.of(step(tx, 1), step(tx("other"), 2)),
             List.of(end(tx, 1), step(tx, 2)))) {
-      assertThatIllegalArgumentException().isThrownBy(() -> log().append(epoch, odd));
+      assertThatIllegalArgumentException().isThrownBy(() -> log().append(epoch, invalid));
     }
     assertThat(log().read(tx)).containsExactly(begin(tx));
     assertThat(log().read(tx("other"))).isEmpty();
   }
 
-  /** A transaction's head reflects its last record. */
   @Test
+  @DisplayName("A transaction's head, its summary in the log, reflects its last record")
   default void a_head_tells_where_the_last_record_left_the_transaction() throws Exception {
     Epoch first = acquire();
     TxId tx = tx("head");
@@ -204,8 +208,8 @@ interface SequencePromises extends LogPromises {
     assertThat(parked.changedAt()).isBetween(begun.changedAt().plusSeconds(5), log().now());
   }
 
-  /** The kind of the last record determines the transaction's status. */
   @Test
+  @DisplayName("The kind of the last record determines the transaction's status")
   default void kinds_lead_to_the_statuses_they_stand_for() throws Exception {
     Epoch epoch = acquire();
     TxId tx = tx("kinds");

@@ -31,12 +31,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Contract tests for concurrent use and for interrupts. */
 interface ThreadPromises extends LogPromises {
 
   @Test
+  @DisplayName("Exactly one of several concurrent appends with the same sequence number succeeds")
   default void of_concurrent_appends_to_one_sequence_exactly_one_wins() throws Exception {
     int contenders = 4;
     int transactions = 40;
@@ -77,15 +79,16 @@ interface ThreadPromises extends LogPromises {
   }
 
   @Test
+  @DisplayName("Exactly one of several transactions that race for a lock acquires it")
   default void of_concurrent_takers_of_one_lock_exactly_one_wins() throws Exception {
     Epoch epoch = acquire();
-    int takers = 50;
+    int competitors = 50;
     for (int round = 0; round < 5; round++) {
       String lock = "lock-" + round;
       ConcurrentLinkedQueue<TxId> winners = new ConcurrentLinkedQueue<>();
       ConcurrentLinkedQueue<TxId> holders = new ConcurrentLinkedQueue<>();
       List<Callable<Void>> tasks = new ArrayList<>();
-      for (int t = 0; t < takers; t++) {
+      for (int t = 0; t < competitors; t++) {
         TxId tx = tx("taker-" + round + "-" + t);
         tasks.add(
             () -> {
@@ -100,21 +103,22 @@ interface ThreadPromises extends LogPromises {
       }
       onVirtualThreads(tasks);
       assertThat(winners).hasSize(1);
-      assertThat(holders).hasSize(takers - 1).containsOnly(winners.element());
+      assertThat(holders).hasSize(competitors - 1).containsOnly(winners.element());
     }
   }
 
   @Test
+  @DisplayName("The records of concurrent transactions are never mixed up")
   default void many_transactions_on_many_threads_keep_their_records_apart() throws Exception {
     Epoch epoch = acquire();
     int threads = 200;
-    int each = Math.ceilDiv(contendedAppends(), 10 * threads);
+    int transactionsPerThread = Math.ceilDiv(contendedAppends(), 10 * threads);
     List<Callable<Void>> tasks = new ArrayList<>();
     for (int thread = 0; thread < threads; thread++) {
       int mine = thread;
       tasks.add(
           () -> {
-            for (int i = 0; i < each; i++) {
+            for (int i = 0; i < transactionsPerThread; i++) {
               TxId tx = tx("many-" + mine + "-" + i);
               log().append(epoch, List.of(withUniqueBody(begin(tx))));
               log()
@@ -131,10 +135,10 @@ interface ThreadPromises extends LogPromises {
     onVirtualThreads(tasks);
     crashAndReopen();
     for (int thread = 0; thread < threads; thread++) {
-      for (int i = 0; i < each; i++) {
+      for (int i = 0; i < transactionsPerThread; i++) {
         TxId tx = tx("many-" + thread + "-" + i);
         List<LogRecord> read = log().read(tx);
-        assertThat(read).hasSizeBetween(4, 5).allMatch(r -> r.equals(forced(r, withUniqueBody(r))));
+        assertThat(read).hasSizeBetween(4, 5).allMatch(r -> r.equals(withDurabilityOf(r, withUniqueBody(r))));
       }
     }
   }
@@ -175,8 +179,9 @@ interface ThreadPromises extends LogPromises {
     onVirtualThreads(List.of(reader, reader, writer));
   }
 
-  /** Under concurrent takeovers, no record of an older epoch follows a record of a newer one. */
   @Test
+  @DisplayName(
+      "Under concurrent takeovers, no record of an older epoch follows one of a newer epoch")
   default void while_epochs_change_hands_no_older_one_writes_behind_a_newer() throws Exception {
     TxId tx = tx("handed-over");
     log().append(acquire(), List.of(begin(tx)));
@@ -216,12 +221,13 @@ interface ThreadPromises extends LogPromises {
   }
 
   @Test
+  @DisplayName("An interrupted append completes, and preserves the thread's interrupt status")
   default void an_interrupt_is_kept_and_the_append_completes() throws Exception {
     Epoch epoch = acquire();
     for (Thread.Builder kind : List.of(Thread.ofPlatform(), Thread.ofVirtual())) {
       TxId tx = tx("interrupted-" + kind.getClass().getSimpleName());
       List<Throwable> failures = new ArrayList<>();
-      AtomicInteger flagged = new AtomicInteger();
+      AtomicInteger interruptsPreserved = new AtomicInteger();
       Thread appender =
           kind.unstarted(
               () -> {
@@ -230,7 +236,7 @@ interface ThreadPromises extends LogPromises {
                     Thread.currentThread().interrupt();
                     log().append(epoch, List.of(next.seq() % 3 == 2 ? lazy(next) : next));
                     if (Thread.interrupted()) {
-                      flagged.incrementAndGet();
+                      interruptsPreserved.incrementAndGet();
                     }
                   }
                 } catch (TransactionLogException | RuntimeException | Error e) {
@@ -242,7 +248,7 @@ interface ThreadPromises extends LogPromises {
         appender.interrupt();
       }
       assertThat(failures).isEmpty();
-      assertThat(flagged).hasValue(51);
+      assertThat(interruptsPreserved).hasValue(51);
       log().append(epoch, List.of(end(tx, 51)));
       assertThat(log().read(tx)).hasSize(52);
     }
@@ -253,9 +259,9 @@ interface ThreadPromises extends LogPromises {
     return body(r, (r.tx() + "#" + r.seq()).getBytes(US_ASCII));
   }
 
-  /** {@code r} with {@link LogRecord#force()} as in {@code like}. */
-  private static LogRecord forced(LogRecord like, LogRecord r) {
-    return like.force() == LogRecord.Force.LAZY ? lazy(r) : r;
+  /** Returns {@code r}, made lazy if {@code original} is lazy. */
+  private static LogRecord withDurabilityOf(LogRecord original, LogRecord r) {
+    return original.force() == LogRecord.Force.LAZY ? lazy(r) : r;
   }
 
   private static void onVirtualThreads(List<Callable<Void>> tasks) throws Exception {
