@@ -16,16 +16,16 @@ final class Application {
         Etcd etcd = new Etcd(Path.of(arguments[0]))) {
       echo.callDirectly();
       for (int i = 1; i < arguments.length; i++) {
-        String[] words = arguments[i].split("!");
-        Path directory = Path.of(arguments[0], words[0]);
-        if (words.length == 1) {
-          use(words[0], echo, etcd, directory);
-          System.out.println(words[0] + ": works");
+        String[] featureAndLibrary = arguments[i].split("!");
+        Path directory = Path.of(arguments[0], featureAndLibrary[0]);
+        if (featureAndLibrary.length == 1) {
+          use(featureAndLibrary[0], echo, etcd, directory);
+          System.out.println(featureAndLibrary[0] + ": works");
         } else {
-          String library = words[1].replace('_', ' ');
-          String message = rejection(() -> use(words[0], echo, etcd, directory));
+          String library = featureAndLibrary[1].replace('_', ' ');
+          String message = rejection(() -> use(featureAndLibrary[0], echo, etcd, directory));
           expect(message.matches(library + ": \\d.* \\(expected: \\d.*"), message);
-          System.out.println(words[0] + ": " + message);
+          System.out.println(featureAndLibrary[0] + ": " + message);
         }
         echo.callDirectly();
       }
@@ -72,8 +72,8 @@ final class Application {
     throw new AssertionError("not rejected");
   }
 
-  static void expect(boolean holds, Object found) {
-    if (!holds) {
+  static void expect(boolean condition, Object found) {
+    if (!condition) {
       throw new AssertionError("unexpected: " + found);
     }
   }

@@ -38,7 +38,10 @@ final class Linkage {
 
   private Linkage() {}
 
-  /** Prints the missing references. The argument matches the lines that are expected. */
+  /**
+   * Prints the missing references. The argument is a regular expression for those that are allowed
+   * to be missing.
+   */
   public static void main(String[] arguments) throws IOException {
     Linkage linkage = new Linkage();
     int jars = 0;
@@ -86,7 +89,10 @@ final class Linkage {
     }
   }
 
-  /** Returns true for a missing class, which is reported by itself. */
+  /**
+   * Returns whether a type declares or inherits a member. Also returns true if the type itself is
+   * missing, because that is reported separately.
+   */
   private boolean has(String owner, String member) {
     return type(owner)
         .map(

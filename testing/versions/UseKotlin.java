@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import org.springframework.beans.BeansException;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
-/** Kotlin's data classes are payloads, and a suspending function cannot be a branch. */
+/**
+ * Checks that Kotlin data classes work as payloads, and that a suspending function is rejected as a
+ * {@code @Branch} method.
+ */
 final class UseKotlin {
   private UseKotlin() {}
 

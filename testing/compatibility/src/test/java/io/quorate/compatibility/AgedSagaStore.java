@@ -28,8 +28,9 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 /**
- * Sagas that were interrupted after a wait of 45 days. Their file log has due times, applied
- * actions and the first use of an external key, and their barrier has rows of both ages.
+ * Compatibility data for sagas that were interrupted after a wait of 45 days. Their file log
+ * records when calls became due, which actions were applied, and when an external API's idempotency
+ * key was first used. Their barrier table has rows from before and after the wait.
  *
  * @param backend the database of the barrier
  */
@@ -39,7 +40,7 @@ record AgedSagaStore(Backend backend) implements Store {
   private static final Steps<String> STEPS = Step.on(String.class);
   private static final Step<String, String> APPROVAL = STEPS.await("approval", String.class);
 
-  /** Each saga is named after the state in which the writer leaves it. */
+  /** Each saga is named after the state in which {@link #write} leaves it. */
   private static final List<String> APPROVED = List.of("reserved", "paying", "expired");
 
   private static final List<String> CANCELLED = List.of("refunding", "refunded", "unapplied");
@@ -47,7 +48,7 @@ record AgedSagaStore(Backend backend) implements Store {
       Stream.concat(APPROVED.stream(), CANCELLED.stream()).toList();
 
   private SagaDefinition<String> definition(Fixture fixture, DataSource database, String id) {
-    // The reader runs two days after the first use of the key.
+    // read() runs two days after the first use of the key.
     Duration keyLifetime = Duration.ofDays(id.equals("expired") ? 1 : 3);
     Step<String, Void> pay =
         STEPS.pivot(

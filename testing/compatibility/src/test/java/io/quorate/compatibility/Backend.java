@@ -34,7 +34,10 @@ enum Backend {
     return WalConfig.defaults().segmentBytes(16 << 10);
   }
 
-  /** With a fixed owner, the reader takes over without waiting for the writer's lease. */
+  /**
+   * Uses a fixed owner name, so that the current release can take over the log without waiting for
+   * the earlier release's lease to expire.
+   */
   static RuntimeConfig runtime() {
     return RuntimeConfig.defaults().withOwner("shop").withLease(Duration.ofMinutes(5));
   }

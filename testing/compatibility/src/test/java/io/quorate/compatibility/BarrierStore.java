@@ -20,7 +20,10 @@ import java.time.Instant;
 import java.util.List;
 import javax.sql.DataSource;
 
-/** A barrier's tables, with a branch in each state and the mark of a garbage collection. */
+/**
+ * Compatibility data for a barrier's tables: a branch in each state, and the watermark up to which
+ * old rows have been garbage-collected.
+ */
 record BarrierStore(Backend backend) implements Store {
   private static final Instant STARTED = Instant.parse("2024-05-06T07:08:09.123Z");
   private static final Instant COLLECTED = Instant.parse("2023-01-02T03:04:05Z");

@@ -17,7 +17,10 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 
-/** The program of {@link ChargeInDoubtTest}. It prints each request to the provider. */
+/**
+ * The child process of {@link ChargeInDoubtTest}. It runs a saga that charges a simulated payment
+ * provider, and prints each request to that provider.
+ */
 final class ChargeInDoubt {
   private final Queue<String> script;
   private volatile boolean hangs;
@@ -26,7 +29,10 @@ final class ChargeInDoubt {
     this.script = new ConcurrentLinkedQueue<>(List.of(script.split(" ")));
   }
 
-  /** Takes a directory, and {@code ok}, {@code lost} or {@code hangs} for each request. */
+  /**
+   * Arguments: the data directory, and the provider's behaviour for each successive request ({@code
+   * ok}, {@code lost} or {@code hangs}).
+   */
   public static void main(String[] arguments) {
     try (var fixture = new Fixture(true, Path.of(arguments[0]), "", "", 0)) {
       new ChargeInDoubt(arguments[1]).run(Backend.FILE.log(fixture));

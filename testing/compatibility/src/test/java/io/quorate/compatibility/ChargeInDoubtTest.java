@@ -13,7 +13,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A charge whose outcome is unknown keeps its key while it passes between releases. */
+/**
+ * Tests that a charge with an unknown outcome keeps its idempotency key across upgrades and
+ * rollbacks. Newer releases <em>settle</em> such a charge: they repeat it to learn its result
+ * before they compensate it.
+ *
+ * <p>In each table row, the left side lists successive processes, each with its release (old or
+ * new) and the provider's behaviour for each of its requests. The right side lists the requests
+ * that the provider must receive, and then the saga's outcome.
+ */
 @Tag("long")
 @Tag("compatibility")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)

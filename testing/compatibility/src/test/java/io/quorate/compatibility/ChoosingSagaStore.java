@@ -22,9 +22,12 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Sagas with a namespace (fact 20), a computed list (21), a choice (22), a moved timer (23), an
- * abandonment (24), record times, and a step that a migration renamed while it was unfinished. The
- * reader's definition has no namespace and computes another list, so both must come from the log.
+ * Compatibility data for sagas with a namespace, a computed list, a choice, a rescheduled timer and
+ * an abandonment, which the log stores as fact types 20 to 24. It also covers record timestamps,
+ * and an unfinished step that a migration renamed.
+ *
+ * <p>The definition that {@link #read} uses has no namespace and computes a different list, so the
+ * expected values can only come from the log.
  */
 record ChoosingSagaStore(Backend backend) implements Store {
   private static final Steps<String> STEPS = Step.on(String.class);
@@ -35,7 +38,7 @@ record ChoosingSagaStore(Backend backend) implements Store {
   private static final Step<String, Void> DELIVERY = STEPS.sleep("delivery", Duration.ofDays(1));
   private static final Pattern INSTANT = Pattern.compile("\\d{4}-[-\\d]+T[:.\\d]+Z");
 
-  /** In the writer, the call with the given key never returns. */
+  /** During {@link #write}, the call with the given key never returns. */
   private static Step<String, Void> step(Fixture fixture, String name, String stalledKey) {
     return STEPS
         .compensatable(
@@ -110,15 +113,15 @@ record ChoosingSagaStore(Backend backend) implements Store {
   }
 
   /**
-   * Only the timeline has the record times. Its type is internal, so the writer can rely only on
-   * its text.
+   * Extracts the record timestamps from the timeline's text. No other API exposes them, and the
+   * timeline's type is internal, so it may differ in earlier releases.
    */
   private static List<String> times(TransactionLog log, String id) throws Exception {
     String timeline = String.valueOf(new SagaTimeline().read(log.read(new TxId(id))));
     return INSTANT.matcher(timeline).results().map(MatchResult::group).distinct().sorted().toList();
   }
 
-  /** Reports the records alone, before a definition can make up for a misread field. */
+  /** Reports the records without using a saga definition, which could mask a misread field. */
   private static void reportTimelines(Fixture fixture, TransactionLog log) throws Exception {
     for (var node : new SagaTimeline().read(log.read(new TxId("choosing"))).nodes()) {
       fixture.report(node.name(), node.kind(), "after", new TreeSet<>(node.after()), node.state());

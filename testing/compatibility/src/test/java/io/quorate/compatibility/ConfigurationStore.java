@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A configuration version that is stored in parts, and the cache file of a configuration. */
+/**
+ * Compatibility data for dynamic configuration: a version so large that it is stored in several
+ * parts, and the local cache file.
+ */
 final class ConfigurationStore implements Store {
   private static final Map<String, String> LARGE =
       Map.of("first", "ab".repeat(350_000), "second", "cde".repeat(200_000));

@@ -20,8 +20,9 @@ import java.util.Map;
 import java.util.Properties;
 
 /**
- * A Raft group with an identity, a checkpoint, and a durable state machine that has a session and
- * has lost its last commit. The group has one node, so no peer can replace what is misread.
+ * Compatibility data for a Raft group with an identity, a checkpoint and a durable state machine.
+ * The state machine has stored a client session, and has lost its last commit. The group has one
+ * node, so that replication cannot mask misread data.
  */
 final class DurableGroupStore implements Store {
   /** Concatenates its commands. It stores the text and Raft's records in a properties file. */
@@ -66,7 +67,7 @@ final class DurableGroupStore implements Store {
       }
     }
 
-    /** The page cache survives the end of the writer's process. */
+    /** No fsync is needed: the test halts only the process, so the page cache survives. */
     @Override
     public void sync() {}
 

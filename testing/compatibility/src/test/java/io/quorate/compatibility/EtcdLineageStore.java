@@ -18,7 +18,11 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The member file of a restored etcd directory: the flags of the first start, and the lineage. */
+/**
+ * Compatibility data for the member file of an etcd directory that was restored from a snapshot.
+ * The file stores the flags of the first start, and the lineage, which identifies the data that the
+ * cluster started from.
+ */
 final class EtcdLineageStore implements Store {
   @Override
   public void write(Fixture fixture) throws IOException {

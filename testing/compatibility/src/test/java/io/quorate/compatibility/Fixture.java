@@ -21,7 +21,11 @@ import java.util.regex.Pattern;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 
-/** The locations of a store's data, and the values that its writer and reader exchange. */
+/**
+ * The environment of a {@link Store}: the locations of its data, and the values that the writer
+ * passes to the reader. The writer is a child JVM on an earlier release, and the reader is the
+ * test's JVM on the current classes.
+ */
 final class Fixture implements AutoCloseable {
   /** A timeout or deadline that no test reaches. */
   static final Duration LONG = Duration.ofMinutes(50);

@@ -17,9 +17,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A backup, whose trailer identifies its group, and the directories that {@code raft restore} and
- * {@code raft recover} leave. The recovered node's durable state machine still has the previous
- * identity, so the node starts only if it reads the file {@code fork}.
+ * Compatibility data for Raft's disaster recovery: a backup, whose trailer identifies its group,
+ * and the directories that {@code raft restore} and {@code raft recover} create.
+ *
+ * <p>Recovery gives the group a new identity, but its durable state machine still stores the old
+ * one. The node therefore starts only if it can read the file {@code fork}, which records the
+ * change.
  */
 final class ForkedGroupStore implements Store {
   private static final String SNAPSHOTS = "raft/snapshots-" + RaftGroupStore.GROUP;
@@ -43,7 +46,10 @@ final class ForkedGroupStore implements Store {
     }
   }
 
-  /** Runs a tool of this JVM's release. The writer cannot use the harness for that. */
+  /**
+   * Runs a command-line tool of the release on this JVM's class path. It avoids the test harness,
+   * which is not available when an earlier release runs {@link #write}.
+   */
   static String run(Class<?> tool, Object... arguments) throws Exception {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

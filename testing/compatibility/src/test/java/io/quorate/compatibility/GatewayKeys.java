@@ -31,8 +31,8 @@ final class GatewayKeys {
       Pattern.compile("unknown: no such \\w+ \\(expected: one of \\[?([\\w, ]+)");
 
   /**
-   * The fields without which a section is rejected before its other fields are read, by the end of
-   * its path.
+   * The required fields of each section, keyed by the suffix of the section's path. Without them,
+   * the section is rejected before its other fields are read.
    */
   private static final Map<String, List<String>> REQUIRED =
       Map.ofEntries(
@@ -100,8 +100,8 @@ final class GatewayKeys {
   }
 
   /**
-   * A policy is a text with settings of its own. Its error omits the deprecated names, which the
-   * record still has.
+   * Lists the settings of a policy, which is written as a single string. The parser's error message
+   * omits deprecated names, so those are taken from the configuration record.
    */
   private void visitPolicy() {
     String unknown = policyError("unknown");

@@ -59,7 +59,10 @@ record HelpText(String text) {
     return all;
   }
 
-  /** Returns the flags of each paragraph that does more than explain the flags of single forms. */
+  /**
+   * Returns the flags that all forms share. Skips paragraphs that only explain the flags of
+   * individual forms.
+   */
   private List<String> commonFlags(String usage) {
     return Stream.of(text.split("\n\n"))
         .map(paragraph -> find(FLAG, paragraph))

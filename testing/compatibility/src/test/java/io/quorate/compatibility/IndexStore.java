@@ -24,8 +24,12 @@ import java.util.Locale;
 import javax.sql.DataSource;
 
 /**
- * A log and a barrier with the optional indexes of the writer's scripts. They cover a saga without
- * an owner, a saga of a dead replica, and a held branch.
+ * Compatibility data for the optional indexes of the transaction log and the barrier table. An
+ * earlier release creates them from its own SQL scripts in {@link #write}, and the current release
+ * uses them in {@link #read}.
+ *
+ * <p>The indexed rows are a saga that no replica owns, a saga whose replica has died, and a branch
+ * that was reserved but neither confirmed nor cancelled.
  */
 record IndexStore(Backend backend) implements Store {
   private SagaDefinition<String> definition(Fixture fixture, String name) {
@@ -62,7 +66,8 @@ record IndexStore(Backend backend) implements Store {
         new BranchRef(new TxId("orphan"), "stock", Phase.TRY, 3, new Epoch("shop", 42), started);
     backend.barrier().execute(database, orphan, c -> bytes("desk"));
 
-    // The only replica with this definition leaves before the start commits.
+    // Creates a saga without an owner: it is started inside an open database transaction, and the
+    // only replica that could run it is closed before that transaction commits.
     var unowned = definition(fixture, "unowned");
     connection.setAutoCommit(false);
     try (var sagas = WaitingSagaStore.open(fixture, log, unowned)) {
@@ -84,7 +89,7 @@ record IndexStore(Backend backend) implements Store {
         HeldBranches.of(backend.barrier()).olderThan(connection, Duration.ofDays(1), null, 10)) {
       fixture.report("held", held.tx().value(), held.branch(), held.result());
     }
-    // Both ways to create the polling index must accept the existing one.
+    // Opening the log and createPollingIndex() must both accept the existing index.
     TransactionLog log = backend.log(fixture);
     JdbcTransactionLog.createPollingIndex(database, "tx_");
     var sagas =

@@ -20,8 +20,8 @@ record Launcher(Path directory) {
   private static final Pattern MODULE = Pattern.compile("(?m)^ {4}<module>(.+)</module>");
 
   /**
-   * Replaces the build, of which the launcher needs only the class path of the module after {@code
-   * -pl}.
+   * A stub for {@code mvnw}. It only copies the class path file into the module named by {@code
+   * -pl}, which is all that the launcher needs from a build.
    */
   private static final String MVNW =
       """
@@ -50,7 +50,7 @@ record Launcher(Path directory) {
 
   /** Runs a command line whose words are separated by spaces. */
   Command.Result run(String line) throws IOException {
-    // With -Xshare, the launcher omits the gateway's training run.
+    // With -Xshare, the launcher skips creating the gateway's class data sharing archive.
     String options = "-Xshare:auto " + String.join(" ", Command.SHORT_LIVED);
     return Command.of(directory.resolve("quorate"), List.of(line.split(" +")))
         .withoutVariables("ETCD")

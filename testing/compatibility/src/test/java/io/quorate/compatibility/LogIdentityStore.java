@@ -2,7 +2,10 @@ package io.quorate.compatibility;
 
 import io.quorate.core.tx.log.TransactionLog;
 
-/** The identity of a transaction log, and its digest at the end of XA transaction IDs. */
+/**
+ * Compatibility data for the unique ID of a transaction log, and for the digest of that ID, with
+ * which XA transaction IDs end.
+ */
 record LogIdentityStore(Backend backend) implements Store {
   @Override
   public void write(Fixture fixture) throws Exception {

@@ -21,8 +21,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction log with every kind of record, before and after a checkpoint or snapshot. The
- * reader creates no tables, like an application whose migrations are those of the earlier release.
+ * Compatibility data for a transaction log with every kind of record, before and after a checkpoint
+ * or snapshot. {@link #read} creates no tables, like an application that has applied only the
+ * earlier release's schema migrations.
  */
 record LogStore(Backend backend) implements Store {
   private static final Instant PAST = Instant.parse("2020-02-03T04:05:06.123456789Z");

@@ -25,8 +25,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.h2.jdbcx.JdbcDataSource;
 
 /**
- * The program of {@link MixedParticipantsTest}: a participant, which starts its coordinator on
- * other jars.
+ * The main class of both child processes of {@link MixedParticipantsTest}. The first process serves
+ * an HTTP participant. It starts the second one, a coordinator that calls this participant, with a
+ * class path that may belong to a different release.
  */
 final class MixedParticipants {
   private static final List<String> ORDERS = List.of("fine", "declined", "flaky", "sold-out");
@@ -34,7 +35,11 @@ final class MixedParticipants {
 
   private MixedParticipants() {}
 
-  /** Takes a directory, and then the coordinator's class path or the participant's URL. */
+  /**
+   * Runs one of the two roles. The first argument is the data directory. If the second is the
+   * participant's URL, this process is the coordinator. Otherwise it is the participant, and the
+   * second argument is the class path on which to start the coordinator.
+   */
   public static void main(String[] arguments) throws Exception {
     if (arguments[1].startsWith("http://")) {
       coordinate(Path.of(arguments[0]), URI.create(arguments[1]));
@@ -68,8 +73,8 @@ final class MixedParticipants {
                             effects.add(ref.key());
                             return new byte[0];
                           });
-              boolean isLost = ref.tx().value().endsWith("flaky") && ref.attempt() == 1;
-              return isLost ? new Verdict.Unknown("lost") : verdict;
+              boolean isResponseLost = ref.tx().value().endsWith("flaky") && ref.attempt() == 1;
+              return isResponseLost ? new Verdict.Unknown("lost") : verdict;
             }));
     server.start();
     try {

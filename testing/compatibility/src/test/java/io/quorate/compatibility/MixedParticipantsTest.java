@@ -11,7 +11,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Unchecked steps work between an earlier coordinator and today's participant, and the reverse. */
+/**
+ * Tests that a coordinator of an earlier release can call a participant of the current release, and
+ * the reverse, with steps that do not check receipts.
+ */
 @Tag("long")
 @Tag("compatibility")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -24,7 +27,7 @@ final class MixedParticipantsTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void outcomes_and_effects_are_those_of_the_earlier_release_alone(Release earlier)
+  void mixing_releases_changes_neither_outcomes_nor_effects(Release earlier)
       throws Exception {
     List<String> before = run("before", earlier, earlier);
 

@@ -9,7 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Selects today's jars of the BOM from the class path, so this module must depend on all of them.
+ * Finds the current build's jar of each artifact in the BOM. It searches the class path, so this
+ * module must depend on all of them.
  */
 final class PublishedJars {
   private PublishedJars() {}
@@ -20,7 +21,7 @@ final class PublishedJars {
         Release.current().jars().stream()
             .filter(jar -> bom.contains(">" + jar.getFileName().toString().split("-\\d")[0] + "<"))
             .toList();
-    assertThat(jars).as("today's jars, which the phase verify provides").isNotEmpty();
+    assertThat(jars).as("the current build's jars; run Maven's verify phase to create them").isNotEmpty();
     return jars;
   }
 }

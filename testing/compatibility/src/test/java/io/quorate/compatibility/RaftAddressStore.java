@@ -22,9 +22,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An {@code addresses.json} in which an operator has set the addresses of two learners: node 2 had
- * another address in the configuration, and node 3 had none. A changed configuration replaces the
- * first only if the field {@code configured} is read, and the second only if {@code writer} is too.
+ * Compatibility data for an {@code addresses.json} in which an operator has set the addresses of
+ * two learners. Node 2 had a different address in the configuration, and node 3 had none.
+ *
+ * <p>A later change of the configuration must replace both addresses. For node 2, that works only
+ * if the JSON field {@code configured} is read correctly; node 3 also needs the field {@code
+ * writer}.
  */
 final class RaftAddressStore implements Store {
   /** The names of the fixture's ports. */

@@ -62,7 +62,7 @@ final class RaftGroupStore implements Store {
     }
   }
 
-  /** Starts the only voter of a group. The reader's node holds no election until {@link #elect}. */
+  /** Starts the only voter of a group. During {@link #read}, the node holds no election until {@link #elect}. */
   static RaftNode join(Fixture fixture, StateMachine machine) {
     return join(fixture, machine, config -> config);
   }
@@ -112,7 +112,7 @@ final class RaftGroupStore implements Store {
     callInSession(fixture, node, name);
   }
 
-  /** Makes two calls, and remembers the last encoded command, which the reader repeats. */
+  /** Makes two calls, and remembers the last encoded command, which {@link #read} repeats. */
   static void callInSession(Fixture fixture, RaftNode node, String name) {
     Function<byte[], CompletableFuture<byte[]>> propose =
         command -> {

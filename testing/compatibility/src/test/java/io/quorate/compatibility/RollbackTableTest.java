@@ -42,7 +42,7 @@ final class RollbackTableTest {
   }
 
   private static String rowOf(Feature feature, List<String> rows) {
-    return rows.stream().filter(row -> row.contains(feature.words)).findFirst().orElseThrow();
+    return rows.stream().filter(row -> row.contains(feature.label)).findFirst().orElseThrow();
   }
 
   @ParameterizedTest

@@ -28,14 +28,14 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The program of {@link RollbackTableTest}. It has one saga for each feature, with the feature's
+ * The child process of {@link RollbackTableTest}. It has one saga for each feature, with the feature's
  * name as its ID.
  *
  * <p>Every release registers a definition with the name and version of every saga, so only a saga's
  * records can cause it to be skipped.
  */
 final class RolledBackSagas {
-  /** A feature, and the words with which the rollback table names it. */
+  /** A saga feature, and its label in the rollback table of {@code docs/upgrading.md}. */
   enum Feature {
     NONE("none of"),
     DUE_TIMES("none of"),
@@ -52,10 +52,10 @@ final class RolledBackSagas {
     ABANDONMENT("abandon"),
     EXTERNAL("external");
 
-    final String words;
+    final String label;
 
-    Feature(String words) {
-      this.words = words;
+    Feature(String label) {
+      this.label = label;
     }
 
     TxId id() {
@@ -93,7 +93,7 @@ final class RolledBackSagas {
     return SagaDefinition.named(feature.name().toLowerCase(Locale.ROOT), version, String.class);
   }
 
-  /** Adds a step that never returns in the writer. */
+  /** Adds a step that blocks forever in {@code write} mode. */
   private SagaDefinition<String> endWith(String step, SagaBuilder<String> saga) {
     return saga.then(
             steps.pivot(step, (call, input) -> fixture.stallIf(true)).timeout(Fixture.LONG))
@@ -178,7 +178,7 @@ final class RolledBackSagas {
     }
     var old = definition(Feature.DUE_TIMES);
     var config =
-        new AgingAtOnce().configure(Backend.runtime().withCloseWait(Duration.ofSeconds(1)));
+        new ImmediateAging().configure(Backend.runtime().withCloseWait(Duration.ofSeconds(1)));
     try (var sagas = SagaCoordinator.open(log, config, old)) {
       sagas.start(old, Feature.DUE_TIMES.id(), "lamp");
       fixture.awaitStalled(1);
@@ -190,7 +190,7 @@ final class RolledBackSagas {
   }
 
   /** Makes every saga old enough to record the due times of its later calls. */
-  private static final class AgingAtOnce implements Platform {
+  private static final class ImmediateAging implements Platform {
     @Override
     public Duration barrierRetentionLeast() {
       return Duration.ofNanos(1);

@@ -17,8 +17,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * Sagas that were cancelled during a charge, and killed while they settled it or during the
- * subsequent refund. One has an ID so long that its idempotency keys are digests.
+ * Compatibility data for sagas that were cancelled while a charge was in flight. Their process was
+ * killed either while it settled the charge (repeated it to learn its result), or during the
+ * subsequent refund. One saga has an ID so long that its idempotency keys are hashed.
  */
 final class SettlingSagaStore implements Store {
   private static final Instant STARTED = Instant.parse("2021-03-04T05:06:07Z");

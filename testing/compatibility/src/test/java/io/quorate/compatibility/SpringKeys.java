@@ -20,9 +20,9 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.core.ResolvableType;
 
 /**
- * Lists the properties that Spring's binder looks up for the jars on the class path, and the
- * constants of those that are enums. The jars' metadata alone would miss the properties within
- * maps, for whose keys the list has {@code any}.
+ * Lists the properties that Spring's binder looks up for the jars on the class path, with the
+ * allowed values of enum properties. The jars' metadata alone would miss properties nested in maps.
+ * In the list, {@code any} stands for a map key.
  */
 final class SpringKeys implements BindHandler {
   private static final Pattern ENTRY = Pattern.compile("\"name\": \"(.+)\",\\s+\"type\": \"(.+)\"");

@@ -1,7 +1,9 @@
 package io.quorate.compatibility;
 
 /**
- * One kind of stored data, which an earlier release writes and the current classes read.
+ * One kind of stored data in the compatibility tests. The <em>writer</em> is a child JVM that runs
+ * {@link #write} on the jars of an earlier release. The <em>reader</em> is the test's JVM, which
+ * then runs {@link #read} on the current classes and lists what it finds in a text report.
  *
  * <p>Every field gets a different value, so that a swapped or misread field changes the report.
  */

@@ -35,7 +35,10 @@ final class Transactions {
     view.decisions().forEach(decision -> fixture.report("-", decision.resolution(), decision.at()));
   }
 
-  /** Resolves a parked branch in the writer, and remembers the time as {@code resolved}. */
+  /**
+   * Resolves a parked branch during {@link Store#write}, and saves the time for the placeholder
+   * {@code resolved} in the expected report.
+   */
   static void resolve(
       Fixture fixture, Operator operator, String id, String branch, Resolution.Action action) {
     operator.resolve(new TxId(id), new Resolution(branch, action, "ann", "ticket 88"));

@@ -19,8 +19,9 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Tagged sagas that wait for a signal, a reply or a timer. On PostgreSQL and MySQL they belong to a
- * replica, which the reader has to remove before it can continue the interrupted one.
+ * Compatibility data for tagged sagas that wait for a signal, a reply or a timer. On PostgreSQL and
+ * MySQL they belong to a replica of the earlier release. The current release has to remove that
+ * dead replica from the group before it can resume the interrupted saga.
  */
 record WaitingSagaStore(Backend backend) implements Store {
   private static final Step<String, String> APPROVAL =
@@ -61,7 +62,7 @@ record WaitingSagaStore(Backend backend) implements Store {
 
   static SagaCoordinator open(Fixture fixture, TransactionLog log, SagaDefinition<?>... sagas)
       throws EpochHeldException {
-    // The reader has to wait for the writer's lease.
+    // read() has to wait until the lease that write() acquired has expired.
     var shared = Backend.runtime().withLease(Duration.ofSeconds(fixture.isWriting ? 3 : 300));
     return fixture.closing(
         log instanceof JoinableLog joinable

@@ -70,20 +70,20 @@ class WatchVectorsTest {
   }
 
   private static Optional<Guarantee> check(JsonNode history) {
-    EventHistory happened =
+    EventHistory eventHistory =
         new EventHistory(
-            what -> {
-              throw new AssertionError(what);
+            violation -> {
+              throw new AssertionError(violation);
             });
     EtcdMachine machine = new EtcdMachine(() -> 0, 0);
     long index = 0;
     for (JsonNode each : history.get("persisted")) {
       index++;
       machine.apply(index, 1, ByteBuffer.wrap(command(each)));
-      happened.applied(machine, index, 0);
+      eventHistory.applied(machine, index, 0);
     }
-    boolean oneKeyEach = history.get("validator").asString().equals("unique revision");
-    WatchChecker checker = new WatchChecker(happened.events(), oneKeyEach);
+    boolean oneKeyPerRevision = history.get("validator").asString().equals("unique revision");
+    WatchChecker checker = new WatchChecker(eventHistory.events(), oneKeyPerRevision);
     for (JsonNode report : history.get("reports")) {
       for (JsonNode watch : report.path("watch")) {
         Optional<Guarantee> onViolation = checker.check(watched(watch));

@@ -100,7 +100,7 @@ public final class ChildProcess implements AutoCloseable {
 
   /** Waits for the next line of output; empty once the output has ended. */
   public Optional<String> readLine() throws InterruptedException {
-    return keepEnd(lines.take());
+    return restoreEndMarker(lines.take());
   }
 
   /**
@@ -112,7 +112,7 @@ public final class ChildProcess implements AutoCloseable {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (true) {
       Optional<String> line = lines.poll(deadline - System.nanoTime(), NANOSECONDS);
-      if (line == null || keepEnd(line).isEmpty()) {
+      if (line == null || restoreEndMarker(line).isEmpty()) {
         return Optional.empty();
       }
       if (line.get().startsWith(prefix)) {
@@ -121,7 +121,7 @@ public final class ChildProcess implements AutoCloseable {
     }
   }
 
-  private Optional<String> keepEnd(Optional<String> line) {
+  private Optional<String> restoreEndMarker(Optional<String> line) {
     if (line.isEmpty()) {
       lines.add(line);
     }
@@ -221,7 +221,7 @@ public final class ChildProcess implements AutoCloseable {
   }
 
   static void signal(ProcessHandle target, String signal) throws IOException {
-    // The shell's builtin: small systems have no kill program.
+    // Uses the shell's builtin, because minimal systems have no kill executable.
     String unused =
         Command.of("/bin/sh", "-c", "kill -s \"$0\" \"$1\"", signal, target.pid())
             .runSuccessfully();
@@ -252,7 +252,7 @@ public final class ChildProcess implements AutoCloseable {
   /** Kills the process and its descendants, and waits until it has exited. Idempotent. */
   @Override
   public void close() {
-    // Descendants first: when a tracer dies, its tracee goes on.
+    // Kill descendants first: a program under a tracer such as strace would outlive the tracer.
     process.descendants().forEach(ProcessHandle::destroyForcibly);
     kill();
     closeInput();

@@ -71,8 +71,8 @@ public final class Containers {
   }
 
   /**
-   * Returns a container, not started yet, with one port published on loopback. The published port
-   * stays the same over a restart, which Docker's own choice does not.
+   * Returns a container, not started yet, with one port published on loopback. The host port is
+   * fixed, because one that Docker assigns would change when the container restarts.
    */
   public static GenericContainer<?> of(String image, int port) {
     PortBinding binding =

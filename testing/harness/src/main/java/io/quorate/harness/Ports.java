@@ -18,11 +18,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * Reserves loopback ports for servers that must know their port before they start, or keep it over
- * a restart. Other servers should listen on port 0.
+ * Reserves loopback ports for servers that must know their port before they start, or keep it
+ * across a restart. Other servers should listen on port 0.
  *
- * <p>The ports are below the ephemeral range, so the kernel never assigns one to another socket. A
- * lock on one byte of a shared file keeps each from this user's other JVMs until this one exits.
+ * <p>The ports are below the ephemeral range, so the kernel never assigns one to another socket.
+ * For each reserved port, this JVM locks one byte of a shared file until it exits, which prevents
+ * the user's other JVMs from reserving the same port.
  */
 public final class Ports {
   private static final int FIRST = 10_000;

@@ -45,7 +45,7 @@ public final class Postgres implements AutoCloseable {
   private final ReentrantLock stopping = new ReentrantLock();
   private volatile ProcessHandle postmaster;
 
-  /** Once it is set, the directory may belong to another server. */
+  /** Set after shutdown. From then on, another server may be using the data directory. */
   private boolean stopped;
 
   private Postgres(Path data, int port, Map<String, String> settings) throws IOException {
@@ -109,7 +109,7 @@ public final class Postgres implements AutoCloseable {
   private ProcessHandle launch() throws IOException {
     programs.grantOwnership(data);
     if (!Files.exists(data.resolve("postgresql.conf"))) {
-      // Tests kill processes, which loses nothing that the kernel has yet to write.
+      // No sync is needed here: tests kill only processes, so the kernel's page cache survives.
       programs.run(
           "initdb",
           "-D",
@@ -192,13 +192,14 @@ public final class Postgres implements AutoCloseable {
   }
 
   private void crash() throws IOException {
-    // Stopped first, so that it forks no further process: a survivor would keep the shared memory,
-    // and the next server from starting.
+    // Suspend the postmaster first, so that it cannot fork a child that the kill would miss. Such a
+    // child would stay attached to the shared memory, which prevents a new server from starting.
     ChildProcess.signal(postmaster, "STOP");
     List<ProcessHandle> all =
         Stream.concat(Stream.of(postmaster), postmaster.descendants()).toList();
     all.forEach(ProcessHandle::destroyForcibly);
-    // With a timeout: in a container without an init process, they remain as zombies.
+    // The wait needs a timeout: in a container without an init process, killed processes remain as
+    // zombies and never appear to exit.
     all.stream()
         .map(process -> process.onExit().completeOnTimeout(process, 30, TimeUnit.SECONDS))
         .toList()
@@ -206,7 +207,7 @@ public final class Postgres implements AutoCloseable {
     Files.deleteIfExists(pidFile());
   }
 
-  /** An immediate shutdown: a checkpoint of data that is deleted next would only cost time. */
+  /** Stops the server without a final checkpoint, and deletes its data. */
   private void discard() throws IOException {
     stop("QUIT");
     WorkDirectory.delete(data);
@@ -237,7 +238,10 @@ public final class Postgres implements AutoCloseable {
     }
   }
 
-  /** A killed server leaves its file behind, and a stopped one may remain as a zombie. */
+  /**
+   * Checks both the process and its PID file, because a killed server leaves the file behind, and a
+   * server that has shut down may remain as a zombie process.
+   */
   private boolean isRunning() {
     return postmaster.isAlive() && Files.exists(pidFile());
   }

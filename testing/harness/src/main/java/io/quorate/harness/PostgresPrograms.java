@@ -66,14 +66,19 @@ final class PostgresPrograms {
     }
   }
 
-  /** Returns a wrapper that runs a program as a user with a name, which initdb looks up. */
+  /**
+   * Checks that the wrapper command runs programs as a user that has a name, which initdb requires,
+   * and returns the wrapper.
+   */
   private static List<String> checked(String line) throws IOException {
     List<String> wrapper = List.of(line.split(" "));
     String unused = Command.of("id", "-un").under(wrapper).runSuccessfully();
     return wrapper;
   }
 
-  /** Each user has a copy, because the library may write to it again. */
+  /**
+   * Unpacks the binaries into a per-user directory, because the library needs write access to it.
+   */
   private static Path unpack(String user) throws IOException {
     File cache = new File(System.getProperty("java.io.tmpdir"), "embedded-pg-" + user);
     try {

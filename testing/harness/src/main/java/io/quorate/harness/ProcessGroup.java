@@ -84,7 +84,8 @@ public final class ProcessGroup implements AutoCloseable {
     try {
       closed = true;
       if (grace.isPositive()) {
-        // The others shut down concurrently; the first is usually the server that they use.
+        // All processes but the first shut down concurrently. The first stops last, because it is
+        // usually a server that the others use.
         children.stream().skip(1).forEach(ChildProcess::closeInput);
       }
       children.reversed().forEach(this::stop);

@@ -26,7 +26,8 @@ public record Release(String name, String classPath) {
   }
 
   /**
-   * The releases in the folder {@code quorate.released}, each with the classes beside {@code main}.
+   * Returns the releases in the folder that the system property {@code quorate.released} names.
+   * Each class path also includes the directory or jar that contains {@code main}.
    *
    * @throws IllegalStateException if the property is not set, or the folder has no releases
    */
@@ -35,7 +36,8 @@ public record Release(String name, String classPath) {
   }
 
   /**
-   * The releases in a folder, ordered by name, each with the classes beside {@code main}.
+   * Returns the releases in a folder, ordered by name. Each class path also includes the directory
+   * or jar that contains {@code main}.
    *
    * @throws IllegalStateException if there are none
    */
@@ -55,7 +57,10 @@ public record Release(String name, String classPath) {
     return found;
   }
 
-  /** Returns those of {@link #earlier(Class)} that are not {@link #listed} before {@code first}. */
+  /**
+   * Like {@link #earlier(Class)}, but omits the releases that are {@link #listed} as older than
+   * {@code first}.
+   */
   public static List<Release> since(String first, Class<?> main)
       throws IOException, URISyntaxException {
     List<String> listed = listed();
@@ -84,7 +89,10 @@ public record Release(String name, String classPath) {
     return Path.of(folder);
   }
 
-  /** The jars of a release, and in place of today's modules only the classes of these tests. */
+  /**
+   * Builds a class path on which the release's jars replace the current build's modules, except for
+   * the test's own classes.
+   */
   private static Release of(Path release, Class<?> main) throws IOException, URISyntaxException {
     List<String> path = new ArrayList<>();
     try (Stream<Path> jars = Files.list(release.resolve("jars"))) {

@@ -41,7 +41,10 @@ public final class RoundTripProxy implements AutoCloseable {
     return proxy.port();
   }
 
-  /** Returns how often a client has begun to send, at first or after a response. */
+  /**
+   * Returns the number of round trips. One begins with a client's first data, and whenever the
+   * client sends again after a response.
+   */
   public int roundTrips() {
     return roundTrips.get();
   }

@@ -69,7 +69,10 @@ public final class TcpProxy implements AutoCloseable {
     /** While set, the proxy discards the server's responses. */
     public volatile boolean muted;
 
-    /** Set at first, and before each response is forwarded. */
+    /**
+     * Whether the client's next data begins a new round trip. Initially true, and set again before
+     * each response is forwarded.
+     */
     final AtomicBoolean answered = new AtomicBoolean(true);
 
     final CompletableFuture<Void> closed = new CompletableFuture<>();

@@ -134,7 +134,7 @@ final class SimulationTest {
 
   @Test
   @Tag("integration")
-  void forks_keep_their_data_and_stay_apart_from_other_groups() {
+  void restored_groups_keep_their_data_and_stay_isolated_from_other_groups() {
     for (long seed = 1; seed <= 30; seed++) {
       World world = new World(seed, null);
       if (seed % 3 == 0) {
@@ -148,7 +148,7 @@ final class SimulationTest {
 
   @Tag("scaled")
   @Test
-  void an_operators_slips_mix_no_histories_and_are_reported() {
+  void operator_mistakes_during_recovery_are_reported_and_never_merge_histories() {
     for (long seed = 1; seed <= Scaled.count(60, 2_000); seed++) {
       World world = new World(seed, null);
       new RecoveryMistakes(world, new Counts()).run();

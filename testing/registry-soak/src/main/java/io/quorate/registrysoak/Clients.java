@@ -33,7 +33,7 @@ final class Clients {
    */
   private final AtomicLongArray latencies = new AtomicLongArray(8 * 40);
 
-  private final AtomicLong repeated = new AtomicLong();
+  private final AtomicLong retries = new AtomicLong();
   private final AtomicLong failed = new AtomicLong();
 
   private Clients() {}
@@ -61,7 +61,7 @@ final class Clients {
    * Calls on a fixed schedule, and measures from the scheduled time to avoid coordinated omission.
    */
   private void callAll(KVGrpc.KVBlockingStub stub, long firstNanos, long intervalNanos) {
-    // The first one waits until the channel is connected.
+    // The first call waits until the channel is connected.
     var unused = stub.withWaitForReady().range(RangeRequest.getDefaultInstance());
     long missed = Math.max(0, System.nanoTime() - firstNanos) / intervalNanos + 1;
     for (long next = firstNanos + missed * intervalNanos; true; next += intervalNanos) {
@@ -87,7 +87,7 @@ final class Clients {
           System.err.println("failed: " + failure.getStatus());
           return;
         }
-        repeated.incrementAndGet();
+        retries.incrementAndGet();
       }
     }
   }
@@ -119,7 +119,7 @@ final class Clients {
     long[] taken = new long[latencies.length()];
     Arrays.setAll(taken, each -> latencies.getAndSet(each, 0));
     metrics.put("calls", LongStream.of(taken).sum());
-    metrics.put("repeated", repeated.getAndSet(0));
+    metrics.put("repeated", retries.getAndSet(0));
     metrics.put("failed", failed.getAndSet(0));
     metrics.put("p50", percentile(taken, 0.5));
     metrics.put("p99", percentile(taken, 0.99));

@@ -77,9 +77,9 @@ public final class SoakRegistry {
     }
     System.out.println("seed " + flags.seed);
     Path directory = Files.createTempDirectory("quorate-soak-");
-    boolean isSound =
+    boolean passed =
         new SoakRegistry(flags.seconds, flags.seed, new Size(200, 50, 500, 20)).run(directory);
-    System.exit(isSound ? 0 : 1);
+    System.exit(passed ? 0 : 1);
   }
 
   boolean run(Path directory) throws Exception {
@@ -176,12 +176,12 @@ public final class SoakRegistry {
     metrics.metrics().forEach((name, value) -> totals.merge(name, value, Long::sum));
   }
 
-  private void checkCalls(String when, Worker.Report metrics) {
+  private void checkCalls(String phase, Worker.Report metrics) {
     System.out.printf(
         Locale.ROOT,
         "%s: %,d calls, %,d failed, %,d attempts repeated; p50 %.1f ms, p99 %.1f ms, p99.9 %.1f"
             + " ms%n",
-        when,
+        phase,
         metrics.of("calls"),
         metrics.of("failed"),
         metrics.of("repeated"),
@@ -193,13 +193,13 @@ public final class SoakRegistry {
     }
   }
 
-  private void checkForLeaks(String who, Worker.Report before, Worker.Report after) {
+  private void checkForLeaks(String processName, Worker.Report before, Worker.Report after) {
     System.out.printf(
         "%s: heap %d → %d MiB, threads %d → %d%n",
-        who, before.of("heapMiB"), after.of("heapMiB"), before.of("threads"), after.of("threads"));
+        processName, before.of("heapMiB"), after.of("heapMiB"), before.of("threads"), after.of("threads"));
     if (after.of("heapMiB") > before.of("heapMiB") * 1.3 + 10
         || after.of("threads") > before.of("threads") + 20) {
-      violations.add("the process of the " + who + " has leaked memory or threads");
+      violations.add("the process of the " + processName + " has leaked memory or threads");
     }
   }
 

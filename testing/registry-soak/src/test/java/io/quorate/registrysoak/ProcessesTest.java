@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ProcessesTest {
   @TempDir private Path directory;
 
-  /** The installed etcd where there is one, else ours. */
+  /** Starts a cluster of the installed etcd, or of Quorate's etcd server if none is installed. */
   private Nodes start(int members) throws IOException {
     Program etcd = Program.installed().orElseGet(Program::quorate);
     return Nodes.start(etcd, members, directory.resolve("etcd"), List.of());
@@ -62,7 +62,7 @@ class ProcessesTest {
   }
 
   @Test
-  void the_lock_of_a_process_that_was_killed_passes_on() throws Exception {
+  void another_process_acquires_the_lock_of_a_killed_holder() throws Exception {
     try (Nodes etcd = start(1);
         Worker holder = holder(etcd);
         Registry other = connect(etcd)) {

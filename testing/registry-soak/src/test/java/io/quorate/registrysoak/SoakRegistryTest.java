@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A short soak with one kill of etcd and one of servers. */
+/** Runs a short soak test that kills etcd once and a server process once. */
 @Tag("long")
 class SoakRegistryTest {
   @Test

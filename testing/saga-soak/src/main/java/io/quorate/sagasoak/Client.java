@@ -28,7 +28,7 @@ final class Client {
   private final Queue<Audit.Report> reports = new ConcurrentLinkedQueue<>();
   private final Map<String, Integer> responses = new ConcurrentHashMap<>();
   private final Map<Order, Release> startedThrough = new ConcurrentHashMap<>();
-  private final Map<String, Integer> crossings = new ConcurrentHashMap<>();
+  private final Map<String, Integer> crossReleaseRequests = new ConcurrentHashMap<>();
 
   Client(Cluster cluster) {
     this.cluster = cluster;
@@ -60,15 +60,18 @@ final class Client {
     boolean isAccepted = record(verb, order, result).isPresent();
     Release starter = startedThrough.getOrDefault(order, sender);
     if (isAccepted && !starter.equals(sender)) {
-      crossings.merge(
+      crossReleaseRequests.merge(
           "run through %s, %s through %s".formatted(starter, verb, sender), 1, Integer::sum);
     }
     return isAccepted;
   }
 
-  /** Counts the accepted requests whose order was first sent to a different release. */
-  Map<String, Integer> crossings() {
-    return new TreeMap<>(crossings);
+  /**
+   * Counts the accepted signals and cancellations that were sent to a different release than the
+   * one that was asked to start the order.
+   */
+  Map<String, Integer> crossReleaseRequests() {
+    return new TreeMap<>(crossReleaseRequests);
   }
 
   private Optional<Status> record(String verb, Order order, String result) {
@@ -86,7 +89,10 @@ final class Client {
     return new TreeMap<>(responses);
   }
 
-  /** Collects the evidence. No saga may be running, because the reads share no snapshot. */
+  /**
+   * Reads the log and the effects for the audit. No saga may be running, because the reads share no
+   * snapshot.
+   */
   Audit audit() throws SQLException {
     try (HikariDataSource pool = Sql.pool(cluster.url(), 2);
         JdbcTransactionLog log = JdbcTransactionLog.open(JdbcLogConfig.builder(pool).build())) {

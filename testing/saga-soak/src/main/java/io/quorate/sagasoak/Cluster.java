@@ -36,7 +36,9 @@ final class Cluster implements AutoCloseable {
   static final List<String> NAMES = List.of("a", "b", "c");
   static final String POOLED = "c";
 
-  /** Tests have a second, silent provider on their class path. */
+  /**
+   * Selects the SLF4J provider explicitly, because tests also have a no-op one on their class path.
+   */
   static final List<String> LOGGING =
       List.of(
           "-Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider",
@@ -71,7 +73,10 @@ final class Cluster implements AutoCloseable {
   private final Map<String, Release> releases = new ConcurrentHashMap<>();
   private final Map<String, Instance> instances = new ConcurrentHashMap<>();
 
-  /** Creates a cluster in which earlier releases use {@code join}. */
+  /**
+   * Creates a cluster in which earlier releases run as one active coordinator with standbys ({@code
+   * SagaCoordinator.join}).
+   */
   Cluster(Path directory, Duration lease) throws IOException, InterruptedException, SQLException {
     this(directory, lease, false, null);
   }
@@ -79,7 +84,7 @@ final class Cluster implements AutoCloseable {
   /**
    * Starts the servers but no instance. All data and logs go into {@code directory}.
    *
-   * @param allShare whether earlier releases use {@code share}, as the current one always does
+   * @param allShare whether earlier releases run as equal replicas ({@code SagaCoordinator.share}), as the current one always does
    * @param product the server to use instead of PostgreSQL
    */
   Cluster(Path directory, Duration lease, boolean allShare, MySql.@Nullable Product product)

@@ -69,12 +69,12 @@ final class Load implements AutoCloseable {
     Collections.shuffle(names, random);
     if (order.kind() == Order.Kind.SIGNALLED) {
       // The signal arrives before the saga waits for it, or afterwards.
-      Duration headStart = random.nextBoolean() ? SHORT_WAIT : OrderSaga.SLOW_STEP;
+      Duration waitBeforeSignal = random.nextBoolean() ? SHORT_WAIT : OrderSaga.SLOW_STEP;
       call(
           order,
           0,
           () -> {
-            untilAccepted(names, name -> client.run(name, order, headStart).isPresent());
+            untilAccepted(names, name -> client.run(name, order, waitBeforeSignal).isPresent());
             untilAccepted(names.reversed(), name -> client.signal(name, order));
           });
       return;

@@ -117,12 +117,15 @@ final class Measurements {
     return Math.round(rates.stream().mapToDouble(rate -> Double.parseDouble(rate.join())).sum());
   }
 
-  /** Measures from the kill, or the return of {@code close}, until the others call every saga. */
+  /**
+   * Measures the time from killing or closing a replica until the other replicas have resumed all
+   * of its sagas.
+   */
   private void takeOver(Instance victim, int sagas, boolean kills) throws Exception {
     long before = resumed();
     victim.call("block " + sagas);
     if (kills) {
-      // The worst case: the whole lease is still to run.
+      // Kill just after a renewal. That is the worst case, as the others must wait a full lease.
       String query =
           "select renewals from tx_member where owner = '" + victim.process().name() + "'";
       List<String> renewals = sql.strings(query);

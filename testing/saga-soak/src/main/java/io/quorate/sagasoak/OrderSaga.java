@@ -70,7 +70,10 @@ final class OrderSaga {
     return ship(reserveAndCharge("signalled-order", 1).then(approval()));
   }
 
-  /** Returns a step that outlasts any run, so that a lost signal leaves its saga unfinished. */
+  /**
+   * Returns a step that waits for a signal. Its timeout is longer than any soak test, so a lost
+   * signal leaves the saga unfinished.
+   */
   static Step<String, String> approval() {
     return Step.on(String.class).await("approval", String.class, Duration.ofDays(2));
   }
@@ -110,7 +113,7 @@ final class OrderSaga {
       case CANCELLED -> Thread.sleep(SLOW_STEP);
       case LOCKED -> Thread.sleep(SLOW_STEP.dividedBy(4));
       case RETRIED -> {
-        return loseFirst(context, apply(context, false));
+        return loseFirstResponse(context, apply(context, false));
       }
       case HELD, NEW_VERSION -> {
         if (new Sql(database).count("hold") > 0) {
@@ -125,11 +128,11 @@ final class OrderSaga {
   private Verdict undo(StepContext context, String id) {
     Verdict verdict = apply(context, true);
     return Order.parse(id).kind() == Order.Kind.UNDO_RETRIED
-        ? loseFirst(context, verdict)
+        ? loseFirstResponse(context, verdict)
         : verdict;
   }
 
-  private static Verdict loseFirst(StepContext context, Verdict verdict) {
+  private static Verdict loseFirstResponse(StepContext context, Verdict verdict) {
     return context.attempt() == 1 ? new Verdict.Unknown("the response was lost") : verdict;
   }
 

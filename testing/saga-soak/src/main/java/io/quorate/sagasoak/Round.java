@@ -17,8 +17,10 @@ record Round(Release initial, boolean shares, Duration length) {
   static final Duration FULL = Duration.ofSeconds(150);
 
   /**
-   * Plans one round with {@code share} and one with {@code join} if both fit into {@code total},
-   * and otherwise a single round. The seed selects among the releases that have each method.
+   * Plans two rounds if both fit into {@code total}, and otherwise one of them. One upgrades from
+   * equal replicas ({@code SagaCoordinator.share}), and the other from an active coordinator with
+   * standbys ({@code SagaCoordinator.join}). The seed selects among the releases that support each
+   * mode.
    */
   static List<Round> plan(List<Release> sharing, List<Release> joining, Duration total, long seed) {
     if (joining.isEmpty()) {

@@ -19,21 +19,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class Service {
   private final JoinableLog log;
-  private final SagaDefinition<String> first;
-  private final SagaDefinition<String> second;
+  private final SagaDefinition<String> version1;
+  private final SagaDefinition<String> version2;
   private final @Nullable SagaDefinition<String> signalled;
   private final SagaCoordinator sagas;
 
   private Service(JoinableLog log, RuntimeConfig config, OrderSaga orders, boolean shares) {
     this.log = log;
-    first = orders.definition(1);
-    second = orders.definition(2);
+    version1 = orders.definition(1);
+    version2 = orders.definition(2);
     if (shares) {
       signalled = orders.signalled();
-      sagas = SagaCoordinator.share(log, config, first, second, signalled);
+      sagas = SagaCoordinator.share(log, config, version1, version2, signalled);
     } else {
       signalled = null;
-      sagas = SagaCoordinator.join(log, config, first);
+      sagas = SagaCoordinator.join(log, config, version1);
     }
   }
 
@@ -71,9 +71,9 @@ final class Service {
   private Object run(Order order, Duration wait) throws LogFullException {
     SagaDefinition<String> saga =
         switch (order.kind()) {
-          case NEW_VERSION -> second;
+          case NEW_VERSION -> version2;
           case SIGNALLED -> Objects.requireNonNull(signalled);
-          default -> first;
+          default -> version1;
         };
     Status status = Status.of(sagas.run(saga, order.id(), order.toString(), wait));
     // A wait can expire before the start is durable, which is no acknowledgement.
@@ -93,7 +93,7 @@ final class Service {
   }
 
   /**
-   * In the releases before the coordinator host, {@code close} can return while the standby thread
+   * In releases that predate {@code CoordinatorHost}, {@code close} can return while the standby thread
    * is still draining. Closing the log then makes them report running sagas as parked.
    */
   private static void awaitBackgroundClose() throws InterruptedException {

@@ -25,9 +25,19 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The command {@code ./quorate soak saga}. */
+/**
+ * The command {@code ./quorate soak saga}. It runs sagas on several processes while it injects
+ * faults, and then audits their outcomes and effects.
+ *
+ * <p>Given the jars of earlier releases, it also performs rolling upgrades from both deployment
+ * modes: equal replicas ({@code SagaCoordinator.share}), and one active coordinator with standbys
+ * ({@code SagaCoordinator.join}).
+ */
 public final class SoakSaga {
-  /** Shorter than the default, so that more faults that outlast it fit into a run. */
+  /**
+   * The coordinators' lease. Outages must last longer than it to cause a takeover, so it is shorter
+   * than the default to fit more of them into a run.
+   */
   static final Duration LEASE = Duration.ofSeconds(3);
 
   private static final int VIOLATIONS_SHOWN = 20;
@@ -144,15 +154,15 @@ public final class SoakSaga {
       System.out.println(
           "no released jars found: running without a rolling upgrade; see --released");
     } else if (sharing.isEmpty()) {
-      System.out.println("no earlier release has share: upgrading only from join");
+      System.out.println("no earlier release supports replicas: testing only the upgrade from active/standby mode");
     } else if (rounds.size() == 1) {
       System.out.printf(
-          "running one round: upgrades from both share and join need --seconds %d%n",
+          "testing one upgrade; to upgrade from both replica and standby mode, use --seconds %d%n",
           Round.FULL.multipliedBy(2).toSeconds());
     }
     for (Round round : rounds) {
       System.out.printf(
-          "starting with %s, using %s, for %d s%n",
+          "starting with %s, using SagaCoordinator.%s(), for %d s%n",
           round.initial(), round.mode(), round.length().toSeconds());
       if (!runRound(Files.createDirectory(directory.resolve(round.mode())), round, flags)) {
         return false;
@@ -215,8 +225,9 @@ public final class SoakSaga {
         .equals(Optional.of(Status.DONE));
   }
 
-  private static void printCrossings(Cluster cluster, Client client) throws SQLException {
-    Map<String, Integer> crossings = new TreeMap<>(client.crossings());
+  /** Prints how often one release continued, signalled or cancelled a saga of another release. */
+  private static void printCrossReleaseCounts(Cluster cluster, Client client) throws SQLException {
+    Map<String, Integer> counts = new TreeMap<>(client.crossReleaseRequests());
     String takeovers =
         """
         select concat('step on ', previous, ', next step on ', version)
@@ -224,10 +235,10 @@ public final class SoakSaga {
               from effect) steps
         where previous <> version
         """;
-    cluster.sql().strings(takeovers).forEach(each -> crossings.merge(each, 1, Integer::sum));
-    if (!crossings.isEmpty()) {
+    cluster.sql().strings(takeovers).forEach(each -> counts.merge(each, 1, Integer::sum));
+    if (!counts.isEmpty()) {
       System.out.println("across releases:");
-      crossings.forEach((crossing, count) -> System.out.printf("%8d  %s%n", count, crossing));
+      counts.forEach((description, count) -> System.out.printf("%8d  %s%n", count, description));
     }
   }
 
@@ -239,7 +250,7 @@ public final class SoakSaga {
     violations.addAll(audit.violations());
     System.out.println("responses:");
     client.responses().forEach((result, count) -> System.out.printf("%8d  %s%n", count, result));
-    printCrossings(cluster, client);
+    printCrossReleaseCounts(cluster, client);
     System.out.printf(
         "%d sagas: %d done, %d undone, %d ran on several instances; %d effects%n",
         audit.logged().size(),

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replicas beside processes that run the jars of an earlier release on the same tables. */
+/**
+ * Tests replicas of the current release that share their tables with processes of an earlier
+ * release.
+ */
 @Tag("long")
 @Tag("compatibility")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
@@ -51,11 +54,11 @@ class EarlierReleaseTest {
         Client client = new Client(cluster);
         cluster.startAll(earlier);
         cluster.sql().execute("insert into hold default values");
-        roll(cluster, client, Release.current());
+        rollingDeploy(cluster, client, Release.current());
         cluster.awaitAllActive();
         Order newer = begin(client, "a", Order.Kind.NEW_VERSION);
 
-        roll(cluster, client, earlier);
+        rollingDeploy(cluster, client, earlier);
         cluster.sql().execute("delete from hold");
         Await.until("only the saga of the new version is open", () -> cluster.unfinished() == 1);
         assertThat(client.audit().violations())
@@ -63,7 +66,7 @@ class EarlierReleaseTest {
             .asString()
             .startsWith(newer + ": not ended");
 
-        roll(cluster, client, Release.current());
+        rollingDeploy(cluster, client, Release.current());
         cluster.awaitAllActive();
         cluster.awaitAllEnded();
         cluster.replace("a", earlier);
@@ -75,7 +78,7 @@ class EarlierReleaseTest {
   }
 
   /** Replaces each instance while it has an open saga; all must serve callers after each step. */
-  private static void roll(Cluster cluster, Client client, Release release) throws Exception {
+  private static void rollingDeploy(Cluster cluster, Client client, Release release) throws Exception {
     for (String name : Cluster.NAMES) {
       begin(client, name, Order.Kind.HELD);
       cluster.replace(name, release);
@@ -99,7 +102,7 @@ class EarlierReleaseTest {
   }
 
   @Test
-  void a_released_standby_that_acquires_the_log_fences_running_sagas_and_two_phase_commits()
+  void an_older_standby_that_acquires_the_log_fences_running_sagas_and_two_phase_commits()
       throws Exception {
     for (Release earlier : releases()) {
       transfers.clear();

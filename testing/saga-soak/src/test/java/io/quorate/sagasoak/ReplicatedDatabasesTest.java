@@ -106,7 +106,7 @@ class ReplicatedDatabasesTest {
       Audit audit = client.audit();
       SoakSaga.report(cluster, client, audit, violations);
       print("faults: " + injected);
-      checkFigures(client, audit, instances, violations);
+      checkResults(client, audit, instances, violations);
       assertThat(injected).as("faults").hasSameSizeAs(faults);
     }
   }
@@ -131,7 +131,7 @@ class ReplicatedDatabasesTest {
     }
   }
 
-  private static void checkFigures(
+  private static void checkResults(
       Client client, Audit audit, List<Instance> instances, List<String> violations) {
     List<Order> started = audit.reports().stream().map(Audit.Report::order).distinct().toList();
     long lostStarts = started.stream().filter(order -> !audit.logged().containsKey(order)).count();

@@ -106,7 +106,7 @@ final class Programs implements AutoCloseable {
         coverage.add(request);
         steps.add("watch " + ServerClient.text(request));
         if (request.hasCancelRequest()) {
-          settle(seed, expectedWatch, foundWatch);
+          awaitWatchersCaughtUp(seed, expectedWatch, foundWatch);
         }
         create(request, expectedWatch, foundWatch);
         if (request.hasCancelRequest()) {
@@ -121,7 +121,7 @@ final class Programs implements AutoCloseable {
     }
     if (expectedWatch != null && foundWatch != null) {
       if (differences.size() == before) {
-        settle(seed, expectedWatch, foundWatch);
+        awaitWatchersCaughtUp(seed, expectedWatch, foundWatch);
         awaitEqual(seed, expectedWatch, foundWatch);
       }
       expectedWatch.close();
@@ -145,7 +145,7 @@ final class Programs implements AutoCloseable {
   /**
    * Writes a sentinel key, and waits until the synced watchers have received all earlier events.
    */
-  private void settle(
+  private void awaitWatchersCaughtUp(
       long seed, ServerClient.WatchRecorder expectedWatch, ServerClient.WatchRecorder foundWatch) {
     PutRequest last = PutRequest.newBuilder().setKey(Requests.SENTINEL_KEY).build();
     // The first sentinel event may overtake pending events of other watchers; the second cannot.

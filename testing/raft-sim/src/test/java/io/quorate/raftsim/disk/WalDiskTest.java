@@ -52,7 +52,7 @@ final class WalDiskTest {
 
   @Test
   void term_and_vote_survive_a_single_corruption() throws IOException {
-    int doubts = 0;
+    int startsInDoubt = 0;
     for (long seed = 1; seed <= 40; seed++) {
       World world = new World(seed, null);
       WalDisk disk = disk(world);
@@ -69,9 +69,9 @@ final class WalDiskTest {
 
       NodeDisk.Opened opened = disk.open(BEGINNING);
       assertThat(opened.restored().hardState()).as("seed " + seed).isEqualTo(state);
-      doubts += opened.restored().inDoubt() ? 1 : 0;
+      startsInDoubt += opened.restored().inDoubt() ? 1 : 0;
     }
-    assertThat(doubts).as("damaged entries").isBetween(1, 39);
+    assertThat(startsInDoubt).as("damaged entries").isBetween(1, 39);
   }
 
   /**

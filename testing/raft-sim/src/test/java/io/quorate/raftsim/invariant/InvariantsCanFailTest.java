@@ -255,7 +255,7 @@ final class InvariantsCanFailTest {
   }
 
   @Test
-  void sending_before_the_peer_has_recorded_the_start_is_detected() {
+  void sending_before_the_peer_has_recorded_the_incarnation_is_detected() {
     Invariant invariant = new StartRecordedBeforeSend();
     one.durable.starts(starts(7, Map.of()));
     two.durable.starts(starts(8, Map.of(1L, new Starts.Known(7, 0))));

@@ -42,7 +42,7 @@ final class LoadTest {
    * response makes the node close the connection.
    */
   private List<Operation> historyFor(String response) throws Exception {
-    CountDownLatch enough = new CountDownLatch(RESPONSES);
+    CountDownLatch responsesSent = new CountDownLatch(RESPONSES);
     Path socketPath = directory.resolve("door");
     try (ServerSocketChannel node = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       node.bind(UnixDomainSocketAddress.of(socketPath));
@@ -53,12 +53,12 @@ final class LoadTest {
               Ticker.system(),
               writeChecker,
               findings);
-      Thread serves = Thread.ofVirtual().start(() -> serve(node, response, enough));
+      Thread serverThread = Thread.ofVirtual().start(() -> serve(node, response, responsesSent));
       load.begin();
-      enough.await();
+      responsesSent.await();
       load.end();
       node.close();
-      serves.join();
+      serverThread.join();
       return load.history().operations();
     }
   }
@@ -76,14 +76,14 @@ final class LoadTest {
     }
   }
 
-  private static void serve(ServerSocketChannel node, String response, CountDownLatch enough) {
+  private static void serve(ServerSocketChannel node, String response, CountDownLatch responsesSent) {
     while (node.isOpen()) {
       try (SocketChannel client = node.accept()) {
         BufferedReader in =
             new BufferedReader(
                 new InputStreamReader(Channels.newInputStream(client), StandardCharsets.US_ASCII));
         for (String line = in.readLine(); line != null; line = in.readLine()) {
-          enough.countDown();
+          responsesSent.countDown();
           if (response.isEmpty()) {
             break;
           }

@@ -65,7 +65,7 @@ final class LogDamageTest {
   }
 
   @Test
-  void a_node_whose_log_has_lost_its_end_is_in_doubt() throws IOException {
+  void a_node_with_a_truncated_log_detects_possible_data_loss() throws IOException {
     for (int seed = 1; seed <= SEEDS; seed++) {
       Path data = directory.resolve("seed-" + seed);
       assertThat(runNode(data, 20)).isFalse();

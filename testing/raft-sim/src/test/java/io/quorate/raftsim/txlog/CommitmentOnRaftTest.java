@@ -57,12 +57,12 @@ final class CommitmentOnRaftTest {
 
     @Override
     public void advance(Duration by) {
-      throw new UnsupportedOperationException("its clocks are the system's");
+      throw new UnsupportedOperationException("this fixture uses the system clocks");
     }
 
     @Override
     public void jumpWallClock(Duration by) {
-      throw new UnsupportedOperationException("its clocks are the system's");
+      throw new UnsupportedOperationException("this fixture uses the system clocks");
     }
 
     @Override

@@ -60,7 +60,7 @@ final class RaftLogCluster implements AutoCloseable {
   }
 
   Running node(long node) {
-    return requireNonNull(running.get(node), "the node does not run");
+    return requireNonNull(running.get(node), "the node is not running");
   }
 
   void startAll() {

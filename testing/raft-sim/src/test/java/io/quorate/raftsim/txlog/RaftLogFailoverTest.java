@@ -74,10 +74,10 @@ final class RaftLogFailoverTest {
   }
 
   private RaftTransactionLog open(long node, Duration timeout) {
-    RaftLogCluster.Running through = cluster.node(node);
+    RaftLogCluster.Running running = cluster.node(node);
     RaftLogConfig config =
         RaftLogConfig.defaults().withTimeout(timeout).withBackoff(Duration.ofMillis(5));
-    RaftTransactionLog log = RaftTransactionLog.open(through.node(), through.table(), config);
+    RaftTransactionLog log = RaftTransactionLog.open(running.node(), running.table(), config);
     logs.add(log);
     return log;
   }
@@ -179,7 +179,7 @@ final class RaftLogFailoverTest {
     RaftTransactionLog log = open(follower);
     Epoch epoch = log.acquire("ann", LEASE);
     AtomicBoolean finished = new AtomicBoolean();
-    Thread breaker =
+    Thread linkCutter =
         Thread.ofPlatform()
             .start(
                 () -> {
@@ -199,7 +199,7 @@ final class RaftLogFailoverTest {
       assertThat(log.read(tx)).hasSize(100);
     } finally {
       finished.set(true);
-      breaker.join();
+      linkCutter.join();
     }
   }
 
@@ -225,11 +225,11 @@ final class RaftLogFailoverTest {
     bob.append(bobEpoch, List.of(end(tx, 2)));
 
     cluster.network().healAll();
-    RaftTransactionLog back = open(leader);
-    assertThatThrownBy(() -> back.append(annEpoch, List.of(step(tx, 3))))
+    RaftTransactionLog reconnected = open(leader);
+    assertThatThrownBy(() -> reconnected.append(annEpoch, List.of(step(tx, 3))))
         .isInstanceOf(FencedException.class);
-    assertThat(back.read(tx)).containsExactly(begin(tx), step(tx, 1), end(tx, 2));
-    assertThat(bob.read(tx)).isEqualTo(back.read(tx));
+    assertThat(reconnected.read(tx)).containsExactly(begin(tx), step(tx, 1), end(tx, 2));
+    assertThat(bob.read(tx)).isEqualTo(reconnected.read(tx));
   }
 
   private static Epoch acquire(TransactionLog log, String owner) {

@@ -64,7 +64,7 @@ final class RaftLogHome implements LogHome {
   @Override
   public void crash(TransactionLog log) throws IOException {
     if (open.stream().anyMatch(other -> other != log && !isClosed(other))) {
-      throw new IllegalStateException("other logs are open (expected: the one that crashes)");
+      throw new IllegalStateException("a crash affects all nodes; close the other logs first");
     }
     cluster.crashAll();
     log.close();

@@ -52,10 +52,10 @@ public abstract class BarrierFailures extends BarrierScenarios {
    * Returns whether a deadlock rolls the whole transaction back and lets later statements start a
    * new one.
    */
-  protected abstract boolean deadlockRollsAllBack();
+  protected abstract boolean deadlockRollsBackTransaction();
 
   /**
-   * {@code overtaker} is an optional call to the same branch that commits just after the deadlock.
+   * {@code competingPhase} is an optional call to the same branch that commits just after the deadlock.
    */
   @ParameterizedTest
   @CsvSource({
@@ -70,8 +70,8 @@ public abstract class BarrierFailures extends BarrierScenarios {
     "CANCEL,  CONFIRM, TRY CONFIRM",
   })
   void a_swallowed_deadlock_never_commits_an_effect_without_its_barrier_row(
-      Phase phase, Phase overtaker, String effects) throws Exception {
-    if (!deadlockRollsAllBack() && overtaker != null) {
+      Phase phase, Phase competingPhase, String effects) throws Exception {
+    if (!deadlockRollsBackTransaction() && competingPhase != null) {
       return; // The branch's row stays locked, so no other call can intervene.
     }
     if (phase != Phase.TRY) {
@@ -84,8 +84,8 @@ public abstract class BarrierFailures extends BarrierScenarios {
           connection -> {
             if (runs.incrementAndGet() == 1) {
               rival.deadlock(connection);
-              if (overtaker != null) {
-                assertThat(execute(shop.dataSource(), ref(overtaker)))
+              if (competingPhase != null) {
+                assertThat(execute(shop.dataSource(), ref(competingPhase)))
                     .isInstanceOf(Verdict.Ok.class);
               }
             }
@@ -94,12 +94,12 @@ public abstract class BarrierFailures extends BarrierScenarios {
           };
       verdict = barrier.execute(shop.dataSource(), ref(phase), work);
     }
-    boolean mine = overtaker == null || overtaker == phase;
-    if (deadlockRollsAllBack()) {
+    boolean mine = competingPhase == null || competingPhase == phase;
+    if (deadlockRollsBackTransaction()) {
       assertThat(verdict instanceof Verdict.Ok).as("%s", verdict).isEqualTo(mine);
       assertThat(runs)
           .as("the work is retried unless another call has decided the branch")
-          .hasValue(overtaker == null ? 2 : 1);
+          .hasValue(competingPhase == null ? 2 : 1);
     }
     Verdict again = execute(shop.dataSource(), ref(phase));
     assertThat(again instanceof Verdict.Ok).as("%s", again).isEqualTo(mine);
@@ -108,7 +108,7 @@ public abstract class BarrierFailures extends BarrierScenarios {
 
   @Test
   void a_caller_cannot_commit_work_done_after_a_swallowed_deadlock() throws Exception {
-    if (!deadlockRollsAllBack()) {
+    if (!deadlockRollsBackTransaction()) {
       return;
     }
     try (Rival rival = new Rival();
@@ -138,7 +138,7 @@ public abstract class BarrierFailures extends BarrierScenarios {
 
   @Test
   void a_refusal_after_a_swallowed_deadlock_is_still_recorded() throws Exception {
-    if (!deadlockRollsAllBack()) {
+    if (!deadlockRollsBackTransaction()) {
       return;
     }
     AtomicInteger runs = new AtomicInteger();
@@ -201,7 +201,7 @@ public abstract class BarrierFailures extends BarrierScenarios {
       } catch (SQLException deadlock) {
         swallowed = deadlock;
       }
-      if (deadlockRollsAllBack()) {
+      if (deadlockRollsBackTransaction()) {
         assertThat(SqlFailures.of(Objects.requireNonNull(swallowed, "no deadlock")))
             .isEqualTo(SqlFailures.CONTENTION);
         try {

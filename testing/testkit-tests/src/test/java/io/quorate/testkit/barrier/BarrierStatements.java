@@ -47,7 +47,7 @@ public abstract class BarrierStatements extends BarrierFailures {
     return perform(shop.dataSource(), ref);
   }
 
-  private static String describe(Verdict verdict) {
+  private static String executeAsSql(Verdict verdict) {
     return verdict instanceof Verdict.Ok(byte[] answer)
         ? "Ok " + new String(answer, UTF_8)
         : verdict.toString();
@@ -109,12 +109,12 @@ public abstract class BarrierStatements extends BarrierFailures {
         BranchRef code = ref(phase + "-code-" + epoch.number(), phase, epoch);
         BranchRef sql = ref(phase + "-sql-" + epoch.number(), phase, epoch);
         for (Phase before : history.phases) {
-          assertThat(describe(perform(ref(sql.tx().value(), before, FIRST))))
+          assertThat(executeAsSql(perform(ref(sql.tx().value(), before, FIRST))))
               .isEqualTo(
-                  describe(execute(shop.dataSource(), ref(code.tx().value(), before, FIRST))));
+                  executeAsSql(execute(shop.dataSource(), ref(code.tx().value(), before, FIRST))));
         }
         for (int again = 0; again < 2; again++) {
-          assertThat(describe(perform(sql))).isEqualTo(describe(execute(shop.dataSource(), code)));
+          assertThat(executeAsSql(perform(sql))).isEqualTo(executeAsSql(execute(shop.dataSource(), code)));
           assertThat(shop.state(sql)).isEqualTo(shop.state(code));
           assertThat(shop.epoch(sql)).isEqualTo(shop.epoch(code));
           assertThat(shop.effects(sql)).isEqualTo(shop.effects(code));
@@ -153,8 +153,8 @@ public abstract class BarrierStatements extends BarrierFailures {
 
   @Test
   void empty_work_still_advances_the_barrier_row() throws SQLException {
-    assertThat(describe(perform(ref(Phase.TRY), SqlChanges.none()))).isEqualTo("Ok did TRY");
-    assertThat(describe(perform(ref(Phase.CONFIRM), SqlChanges.none())))
+    assertThat(executeAsSql(perform(ref(Phase.TRY), SqlChanges.none()))).isEqualTo("Ok did TRY");
+    assertThat(executeAsSql(perform(ref(Phase.CONFIRM), SqlChanges.none())))
         .isEqualTo("Ok did CONFIRM");
     assertThat(shop.state(ref(Phase.TRY))).isEqualTo(2);
   }
@@ -186,7 +186,7 @@ public abstract class BarrierStatements extends BarrierFailures {
     try (HikariDataSource pool = new HikariDataSource(config)) {
       for (Phase phase : new Phase[] {Phase.TRY, Phase.CONFIRM, Phase.CANCEL}) {
         Verdict expected = execute(shop.dataSource(), ref("code", phase, FIRST));
-        assertThat(describe(perform(pool, ref("sql", phase, FIRST)))).isEqualTo(describe(expected));
+        assertThat(executeAsSql(perform(pool, ref("sql", phase, FIRST)))).isEqualTo(executeAsSql(expected));
         assertThat(shop.effects(ref("sql", phase, FIRST)))
             .isEqualTo(shop.effects(ref("code", phase, FIRST)));
         try (Connection next = pool.getConnection()) {

@@ -41,7 +41,7 @@ final class H2BarrierTest extends BarrierRaces {
   }
 
   @Override
-  protected boolean deadlockRollsAllBack() {
+  protected boolean deadlockRollsBackTransaction() {
     return true;
   }
 

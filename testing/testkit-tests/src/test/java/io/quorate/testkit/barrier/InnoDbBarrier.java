@@ -46,7 +46,7 @@ public abstract class InnoDbBarrier extends BarrierRaces {
   }
 
   @Override
-  protected final boolean deadlockRollsAllBack() {
+  protected final boolean deadlockRollsBackTransaction() {
     return true;
   }
 

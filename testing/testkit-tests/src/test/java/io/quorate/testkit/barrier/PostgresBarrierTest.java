@@ -53,7 +53,7 @@ final class PostgresBarrierTest extends BarrierRaces {
    * PostgreSQL rejects all statements after a failed one, and timing decides a deadlock's victim.
    */
   @Override
-  protected boolean deadlockRollsAllBack() {
+  protected boolean deadlockRollsBackTransaction() {
     return false;
   }
 

@@ -29,7 +29,7 @@ public final class Commitments {
 
         @Override
         public Verdict perform(BranchRef ref, BranchPlan branch, byte @Nullable [] held) {
-          throw new IllegalStateException("the engine's own participants are asked");
+          throw new IllegalStateException("never called: the simulator uses its own participants");
         }
       };
 

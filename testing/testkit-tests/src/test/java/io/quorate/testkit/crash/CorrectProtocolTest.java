@@ -28,8 +28,8 @@ final class CorrectProtocolTest {
   private static final byte[] INPUT = {};
 
   /** Uses participants that forget refusals, which is the hardest case for late calls. */
-  private static CrashPoints of(ToyProtocol relay) {
-    return CrashPoints.of(relay, INPUT).forgettingRefusals();
+  private static CrashPoints of(ToyProtocol protocol) {
+    return CrashPoints.of(protocol, INPUT).forgettingRefusals();
   }
 
   @Test

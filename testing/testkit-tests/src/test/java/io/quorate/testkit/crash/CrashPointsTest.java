@@ -106,14 +106,14 @@ final class CrashPointsTest {
   @Test
   void a_nondeterministic_protocol_is_detected() {
     int[] calls = new int[1];
-    ToyProtocol drifting =
+    ToyProtocol nondeterministic =
         CHAIN.work(
             (state, call) -> {
               calls[0]++;
               return calls[0] % 7 == 0 ? new Verdict.No("in a bad mood") : new Verdict.Ok(INPUT);
             });
     assertThatExceptionOfType(NotDeterministicException.class)
-        .isThrownBy(() -> CrashPoints.of(drifting, INPUT).performing(() -> {}, () -> {}).exhaust())
+        .isThrownBy(() -> CrashPoints.of(nondeterministic, INPUT).performing(() -> {}, () -> {}).exhaust())
         .withMessageContaining("not a pure function");
   }
 
@@ -156,7 +156,7 @@ final class CrashPointsTest {
       }
     }
 
-    ToyProtocol relay() {
+    ToyProtocol protocol() {
       return CHAIN.work(
           (state, call) -> work(call.ref().branch(), call.ref().phase(), call.ref().key()));
     }
@@ -166,7 +166,7 @@ final class CrashPointsTest {
   void step_code_runs_behind_a_barrier() {
     Bank bank = new Bank(false);
     CrashReport report =
-        CrashPoints.of(bank.relay(), INPUT).performing(bank::reset, bank::check).exhaust();
+        CrashPoints.of(bank.protocol(), INPUT).performing(bank::reset, bank::check).exhaust();
     assertThat(report.ends()).containsOnlyKeys("done", "undone", "never begun");
   }
 
@@ -174,7 +174,7 @@ final class CrashPointsTest {
   void step_code_without_a_barrier_must_be_idempotent() {
     Bank bank = new Bank(false);
     CrashPoints points =
-        CrashPoints.of(bank.relay(), INPUT).performingUnguarded(bank::reset, bank::check);
+        CrashPoints.of(bank.protocol(), INPUT).performingUnguarded(bank::reset, bank::check);
     assertThatExceptionOfType(CrashViolation.class)
         .isThrownBy(points.only(Set.of(Fault.DUPLICATE))::exhaust)
         .satisfies(
@@ -184,7 +184,7 @@ final class CrashPointsTest {
             });
     Bank careful = new Bank(true);
     CrashReport report =
-        CrashPoints.of(careful.relay(), INPUT)
+        CrashPoints.of(careful.protocol(), INPUT)
             .performingUnguarded(careful::reset, careful::check)
             .exhaust();
     assertThat(report.runs()).isGreaterThan(1_000);

@@ -79,9 +79,9 @@ final class FlawsAreFoundTest {
   private record Case(CrashPoints points, String invariant) {}
 
   private static void expect(
-      Map<Flaw, Case> cases, Flaw flaw, String invariant, ToyProtocol relay) {
+      Map<Flaw, Case> cases, Flaw flaw, String invariant, ToyProtocol protocol) {
     CrashPoints points =
-        CrashPoints.of(relay.with(flaw), INPUT).twoPhase(relay.twoPhase()).forgettingRefusals();
+        CrashPoints.of(protocol.with(flaw), INPUT).twoPhase(protocol.twoPhase()).forgettingRefusals();
     cases.put(flaw, new Case(points, invariant));
   }
 
@@ -96,8 +96,8 @@ final class FlawsAreFoundTest {
   }
 
   /** Returns a test whose participants use a barrier with the given defect. */
-  private static CrashPoints participants(ToyProtocol relay, UnaryOperator<ParticipantRule> flaw) {
-    CrashPoints points = CrashPoints.of(relay, INPUT).twoPhase(relay.twoPhase());
+  private static CrashPoints participants(ToyProtocol protocol, UnaryOperator<ParticipantRule> flaw) {
+    CrashPoints points = CrashPoints.of(protocol, INPUT).twoPhase(protocol.twoPhase());
     Supplier<ParticipantRule> rules = () -> flaw.apply(new OneRowBarrier(false));
     return points.with(points.settings().participants(rules));
   }
@@ -168,8 +168,8 @@ final class FlawsAreFoundTest {
     assertFound(CrashPoints.of(CHAIN.pivot("b"), INPUT).forgettingRefusals(), "INV-tx-H");
   }
 
-  private static CrashPoints log(ToyProtocol relay, FlawedLog.Kind flaw) {
-    CrashPoints points = CrashPoints.of(relay, INPUT);
+  private static CrashPoints log(ToyProtocol protocol, FlawedLog.Kind flaw) {
+    CrashPoints points = CrashPoints.of(protocol, INPUT);
     return points.with(
         points
             .settings()

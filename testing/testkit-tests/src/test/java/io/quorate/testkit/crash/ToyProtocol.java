@@ -121,7 +121,7 @@ record ToyProtocol(
 
   @Override
   public LogRecord enlist(TxId tx, byte[] input, Instant now) {
-    throw new UnsupportedOperationException("not joined to other transactions");
+    throw new UnsupportedOperationException("cannot start within a local transaction");
   }
 
   @Override
@@ -185,16 +185,16 @@ record ToyProtocol(
       }
       case Input.Tick tick -> {}
       case Input.Cancel cancel -> {
-        boolean mayTurn =
+        boolean canAbort =
             state.forward() == null && !plan.isPastPivot()
                 || has(Flaw.CANCEL_AFTER_DECISION) && !Boolean.FALSE.equals(state.forward());
-        if (!mayTurn) {
+        if (!canAbort) {
           return Transition.stay(state);
         }
         transition.decide(false);
       }
-      case Input.Request request -> throw new UnsupportedOperationException("nobody asks");
-      case Input.Resolve resolve -> throw new UnsupportedOperationException("nobody resolves");
+      case Input.Request request -> throw new UnsupportedOperationException("requests are not supported");
+      case Input.Resolve resolve -> throw new UnsupportedOperationException("manual resolution is not supported");
     }
     return plan.advance();
   }
@@ -308,13 +308,13 @@ record ToyProtocol(
 
   /** Encodes facts as a record body. The first record is prefixed with the protocol's ID. */
   byte[] body(int seq, List<String> facts) {
-    byte[] words = String.join(";", facts).getBytes(UTF_8);
+    byte[] encodedFacts = String.join(";", facts).getBytes(UTF_8);
     if (seq > 0) {
-      return words;
+      return encodedFacts;
     }
     byte[] prefix = id().encode();
-    byte[] body = Arrays.copyOf(prefix, prefix.length + words.length);
-    System.arraycopy(words, 0, body, prefix.length, words.length);
+    byte[] body = Arrays.copyOf(prefix, prefix.length + encodedFacts.length);
+    System.arraycopy(encodedFacts, 0, body, prefix.length, encodedFacts.length);
     return body;
   }
 

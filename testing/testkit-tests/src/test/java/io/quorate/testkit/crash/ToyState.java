@@ -88,11 +88,11 @@ record ToyState(
   }
 
   /** Records the decision and resets the attempt counters. */
-  private ToyState decided(boolean how) {
+  private ToyState decided(boolean commits) {
     Map<String, Step> reset = new LinkedHashMap<>();
     steps.forEach((name, step) -> reset.put(name, new Step(step.status(), 0, null)));
     return new ToyState(
-        tx, epoch, seq, startedAt, reset, how, done, locked, parked, recovered, inFlight);
+        tx, epoch, seq, startedAt, reset, commits, done, locked, parked, recovered, inFlight);
   }
 
   private ToyState with(String branch, Step step) {

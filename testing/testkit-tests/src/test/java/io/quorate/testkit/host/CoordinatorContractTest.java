@@ -40,7 +40,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The state, listeners, {@code Pending} and operator of every coordinator, in each of its modes.
+ * Tests that saga, TCC and two-phase coordinators behave alike in each of their modes: their
+ * lifecycle state, listeners, {@code Pending} outcomes and operator API.
  */
 @Tag("repeat")
 @Tag("integration")

@@ -71,7 +71,7 @@ final class CheckHistoryTest {
   }
 
   @Test
-  void a_violation_outweighs_a_file_that_cannot_be_read() throws IOException {
+  void a_violation_takes_precedence_over_an_unreadable_file() throws IOException {
     Path broken = dir.resolve("broken");
     Files.writeString(broken, "{\"client\":1}\n");
     assertThat(run(good(), broken.toString())).isEqualTo(CheckHistory.INVALID_INPUT);

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests the cache of search states (configurations) that the linearizability checker has visited.
+ * One configuration dominates another, which can then be skipped, if it reached the same state with
+ * a subset of the other's operations of unknown outcome.
+ */
 final class ConfigurationsTest {
   private final Configurations configurations = new Configurations();
 

@@ -18,7 +18,7 @@ final class Executions {
   private final SeededRandom random;
   private final int clients;
   private final int values;
-  private final double unknown;
+  private final double unknownFraction;
 
   /** A call: when it is made, takes effect and returns. */
   private record Planned(
@@ -30,13 +30,13 @@ final class Executions {
    * Creates a generator.
    *
    * @param values the number of distinct values, or 0 for a unique value per write
-   * @param unknown the fraction of calls with an unknown outcome
+   * @param unknownFraction the fraction of calls with an unknown outcome
    */
-  Executions(SeededRandom random, int clients, int values, double unknown) {
+  Executions(SeededRandom random, int clients, int values, double unknownFraction) {
     this.random = random;
     this.clients = clients;
     this.values = values;
-    this.unknown = unknown;
+    this.unknownFraction = unknownFraction;
   }
 
   List<Operation> run(int operations, List<String> keys) {
@@ -57,7 +57,7 @@ final class Executions {
   }
 
   private Planned planned(int i, int client, String key, long start, long end) {
-    boolean isUnknown = random.chance(unknown);
+    boolean isUnknown = random.chance(unknownFraction);
     long effect = start + random.below((int) (end - start) + 1);
     if (isUnknown && random.chance(0.6)) {
       effect = random.chance(0.5) ? Long.MAX_VALUE : start + random.below(500);

@@ -14,7 +14,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Large histories are decided within few steps; the steps are counted, not the time. */
+/**
+ * Tests that the linearizability checker scales to large histories. It counts search steps instead
+ * of measuring time, so the results do not depend on the machine.
+ */
 final class LargeHistoriesTest {
   private static final int CLIENTS = 10;
 
@@ -22,45 +25,50 @@ final class LargeHistoriesTest {
 
   @Test
   @Tag("integration")
-  void a_hundred_thousand_operations_on_a_thousand_keys_take_a_few_steps_each() {
+  void a_hundred_thousand_operations_on_a_thousand_keys_need_under_ten_search_steps_each() {
     List<String> keys = IntStream.range(0, 1_000).mapToObj(i -> "k" + i).toList();
     List<Operation> history = new Executions(new SeededRandom(7), 50, 5, 0.03).run(100_000, keys);
-    assertThat(steps(history)).isLessThan(1_000_000);
+    assertThat(searchSteps(history)).isLessThan(1_000_000);
   }
 
   @Test
-  void thousands_of_operations_on_one_key_take_few_steps_though_some_are_unknown() {
-    for (int values : new int[] {0, 2, 5, 30}) {
-      List<Operation> history = execution(values);
-      assertThat(steps(history)).as("%d values", values).isLessThan(2_000_000);
+  void the_search_stays_bounded_on_one_key_with_some_unknown_outcomes() {
+    for (int distinctValues : new int[] {0, 2, 5, 30}) {
+      List<Operation> history = singleKeyHistory(distinctValues);
+      assertThat(searchSteps(history)).as("%d values", distinctValues).isLessThan(2_000_000);
     }
   }
 
-  private long steps(List<Operation> history) {
+  private long searchSteps(List<Operation> history) {
     Verdict verdict = checker.check(new History(history));
     assertThat(verdict).isInstanceOf(Linearizable.class);
     return ((Linearizable) verdict).steps();
   }
 
-  private static List<Operation> execution(int values) {
+  /**
+   * Generates a linearizable history of 5,000 operations, about 3% of them with an unknown outcome.
+   *
+   * @param distinctValues the number of different values written, or 0 for a unique one per write
+   */
+  private static List<Operation> singleKeyHistory(int distinctValues) {
     List<Operation> history =
-        new Executions(new SeededRandom(11), CLIENTS, values, 0.03).run(5_000, List.of("x"));
+        new Executions(new SeededRandom(11), CLIENTS, distinctValues, 0.03).run(5_000, List.of("x"));
     history.sort(Comparator.comparingLong(Operation::startNanos));
     return history;
   }
 
   @Test
-  void a_violation_after_many_unknown_writes_is_proved_by_an_excerpt() {
-    List<Operation> history = new ArrayList<>(execution(2));
-    int at = 4_000;
-    while (!history.get(at).op().equals("get") || history.get(at).outcome() != Outcome.OK) {
-      at++;
+  void a_stale_read_after_many_writes_of_unknown_outcome_yields_a_small_counterexample() {
+    List<Operation> history = new ArrayList<>(singleKeyHistory(2));
+    int readIndex = 4_000;
+    while (!history.get(readIndex).op().equals("get") || history.get(readIndex).outcome() != Outcome.OK) {
+      readIndex++;
     }
-    Operation read = history.get(at);
+    Operation read = history.get(readIndex);
     Operation stale =
         Calls.get(
             (int) read.client(), null, read.startNanos(), Objects.requireNonNull(read.endNanos()));
-    history.set(at, stale);
+    history.set(readIndex, stale);
     Verdict verdict = checker.stepsMax(5_000_000).check(new History(history));
     assertThat(verdict).isInstanceOf(Violation.class);
     Violation violation = (Violation) verdict;
@@ -72,8 +80,8 @@ final class LargeHistoriesTest {
   }
 
   @Test
-  void the_same_history_takes_the_same_steps_whatever_the_order_of_its_lines() {
-    List<Operation> history = execution(5);
-    assertThat(steps(new SeededRandom(1).shuffled(history))).isEqualTo(steps(history));
+  void the_number_of_search_steps_does_not_depend_on_the_input_order() {
+    List<Operation> history = singleKeyHistory(5);
+    assertThat(searchSteps(new SeededRandom(1).shuffled(history))).isEqualTo(searchSteps(history));
   }
 }

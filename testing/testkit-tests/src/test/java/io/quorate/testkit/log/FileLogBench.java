@@ -99,21 +99,21 @@ final class FileLogBench {
   /** How often {@code work} was done per second, after one second of warming up. */
   private static double measure(int threads, int seconds, Work work) throws Exception {
     LongAdder done = new LongAdder();
-    CountDownLatch over = new CountDownLatch(1);
-    CountDownLatch left = new CountDownLatch(threads);
+    CountDownLatch stopRequested = new CountDownLatch(1);
+    CountDownLatch threadsRunning = new CountDownLatch(threads);
     for (int t = 0; t < threads; t++) {
       int thread = t;
       Thread.startVirtualThread(
           () -> {
             try {
-              for (long round = 0; over.getCount() > 0; round++) {
+              for (long round = 0; stopRequested.getCount() > 0; round++) {
                 work.once(thread, round);
                 done.increment();
               }
             } catch (Exception failed) {
               failed.printStackTrace();
             } finally {
-              left.countDown();
+              threadsRunning.countDown();
             }
           });
     }
@@ -123,8 +123,8 @@ final class FileLogBench {
     long start = System.nanoTime();
     never.await(seconds, java.util.concurrent.TimeUnit.SECONDS);
     double perSecond = (done.sum() - from) * 1e9 / (System.nanoTime() - start);
-    over.countDown();
-    left.await();
+    stopRequested.countDown();
+    threadsRunning.await();
     return perSecond;
   }
 

@@ -101,7 +101,7 @@ class FileLogFailureTest {
   }
 
   @Test
-  void the_clock_does_not_go_back_past_an_unrecorded_reading_after_a_crash() throws Exception {
+  void the_clock_stays_monotonic_after_a_crash_even_if_its_last_reading_was_not_stored() throws Exception {
     FileLogWorld world = opened();
     world.checkClock();
     int changes = world.disk.changes();

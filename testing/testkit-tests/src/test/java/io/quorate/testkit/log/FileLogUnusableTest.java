@@ -57,10 +57,10 @@ class FileLogUnusableTest {
 
   @Test
   void a_system_directory_is_rejected_with_advice() {
-    Path sealed = Path.of("/sys/kernel");
+    Path unwritable = Path.of("/sys/kernel");
     assumeTrue(
-        Files.isDirectory(sealed), "only Linux has a directory that root cannot write to either");
-    for (Path path : List.of(sealed, sealed.resolve("quorate"))) {
+        Files.isDirectory(unwritable), "only Linux has a directory that root cannot write to either");
+    for (Path path : List.of(unwritable, unwritable.resolve("quorate"))) {
       assertThatThrownBy(() -> FileTransactionLog.open(path, CONFIG))
           .isInstanceOf(WalUnavailableException.class)
           .hasMessageContaining(path.toString())
@@ -76,7 +76,7 @@ class FileLogUnusableTest {
     Set<PosixFilePermission> before = Files.getPosixFilePermissions(dir);
     Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("r-xr-xr-x"));
     try {
-      assumeFalse(Files.isWritable(dir), "permissions do not bind this user");
+      assumeFalse(Files.isWritable(dir), "this user bypasses file permissions");
       assertThatThrownBy(() -> FileTransactionLog.open(dir, CONFIG))
           .isInstanceOf(WalUnavailableException.class)
           .hasMessageContaining(dir.toString())

@@ -226,22 +226,22 @@ abstract class InnoDbLogTests {
   void a_replica_frozen_before_its_commit_is_replaced_and_commits_nothing() throws Exception {
     var faults = new FaultyDataSource(pool, () -> Duration.ZERO);
     var frozen = new CountDownLatch(1);
-    var thaw = new CompletableFuture<Boolean>();
-    try (var sick = openOn(faults);
+    var resume = new CompletableFuture<Boolean>();
+    try (var stalled = openOn(faults);
         var healthy = openOn(pool)) {
-      Epoch epoch = sick.joinGroup("sick", Duration.ofSeconds(3)).orElseThrow().epoch();
+      Epoch epoch = stalled.joinGroup("sick", Duration.ofSeconds(3)).orElseThrow().epoch();
       Membership other = healthy.joinGroup("healthy", LEASE).orElseThrow();
-      sick.append(epoch, List.of(begin(ID)));
+      stalled.append(epoch, List.of(begin(ID)));
       faults.onCommit(
           (connection, commit) -> {
             frozen.countDown();
-            thaw.join();
+            resume.join();
             commit.run();
           });
       var late =
           new FutureTask<>(
               () -> {
-                sick.append(epoch, List.of(step(ID, 1)));
+                stalled.append(epoch, List.of(step(ID, 1)));
                 return true;
               });
       Thread.ofPlatform().start(late);
@@ -251,7 +251,7 @@ abstract class InnoDbLogTests {
       await().until(() -> other.remove(other.poll(SharedLogContract.ALL).peers().getFirst()));
       assertThat(other.claim(other.poll(SharedLogContract.ALL).due())).hasSize(1);
       System.out.println("claimed after " + Duration.ofNanos(System.nanoTime() - startNanos));
-      thaw.complete(true);
+      resume.complete(true);
 
       assertThatThrownBy(late::get).hasCauseInstanceOf(FencedException.class);
       assertThat(healthy.read(ID)).hasSize(1);

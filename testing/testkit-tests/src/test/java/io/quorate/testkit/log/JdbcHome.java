@@ -23,7 +23,10 @@ import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** A shard of a JDBC log on a real database, with clocks that the test moves. */
+/**
+ * A test fixture that opens JDBC logs on one shard of a real database, with clocks that the test
+ * controls.
+ */
 public final class JdbcHome implements LogHome {
 
   /** The database server of a fixture. */
@@ -140,7 +143,7 @@ public final class JdbcHome implements LogHome {
   }
 
   private Opened parts(TransactionLog log) {
-    return requireNonNull(opened.get(log), "not a log of this home");
+    return requireNonNull(opened.get(log), "this fixture did not open the log");
   }
 
   /** Returns the fault injector between a log and its database. */

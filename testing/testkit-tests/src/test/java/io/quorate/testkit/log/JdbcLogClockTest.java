@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 final class JdbcLogClockTest {
   /** Long enough to move the clock past its ceiling. */
-  private static final Duration BEYOND = Duration.ofSeconds(10);
+  private static final Duration PAST_CEILING = Duration.ofSeconds(10);
 
   private static final Duration CEILING = Duration.ofSeconds(2);
   private static final Duration RETRY = Duration.ofMillis(200);
@@ -71,7 +71,7 @@ final class JdbcLogClockTest {
    * Returns the time once no ceiling update is in flight. Callers would otherwise share that update
    * and miss the fault that the test injects next.
    */
-  private Instant nowWithNoRaiseInFlight() {
+  private Instant nowAfterCeilingUpdate() {
     Instant start = log.now();
     nanos.addAndGet(Duration.ofMillis(1).toNanos());
     await().until(() -> log.now().isAfter(start));
@@ -80,7 +80,7 @@ final class JdbcLogClockTest {
 
   @Test
   void callers_share_a_ceiling_update_that_is_in_flight() throws Exception {
-    nowWithNoRaiseInFlight();
+    nowAfterCeilingUpdate();
     CountDownLatch committing = new CountDownLatch(1);
     CountDownLatch mayCommit = new CountDownLatch(1);
     source.onCommit(
@@ -95,25 +95,25 @@ final class JdbcLogClockTest {
     try {
       awaitLatch(committing);
       source.onConnect(attempts::incrementAndGet);
-      nanos.addAndGet(BEYOND.toNanos());
+      nanos.addAndGet(PAST_CEILING.toNanos());
       assertThat(log.now()).isBetween(before, before.plus(CEILING));
       assertThat(attempts).hasValue(0);
     } finally {
       mayCommit.countDown();
     }
-    await().until(() -> !log.now().isBefore(before.plus(BEYOND)));
+    await().until(() -> !log.now().isBefore(before.plus(PAST_CEILING)));
   }
 
   @Test
   void reading_the_clock_does_not_hang_on_an_exhausted_pool() throws Exception {
-    Instant before = nowWithNoRaiseInFlight();
-    nanos.addAndGet(BEYOND.toNanos());
-    CountDownLatch givenUp = new CountDownLatch(1);
+    Instant before = nowAfterCeilingUpdate();
+    nanos.addAndGet(PAST_CEILING.toNanos());
+    CountDownLatch poolTimedOut = new CountDownLatch(1);
     source.onConnect(
         () -> {
           attempts.incrementAndGet();
-          awaitLatch(givenUp);
-          throw new SQLTransientConnectionException("no connection in the pool's time");
+          awaitLatch(poolTimedOut);
+          throw new SQLTransientConnectionException("timed out waiting for a pooled connection");
         });
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<Instant>> all = new ArrayList<>();
@@ -128,41 +128,41 @@ final class JdbcLogClockTest {
         await().until(() -> attempts.get() > 0);
         assertThat(attempts).as("callers share one ceiling update").hasValue(1);
       } finally {
-        givenUp.countDown();
+        poolTimedOut.countDown();
       }
     }
   }
 
   @Test
   void during_an_outage_the_clock_stops_and_retries_with_backoff() throws Exception {
-    Instant before = nowWithNoRaiseInFlight();
-    nanos.addAndGet(BEYOND.toNanos());
+    Instant before = nowAfterCeilingUpdate();
+    nanos.addAndGet(PAST_CEILING.toNanos());
     List<Thread> raising = new CopyOnWriteArrayList<>();
     source.onConnect(
         () -> {
           raising.add(Thread.currentThread());
           attempts.incrementAndGet();
-          throw new SQLTransientConnectionException("away", "08001");
+          throw new SQLTransientConnectionException("the database is unavailable", "08001");
         });
     await().until(() -> !log.now().isAfter(before.plus(CEILING)) && attempts.get() == 1);
     raising.getLast().join(); // The backoff starts when the failed attempt ends.
-    Instant still = log.now();
+    Instant frozenTime = log.now();
     for (int i = 0; i < 50; i++) {
-      assertThat(log.now()).isEqualTo(still);
+      assertThat(log.now()).isEqualTo(frozenTime);
     }
     assertThat(attempts).hasValue(1);
     nanos.addAndGet(RETRY.toNanos());
-    await().until(() -> log.now().equals(still) && attempts.get() == 2);
+    await().until(() -> log.now().equals(frozenTime) && attempts.get() == 2);
     raising.getLast().join();
     source.onConnect(() -> {});
     nanos.addAndGet(RETRY.toNanos());
-    await().until(() -> log.now().isAfter(before.plus(BEYOND)));
+    await().until(() -> log.now().isAfter(before.plus(PAST_CEILING)));
   }
 
   @Test
   void a_failed_ceiling_update_does_not_fail_the_next_append() throws Exception {
-    nowWithNoRaiseInFlight();
-    nanos.addAndGet(BEYOND.toNanos());
+    nowAfterCeilingUpdate();
+    nanos.addAndGet(PAST_CEILING.toNanos());
     source.onStatement(
         (connection, sql) -> {
           if (sql.contains("set clock") && attempts.incrementAndGet() == 1) {

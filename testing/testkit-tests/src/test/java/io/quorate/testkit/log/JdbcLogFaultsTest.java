@@ -137,9 +137,11 @@ final class JdbcLogFaultsTest {
 
   @Test
   void a_long_outage_is_reported_and_lazy_records_are_written_after_it() throws Exception {
+    TxId duringOutage = tx("away");
+    TxId afterOutage = tx("back");
     // No pool, because it would add its own connection timeout.
     FaultyDataSource unreliable =
-        new FaultyDataSource(PostgresServer.dataSource("away"), () -> Duration.ZERO);
+        new FaultyDataSource(PostgresServer.dataSource("outage"), () -> Duration.ZERO);
     JdbcLogConfig config =
         JdbcLogConfig.builder(unreliable)
             .shard(PostgresServer.uniqueName("away-"))
@@ -147,33 +149,33 @@ final class JdbcLogFaultsTest {
             .unavailableAfter(Duration.ofMillis(300))
             .lazyFlushAfter(Duration.ofSeconds(30))
             .build();
-    try (JdbcTransactionLog own = JdbcTransactionLog.open(config)) {
-      Epoch mine = own.acquire("node-1", LEASE);
-      own.append(mine, List.of(begin(tx("t"))));
-      own.append(mine, List.of(lazy(step(tx("t"), 1))));
+    try (JdbcTransactionLog unpooledLog = JdbcTransactionLog.open(config)) {
+      Epoch ownEpoch = unpooledLog.acquire("node-1", LEASE);
+      unpooledLog.append(ownEpoch, List.of(begin(tx("t"))));
+      unpooledLog.append(ownEpoch, List.of(lazy(step(tx("t"), 1))));
       unreliable.refuse(true);
-      assertThatThrownBy(() -> own.append(mine, List.of(begin(tx("away")))))
+      assertThatThrownBy(() -> unpooledLog.append(ownEpoch, List.of(begin(duringOutage))))
           .isInstanceOf(LogUnavailableException.class);
-      assertThatThrownBy(() -> own.read(tx("t"))).isInstanceOf(LogUnavailableException.class);
+      assertThatThrownBy(() -> unpooledLog.read(tx("t"))).isInstanceOf(LogUnavailableException.class);
       unreliable.refuse(false);
-      own.append(mine, List.of(begin(tx("back"))));
-      assertThat(own.read(tx("t"))).containsExactly(begin(tx("t")), lazy(step(tx("t"), 1)));
-      assertThat(own.head(tx("away"))).isEmpty();
+      unpooledLog.append(ownEpoch, List.of(begin(afterOutage)));
+      assertThat(unpooledLog.read(tx("t"))).containsExactly(begin(tx("t")), lazy(step(tx("t"), 1)));
+      assertThat(unpooledLog.head(duringOutage)).isEmpty();
     }
   }
 
   @Test
   void a_lazy_append_conflicts_with_an_append_in_flight() throws Exception {
-    CountDownLatch held = new CountDownLatch(1);
+    CountDownLatch commitReached = new CountDownLatch(1);
     CountDownLatch resume = new CountDownLatch(1);
     faults.onCommit(
         (connection, commit) -> {
-          held.countDown();
+          commitReached.countDown();
           awaitLatch(resume);
           commit.run();
         });
     FutureTask<Void> forced = start(step(tx("t"), 1));
-    awaitLatch(held);
+    awaitLatch(commitReached);
     FutureTask<Void> same = start(lazy(step(tx("t"), 1)));
     FutureTask<Void> other = start(begin(tx("other")));
     resume.countDown();
@@ -190,17 +192,17 @@ final class JdbcLogFaultsTest {
       // log.now() would start a background clock update, whose COMMIT could consume the fault
       // below.
       log.append(application, due(begin(tx("joined")), Instant.EPOCH));
-      CountDownLatch held = new CountDownLatch(1);
+      CountDownLatch commitReached = new CountDownLatch(1);
       CountDownLatch resume = new CountDownLatch(1);
       faults.onCommit(
           (connection, commit) -> {
-            held.countDown();
+            commitReached.countDown();
             awaitLatch(resume);
             commit.run();
           });
       List<FutureTask<Void>> appends = new ArrayList<>();
       appends.add(start(begin(tx("first"))));
-      awaitLatch(held);
+      awaitLatch(commitReached);
       appends.add(start(begin(tx("joined"))));
       for (int i = 0; i < 10; i++) {
         appends.add(start(begin(tx("neighbour-" + i))));
@@ -221,43 +223,43 @@ final class JdbcLogFaultsTest {
 
   @Test
   void appends_wait_when_the_queue_is_full_and_all_are_written() throws Exception {
-    try (JdbcHome own =
+    try (JdbcHome ownHome =
             new JdbcHome(
                 JdbcHome.postgres(), b -> b.batchBytesMax(64 << 10).queueBytesMax(64 << 10));
-        JdbcTransactionLog narrow = own.open()) {
-      Epoch mine = narrow.acquire("node-1", LEASE);
+        JdbcTransactionLog smallQueueLog = ownHome.open()) {
+      Epoch ownEpoch = smallQueueLog.acquire("node-1", LEASE);
       List<FutureTask<Void>> appends = new ArrayList<>();
       for (int i = 0; i < 40; i++) {
         LogRecord large = body(begin(tx("large-" + i)), new byte[i % 4 == 0 ? 200_000 : 30_000]);
-        appends.add(start(narrow, mine, large));
+        appends.add(start(smallQueueLog, ownEpoch, large));
       }
       for (FutureTask<Void> append : appends) {
         append.get(60, SECONDS);
       }
       for (int i = 0; i < 40; i++) {
-        assertThat(narrow.read(tx("large-" + i))).hasSize(1);
+        assertThat(smallQueueLog.read(tx("large-" + i))).hasSize(1);
       }
     }
   }
 
   @Test
   void no_more_bytes_are_queued_than_allowed() throws Exception {
-    JdbcHome own =
+    JdbcHome ownHome =
         new JdbcHome(JdbcHome.postgres(), b -> b.batchBytesMax(64 << 10).queueBytesMax(64 << 10));
-    JdbcTransactionLog narrow = own.open();
-    Epoch mine = narrow.acquire("node-1", LEASE);
-    narrow.append(mine, List.of(begin(tx("full"))));
-    CountDownLatch held = new CountDownLatch(1);
+    JdbcTransactionLog smallQueueLog = ownHome.open();
+    Epoch ownEpoch = smallQueueLog.acquire("node-1", LEASE);
+    smallQueueLog.append(ownEpoch, List.of(begin(tx("full"))));
+    CountDownLatch commitReached = new CountDownLatch(1);
     CountDownLatch resume = new CountDownLatch(1);
-    own.faults(narrow)
+    ownHome.faults(smallQueueLog)
         .onCommit(
             (connection, commit) -> {
-              held.countDown();
+              commitReached.countDown();
               awaitLatch(resume);
               commit.run();
             });
-    FutureTask<Void> first = start(narrow, mine, step(tx("full"), 1));
-    awaitLatch(held);
+    FutureTask<Void> first = start(smallQueueLog, ownEpoch, step(tx("full"), 1));
+    awaitLatch(commitReached);
     List<FutureTask<Void>> waiting = new ArrayList<>();
     List<Thread> threads = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
@@ -265,60 +267,60 @@ final class JdbcLogFaultsTest {
       FutureTask<Void> append =
           new FutureTask<>(
               () -> {
-                narrow.append(mine, List.of(large));
+                smallQueueLog.append(ownEpoch, List.of(large));
                 return null;
               });
       waiting.add(append);
       threads.add(Thread.ofPlatform().start(append));
     }
     for (Thread thread : threads) {
-      await().until(() -> isIn(thread, "awaitUninterruptibly") || isIn(thread, "join"));
+      await().until(() -> isInMethod(thread, "awaitUninterruptibly") || isInMethod(thread, "join"));
     }
-    long waitingForSpace = threads.stream().filter(t -> isIn(t, "awaitUninterruptibly")).count();
-    assertThat(waitingForSpace).as("of four appends of 30 kB two fit into 64 KiB").isEqualTo(2);
+    long waitingForSpace = threads.stream().filter(t -> isInMethod(t, "awaitUninterruptibly")).count();
+    assertThat(waitingForSpace).as("only two of the four 30 kB appends fit into the 64 KiB queue").isEqualTo(2);
     resume.countDown();
     first.get(30, SECONDS);
     for (FutureTask<Void> append : waiting) {
       append.get(30, SECONDS);
     }
-    narrow.close();
-    own.close();
+    smallQueueLog.close();
+    ownHome.close();
   }
 
   @Test
   void close_reports_the_lazy_appends_that_a_failed_writer_lost() throws Exception {
-    JdbcHome own = new JdbcHome(JdbcHome.postgres(), b -> b.lazyFlushAfter(Duration.ofMinutes(1)));
-    JdbcTransactionLog dying = own.open();
-    Epoch mine = dying.acquire("node-1", LEASE);
-    dying.append(mine, List.of(begin(tx("a"))));
-    dying.append(mine, List.of(begin(tx("b"))));
-    CountDownLatch held = new CountDownLatch(1);
+    JdbcHome ownHome = new JdbcHome(JdbcHome.postgres(), b -> b.lazyFlushAfter(Duration.ofMinutes(1)));
+    JdbcTransactionLog failingLog = ownHome.open();
+    Epoch ownEpoch = failingLog.acquire("node-1", LEASE);
+    failingLog.append(ownEpoch, List.of(begin(tx("a"))));
+    failingLog.append(ownEpoch, List.of(begin(tx("b"))));
+    CountDownLatch commitReached = new CountDownLatch(1);
     CountDownLatch resume = new CountDownLatch(1);
-    own.faults(dying)
+    ownHome.faults(failingLog)
         .onCommit(
             (connection, commit) -> {
-              held.countDown();
+              commitReached.countDown();
               awaitLatch(resume);
               throw new IllegalStateException("a bug of the driver");
             });
-    dying.append(mine, List.of(lazy(step(tx("a"), 1))));
-    FutureTask<Void> forced = start(dying, mine, step(tx("b"), 1));
-    awaitLatch(held);
-    dying.append(mine, List.of(lazy(step(tx("a"), 2))));
-    dying.append(mine, List.of(lazy(step(tx("a"), 3))));
+    failingLog.append(ownEpoch, List.of(lazy(step(tx("a"), 1))));
+    FutureTask<Void> forced = start(failingLog, ownEpoch, step(tx("b"), 1));
+    awaitLatch(commitReached);
+    failingLog.append(ownEpoch, List.of(lazy(step(tx("a"), 2))));
+    failingLog.append(ownEpoch, List.of(lazy(step(tx("a"), 3))));
     resume.countDown();
     assertThatThrownBy(() -> forced.get(30, SECONDS))
         .hasCauseInstanceOf(IndeterminateException.class);
-    own.faults(dying).onCommit((connection, commit) -> commit.run());
-    assertThatThrownBy(dying::close)
+    ownHome.faults(failingLog).onCommit((connection, commit) -> commit.run());
+    assertThatThrownBy(failingLog::close)
         .as("one was being written, two were queued")
         .isInstanceOf(LogUnavailableException.class)
         .hasMessageContaining("3 lazy appends")
         .hasMessageContaining("writer had died");
-    own.close();
+    ownHome.close();
   }
 
-  private static boolean isIn(Thread thread, String method) {
+  private static boolean isInMethod(Thread thread, String method) {
     return List.of(thread.getStackTrace()).stream().anyMatch(f -> f.getMethodName().equals(method));
   }
 

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An instance that goes silent in the middle of a transaction blocks no other for long. */
+/**
+ * Tests that an instance that stops responding in the middle of a database transaction cannot block
+ * other instances for long.
+ */
 @Timeout(300)
 @Tag("repeat")
 @Tag("integration")

@@ -145,7 +145,10 @@ class LogCostTest {
     assertThat(idlePollCost(() -> member.poll(ALL).due())).isLessThan(30);
   }
 
-  /** Members come, close and die at random, with and without timers, while one of them polls. */
+  /**
+   * Replicas join, close and crash at random, leaving transactions with and without due times,
+   * while one replica polls.
+   */
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
   @Tag("integration")
@@ -202,12 +205,12 @@ class LogCostTest {
   }
 
   @Test
-  void a_poll_finds_what_an_unseen_replica_of_an_earlier_release_has_left() throws Exception {
+  void a_poll_finds_transactions_left_by_a_short_lived_replica_of_an_earlier_release() throws Exception {
     Membership poller = join();
     assertThat(poller.poll(ALL).due()).isEmpty();
-    Epoch brief = join().epoch();
-    log.append(brief, List.of(begin(ID)));
-    database.execute("delete from tx_member where number = " + brief.number());
+    Epoch shortLived = join().epoch();
+    log.append(shortLived, List.of(begin(ID)));
+    database.execute("delete from tx_member where number = " + shortLived.number());
     assertThat(poller.poll(ALL).due()).map(Membership.Candidate::tx).containsExactly(ID);
   }
 
@@ -265,7 +268,10 @@ class LogCostTest {
     checkOperations(database.isPostgres ? 100_000 : 10_000, 20_000);
   }
 
-  /** Ten sagas have finished for each that waits. Of the newest, every fifth waits. */
+  /**
+   * Checks query costs on a log with ten finished sagas per waiting one. Among the newest sagas,
+   * every fifth is waiting.
+   */
   private void checkOperations(int waiting, int searchBuffersMax) throws Exception {
     database.insertSagas(
         11 * waiting / 1_000,
@@ -291,13 +297,13 @@ class LogCostTest {
       }
       JdbcTransactionLog.createSearchIndexes(database.unpooled, "tx_");
     }
-    TxQuery narrow =
+    TxQuery shortPeriod =
         TxQuery.all()
             .statuses(UNFINISHED)
             .startedFrom(Instant.ofEpochSecond(7L * waiting))
             .startedBefore(Instant.ofEpochSecond(7L * waiting + 100));
     assertThat(
-            database.cost("narrow period", () -> assertThat(search.find(narrow, 50)).hasSize(20)))
+            database.cost("narrow period", () -> assertThat(search.find(shortPeriod, 50)).hasSize(20)))
         .isLessThan(1_000);
     assertThat(
             database.cost(

@@ -17,7 +17,8 @@ import java.util.List;
 import javax.sql.DataSource;
 
 /**
- * A new database with one pooled connection. It counts buffers on PostgreSQL, and rows on InnoDB.
+ * A new database with one pooled connection, for measuring the cost of queries: the buffers read on
+ * PostgreSQL, or the rows read on InnoDB.
  */
 final class MeteredDatabase implements AutoCloseable {
   enum Server {

@@ -169,9 +169,9 @@ abstract class SharedLogContract<L extends JoinableLog & SharedLog> {
   @Test
   void the_next_poll_finds_the_transactions_of_a_replica_that_it_has_never_seen() throws Exception {
     assertThat(second.poll(ALL).due()).isEmpty();
-    Membership brief = join();
-    log.append(brief.epoch(), List.of(begin(ID)));
-    log.release(brief.epoch());
+    Membership shortLived = join();
+    log.append(shortLived.epoch(), List.of(begin(ID)));
+    log.release(shortLived.epoch());
     assertThat(claim(second).tx()).isEqualTo(ID);
   }
 
@@ -301,13 +301,13 @@ abstract class SharedLogContract<L extends JoinableLog & SharedLog> {
     release(second, second.epoch());
     Claim older = claim(first);
     release(first, older.epoch());
-    Claim back = claim(second);
+    Claim reclaimed = claim(second);
 
-    assertThat(older.epoch()).isGreaterThan(second.epoch()).isLessThan(back.epoch());
-    assertThat(back.afterCrash()).isFalse();
+    assertThat(older.epoch()).isGreaterThan(second.epoch()).isLessThan(reclaimed.epoch());
+    assertThat(reclaimed.afterCrash()).isFalse();
     assertRejected(SequenceConflictException.class, second.epoch(), step(ID, 1));
     release(second, second.epoch());
-    log.append(back.epoch(), List.of(step(ID, 1)));
+    log.append(reclaimed.epoch(), List.of(step(ID, 1)));
   }
 
   @Test

@@ -88,7 +88,7 @@ final class SeedsTest {
     } catch (AssertionError failure) {
       return failure;
     }
-    throw new IllegalStateException("held for every seed (expected: a failure)");
+    throw new IllegalStateException("the property should have failed, but passed for every seed");
   }
 
   private static String messageOf(AssertionError failure) {

@@ -89,13 +89,13 @@ final class SimTransactionLogTest {
     log.append(old, List.of(lazy(step(tx, 2))));
     log.persist(1);
     world.advance(LEASE);
-    SimTransactionLog taker = log.openAnother();
-    Epoch newer = taker.acquire("node-2", LEASE);
-    assertThat(taker.read(tx)).hasSize(2);
-    taker.append(newer, List.of(step(tx, 2)));
+    SimTransactionLog successor = log.openAnother();
+    Epoch newer = successor.acquire("node-2", LEASE);
+    assertThat(successor.read(tx)).hasSize(2);
+    successor.append(newer, List.of(step(tx, 2)));
     assertThatThrownBy(() -> log.append(old, List.of(step(tx, 3))))
         .isInstanceOf(FencedException.class);
-    assertThat(log.read(tx)).isEqualTo(taker.read(tx)).hasSize(3);
+    assertThat(log.read(tx)).isEqualTo(successor.read(tx)).hasSize(3);
   }
 
   @Test

@@ -27,8 +27,8 @@ class BitRotTest {
   private static final int BLOCK = 4096;
 
   /**
-   * Writes a log of two segments whose last batch is acknowledged, and optionally followed by a
-   * seal.
+   * Writes a log of two segments whose last batch is acknowledged. If {@code sealed}, a seal record
+   * follows, which proves to recovery that this batch was written completely.
    */
   private static WalWorld written(boolean sealed) {
     WalWorld world = WalWorld.opened();

@@ -110,29 +110,29 @@ class SpareTest {
       WalRuntime runtime = new WalRuntime(nanos::get, nanos::incrementAndGet, "a test", false);
       try (WriteAheadLog log = WriteAheadLog.open(disk, WalWorld.SMALL, runtime)) {
         WalFullException full = null;
-        int taken = 0;
+        int appended = 0;
         while (full == null) {
           try {
-            log.awaitDurable(log.append(1, 0, taken, 0, new byte[2000], true));
-            taken++;
+            log.awaitDurable(log.append(1, 0, appended, 0, new byte[2000], true));
+            appended++;
           } catch (WalFullException e) {
             full = e;
           }
         }
         assertThat(full).hasRootCauseInstanceOf(OutOfMemoryError.class);
         nanos.addAndGet(Duration.ofSeconds(1).toNanos());
-        int retried = taken++;
+        int retried = appended++;
         long end =
             await("the next preallocated segment")
                 .ignoreExceptionsInstanceOf(WalFullException.class)
                 .until(() -> log.append(1, 0, retried, 0, new byte[2000], true), position -> true);
         log.awaitDurable(end);
         for (int i = 1; i < 30; i++) {
-          log.awaitDurable(log.append(1, 0, taken++, 0, new byte[2000], true));
+          log.awaitDurable(log.append(1, 0, appended++, 0, new byte[2000], true));
         }
         int[] found = {0};
         log.replay(0, each -> each.word0() == found[0]++);
-        assertThat(found[0]).isEqualTo(taken);
+        assertThat(found[0]).isEqualTo(appended);
       }
       assertThat(injections.get()).isPositive();
       assertThat(disk.operations()).extracting(Operation::kind).contains(kind);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 @Tag("repeat")
 class StalledDiskTest {
-  /** Never idle, so that no seal is written in between. */
+  /** The log never counts as idle, so it writes no seal records between the test's appends. */
   private final WalConfig config = WalWorld.SMALL.idleAfter(Duration.ofMinutes(1));
 
   private final SimDisk disk = new SimDisk();

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  *
  * <pre>
  *             no row            tried            confirmed        cancelled       refused
- *   TRY       run, tried        stored answer    stored answer    conflict        No
+ *   TRY       run, tried        stored result    stored result    conflict        No
  *   CONFIRM   conflict          run, confirmed   Ok               conflict        conflict
  *   CANCEL    Ok, cancelled     run, cancelled   conflict         Ok              Ok, cancelled
  * </pre>

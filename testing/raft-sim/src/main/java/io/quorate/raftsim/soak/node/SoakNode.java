@@ -56,10 +56,10 @@ public final class SoakNode {
   /** The exit code if the node has stopped by itself. */
   public static final int STOPPED = 4;
 
-  /** The empty list of nodes. */
+  /** The placeholder for an empty list of node IDs or peers in arguments and responses. */
   public static final String NOBODY = "-";
 
-  private static final int ORPHANED = 3;
+  private static final int PARENT_EXITED_EXIT_CODE = 3;
 
   /** The listen backlog, which must hold the clients that connect while this process is paused. */
   private static final int CLIENTS_MAX = 4096;
@@ -103,7 +103,10 @@ public final class SoakNode {
     }
   }
 
-  /** Encodes peers for the arguments and commands of a node. */
+  /**
+   * Formats peers as {@code ID=HOST:PORT,...} for a node's command line or its {@code peers}
+   * command. An empty map becomes {@value #NOBODY}.
+   */
   public static String words(Map<Long, PeerAddress> peers) {
     return peers.isEmpty()
         ? NOBODY
@@ -116,16 +119,16 @@ public final class SoakNode {
     Map<Long, PeerAddress> peers = new TreeMap<>();
     if (!list.equals(NOBODY)) {
       for (String peer : list.split(",")) {
-        String[] words = peer.split("=");
-        peers.put(Long.parseLong(words[0]), address(words[1]));
+        String[] parts = peer.split("=");
+        peers.put(Long.parseLong(parts[0]), address(parts[1]));
       }
     }
     return peers;
   }
 
   private static PeerAddress address(String hostAndPort) {
-    String[] words = hostAndPort.split(":");
-    return new PeerAddress(words[0], Integer.parseInt(words[1]));
+    String[] parts = hostAndPort.split(":");
+    return new PeerAddress(parts[0], Integer.parseInt(parts[1]));
   }
 
   private static Membership voters(String list) {
@@ -159,7 +162,7 @@ public final class SoakNode {
       System.err.println("standard input: " + e);
     }
     deleteSocket(socketPath);
-    Runtime.getRuntime().halt(ORPHANED);
+    Runtime.getRuntime().halt(PARENT_EXITED_EXIT_CODE);
   }
 
   /**
