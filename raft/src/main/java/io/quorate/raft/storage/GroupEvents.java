@@ -71,7 +71,7 @@ final class GroupEvents {
         Checkpoint checkpoint = StoreRecords.checkpoint(found.word0(), found.word1(), payload);
         resume(found.start(), found.end(), checkpoint);
       }
-      default -> throw new CodecException("type", found.type(), "1..6");
+      default -> throw new CodecException("log record type", found.type(), "1..6");
     }
   }
 

@@ -67,7 +67,7 @@ final class StoreRecords {
   }
 
   static GroupState state(long term, long vote, ByteBuffer payload) {
-    requireLength("state", payload, STATE_BYTES);
+    requireLength("a term-and-vote record", payload, STATE_BYTES);
     requireVersion(payload);
     int flags = flags(payload);
     return GroupState.of(term, vote, payload.getLong(), flags);
@@ -81,7 +81,7 @@ final class StoreRecords {
   }
 
   static SnapshotMark snapshot(long term, long index, ByteBuffer payload) {
-    requireLength("snapshot", payload, 1);
+    requireLength("a snapshot record", payload, 1);
     requireVersion(payload);
     return mark(index, term, MembershipCodec.decode(payload));
   }
@@ -104,7 +104,7 @@ final class StoreRecords {
   }
 
   static Checkpoint checkpoint(long baseTerm, long baseIndex, ByteBuffer payload) {
-    requireLength("checkpoint", payload, CHECKPOINT_BYTES);
+    requireLength("a checkpoint record", payload, CHECKPOINT_BYTES);
     requireVersion(payload);
     int flags = flags(payload);
     long boot = payload.getLong();
@@ -115,9 +115,9 @@ final class StoreRecords {
     long lastIndex = payload.getLong();
     int count = payload.getInt();
     if (count < 0 || count > Checkpoint.REPAIRED_RANGES_MAX) {
-      throw new CodecException("repaired", count, "0.." + Checkpoint.REPAIRED_RANGES_MAX);
+      throw new CodecException("number of repaired log ranges in a checkpoint record", count, "0.." + Checkpoint.REPAIRED_RANGES_MAX);
     }
-    requireLength("repaired", payload, count * 2 * Long.BYTES);
+    requireLength("a checkpoint record's list of repaired log ranges", payload, count * 2 * Long.BYTES);
     List<CorruptRange> repaired = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       repaired.add(new CorruptRange(payload.getLong(), payload.getLong()));
@@ -130,27 +130,27 @@ final class StoreRecords {
     try {
       return new SnapshotMark(index, term, membership);
     } catch (IllegalArgumentException broken) {
-      throw new CodecException("snapshot", "" + broken.getMessage(), "valid snapshot metadata");
+      throw new CodecException("snapshot metadata in a log record", "" + broken.getMessage(), "a valid index, term and membership");
     }
   }
 
-  private static void requireLength(String field, ByteBuffer payload, int minimum) {
+  private static void requireLength(String part, ByteBuffer payload, int minimum) {
     if (payload.remaining() < minimum) {
-      throw new CodecException(field, payload.remaining() + " bytes", ">= " + minimum);
+      throw new CodecException("length of " + part, payload.remaining() + " bytes", ">= " + minimum);
     }
   }
 
   private static void requireVersion(ByteBuffer payload) {
     int version = payload.get() & 0xFF;
     if (version != VERSION) {
-      throw new CodecException("version", version, "" + VERSION);
+      throw new CodecException("log record format version", version, "" + VERSION);
     }
   }
 
   private static int flags(ByteBuffer payload) {
     int flags = payload.get();
     if (flags < 0 || flags > GroupState.FLAGS_MAX) {
-      throw new CodecException("flags", flags, "0.." + GroupState.FLAGS_MAX);
+      throw new CodecException("group state flags in a log record", flags, "0.." + GroupState.FLAGS_MAX);
     }
     return flags;
   }

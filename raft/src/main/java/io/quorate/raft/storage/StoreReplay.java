@@ -86,7 +86,7 @@ final class StoreReplay implements Consumer<WalContents> {
           group(found.stream()).addRecord(found);
         }
       } else if (found.word0() != StoreRecords.MAGIC || found.word1() != StoreRecords.VERSION) {
-        throw new CodecException("version", found.word1(), "" + StoreRecords.VERSION);
+        throw new CodecException("store format version", found.word1(), "" + StoreRecords.VERSION);
       } else {
         storePosition = found.start();
       }
