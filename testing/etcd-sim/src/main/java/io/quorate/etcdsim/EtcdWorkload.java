@@ -392,7 +392,7 @@ final class EtcdWorkload implements Workload {
           Long end = eventHistory.endOf(lease);
           if (end != null && end < requestedNanos + LEASE_NANOS_MIN) {
             onViolation.accept(
-                "lease %d ended after %d ms, renewed after %d ms"
+                "lease %d expired too early: at %d ms, although it was renewed at %d ms"
                     .formatted(lease, end / 1_000_000, requestedNanos / 1_000_000));
           }
         });
@@ -400,13 +400,16 @@ final class EtcdWorkload implements Workload {
     return recorder.history();
   }
 
-  /** A client resumes from a progress notification, so that must not precede its start. */
+  /**
+   * Checks that progress notifications do not lag behind the watch's start revision. A client that
+   * resumed from such a notification would receive events that it never requested.
+   */
   private void checkProgress(WatchTranscript watcher) {
     long start = watcher.request().getStartRevision();
     for (WatchResponse each : watcher.responses()) {
       long revision = each.getHeader().getRevision();
       if (!each.getCreated() && each.getEventsCount() == 0 && revision < start - 1) {
-        onViolation.accept("a watcher from revision %d got progress %d".formatted(start, revision));
+        onViolation.accept("a watcher that starts at revision %d received a progress notification for the earlier revision %d".formatted(start, revision));
       }
     }
   }

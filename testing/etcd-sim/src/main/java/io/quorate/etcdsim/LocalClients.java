@@ -21,7 +21,7 @@ final class LocalClients {
   private final Map<Long, SimulatedEtcd> running;
   private final Consumer<String> onViolation;
 
-  /** The highest revision that each node has served, in any of its starts. */
+  /** The highest revision that each node has served, across all of its restarts. */
   private final Map<Long, Long> served = new HashMap<>();
 
   LocalClients(Map<Long, SimulatedEtcd> running, Consumer<String> onViolation) {
@@ -76,7 +76,7 @@ final class LocalClients {
       long revision = Result.read(result, PutResponse.parser()).getHeader().getRevision();
       if (store.revision() < revision) {
         onViolation.accept(
-            "node %d acknowledges revision %d while it is at %d"
+            "node %d acknowledges revision %d while its own store is only at revision %d"
                 .formatted(node.id(), revision, store.revision()));
       }
       return;

@@ -106,7 +106,7 @@ final class RestorableNode implements Endpoint {
             world::nowNanos,
             world.stream("elections " + id + " " + starts),
             role -> {},
-            why -> {}); // A node that stops shows as one that does not respond.
+            why -> {}); // The scenario detects a stopped node by its missing responses.
     running = new Running(replica, machine, opened.vault());
   }
 
@@ -116,13 +116,13 @@ final class RestorableNode implements Endpoint {
 
   /** Runs tasks in order until the node stops, each as one turn of the replica. */
   private Executor eventLoop() {
-    long start = starts;
+    long incarnation = starts;
     return task ->
         world.after(
             TASK_NANOS,
             () -> {
               Running now = running;
-              if (now != null && starts == start) {
+              if (now != null && starts == incarnation) {
                 task.run();
                 now.replica.endTurn();
               }

@@ -81,7 +81,7 @@ final class RestoreScenario {
     }
   }
 
-  /** Returns what went wrong, if anything did. */
+  /** Runs the scenario, and returns a description of the violation if there is one. */
   Optional<String> run() {
     try {
       nodes.forEach(RestorableNode::start);
@@ -93,7 +93,7 @@ final class RestoreScenario {
       restore(states.get(0), states.get(1), states.get(2));
       return Optional.empty();
     } catch (Violation violation) {
-      return Optional.of("after a restore with %s: %s".formatted(origins, violation.getMessage()));
+      return Optional.of("after a restore in which the nodes' data came from %s: %s".formatted(origins, violation.getMessage()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

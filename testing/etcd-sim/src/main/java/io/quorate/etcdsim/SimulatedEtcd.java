@@ -23,7 +23,10 @@ final class SimulatedEtcd implements StateMachine {
   /** The longest election timeout of simulated groups. */
   private static final long ELECTION_NANOS = 130_000_000;
 
-  /** Larger results do not reach a follower; the real transport has a limit too. */
+  /**
+   * The size limit for the result of a forwarded proposal. It is tiny so that runs often exceed it,
+   * as a large result would on the real transport.
+   */
   private static final int FORWARDED_RESULT_BYTES_MAX = 16;
 
   private final EtcdMachine machine;
@@ -38,9 +41,9 @@ final class SimulatedEtcd implements StateMachine {
   /**
    * Creates the state machine of a node that is starting.
    *
-   * @param running the latest start of each node, by id; proposals are forwarded to the leader
+   * @param running the current instance on each node, by id; proposals are forwarded to the leader
    *     there
-   * @param origin different for each start of each node
+   * @param origin an ID unique to this instance, with which it tags its own proposals
    */
   SimulatedEtcd(
       SimMember member, EventHistory eventHistory, Map<Long, SimulatedEtcd> running, long origin) {
@@ -73,14 +76,17 @@ final class SimulatedEtcd implements StateMachine {
     return results.propose(group, command);
   }
 
-  /** Returns whether a revision that it has came from its log, rather than from a snapshot. */
+  /**
+   * Returns whether this node reached the revision by applying a log entry, rather than by
+   * restoring a snapshot.
+   */
   boolean hasApplied(long revision) {
     return revision > restoredRevision;
   }
 
   @Override
   public byte[] apply(long index, ByteBuffer command) {
-    throw new UnsupportedOperationException("a command without its term");
+    throw new UnsupportedOperationException("the term is required; call apply(index, term, command)");
   }
 
   @Override
@@ -101,7 +107,7 @@ final class SimulatedEtcd implements StateMachine {
     restoredRevision = machine.keys().latest().revision();
   }
 
-  /** Forwards proposals as a {@link io.quorate.raft.RaftNode} does: once, and never again. */
+  /** Forwards proposals as a {@link io.quorate.raft.RaftNode} does: once, without retries. */
   private record Forwarding(SimMember member, Map<Long, SimulatedEtcd> running) implements Group {
     @Override
     public CompletableFuture<byte[]> propose(byte[] command) {

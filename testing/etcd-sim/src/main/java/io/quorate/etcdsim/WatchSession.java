@@ -15,7 +15,7 @@ final class WatchSession implements WatchStream.Outlet {
   private final WatchCreateRequest request;
   private final List<WatchResponse> responses = new ArrayList<>();
   private final WatchStream stream;
-  private long next;
+  private long resumeRevision;
   private boolean isReady = true;
 
   /** Whether it was cancelled, or its node has crashed. */
@@ -24,7 +24,7 @@ final class WatchSession implements WatchStream.Outlet {
   WatchSession(SimulatedEtcd node, WatchCreateRequest request, SplittableRandom random) {
     this.request = request;
     this.random = random;
-    next = request.getStartRevision();
+    resumeRevision = request.getStartRevision();
     stream = node.machine().watches().open(this);
     stream.request(WatchRequest.newBuilder().setCreateRequest(request).build());
   }
@@ -54,7 +54,7 @@ final class WatchSession implements WatchStream.Outlet {
       isClosed = true;
       stream.close();
     }
-    return next;
+    return resumeRevision;
   }
 
   /** Reads the remaining events at the end of a run. */
@@ -81,18 +81,18 @@ final class WatchSession implements WatchStream.Outlet {
   @Override
   public void send(WatchResponse response) {
     if (isClosed) {
-      return; // Progress of a stream without watchers.
+      return; // Ignore progress notifications that arrive after the watch has closed.
     }
     if (response.getCanceled()) {
-      next = Math.max(next, response.getCompactRevision());
+      resumeRevision = Math.max(resumeRevision, response.getCompactRevision());
       isClosed = true;
       return;
     }
     responses.add(response);
     if (response.getEventsCount() > 0) {
-      next = response.getEvents(response.getEventsCount() - 1).getKv().getModRevision() + 1;
-    } else if (!response.getCreated() || next == 0) {
-      next = Math.max(next, response.getHeader().getRevision() + 1);
+      resumeRevision = response.getEvents(response.getEventsCount() - 1).getKv().getModRevision() + 1;
+    } else if (!response.getCreated() || resumeRevision == 0) {
+      resumeRevision = Math.max(resumeRevision, response.getHeader().getRevision() + 1);
     }
   }
 }

@@ -86,9 +86,9 @@ class WatchVectorsTest {
     WatchChecker checker = new WatchChecker(eventHistory.events(), oneKeyPerRevision);
     for (JsonNode report : history.get("reports")) {
       for (JsonNode watch : report.path("watch")) {
-        Optional<Guarantee> onViolation = checker.check(watched(watch));
-        if (onViolation.isPresent()) {
-          return onViolation;
+        Optional<Guarantee> violated = checker.check(watched(watch));
+        if (violated.isPresent()) {
+          return violated;
         }
       }
     }

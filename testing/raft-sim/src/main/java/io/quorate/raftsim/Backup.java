@@ -34,7 +34,10 @@ record Backup(String name, byte[] bytes) {
     return directory;
   }
 
-  /** Damages anything but the trailer, without which a backup is still complete. */
+  /**
+   * Returns a copy that is truncated or has a flipped bit. The damage begins before the 16-byte
+   * trailer, because a backup that lacks only its trailer is still valid.
+   */
   Backup damaged(SplittableRandom random) {
     int at = random.nextInt(bytes.length - 16);
     byte[] flipped = bytes.clone();
@@ -42,13 +45,16 @@ record Backup(String name, byte[] bytes) {
     return new Backup(name, random.nextBoolean() ? flipped : Arrays.copyOf(bytes, at));
   }
 
-  /** Returns {@code raft restore --members}. */
+  /** Returns a tool that restores this backup as {@code raft restore --members} does. */
   WalDisk.Tool restore(NodeIds voters, long term) {
     return (log, snapshots) ->
         StoredReplica.restore(log, 0, snapshots, copyTo(new SimDisk()), name, voters, term);
   }
 
-  /** Returns {@code raft restore} without {@code --members}; the term 0 stands for none. */
+  /**
+   * Returns a tool that restores this backup as a single-node group, as {@code raft restore} does
+   * without {@code --members}. A term of 0 means that the operator specifies no term.
+   */
   WalDisk.Tool restoreAlone(long node, long term, SplittableRandom random) {
     return (log, snapshots) ->
         StoredReplica.restore(log, 0, snapshots, copyTo(new SimDisk()), name, node)

@@ -11,6 +11,7 @@ import io.quorate.raft.storage.RaftStore;
 import io.quorate.raft.storage.SnapshotDamagedException;
 import io.quorate.raft.storage.SnapshotStore;
 import io.quorate.raft.storage.StoredReplica;
+import io.quorate.raftsim.disk.DiskState;
 import io.quorate.raftsim.disk.StoredLog;
 import io.quorate.raftsim.disk.WalDisk;
 import io.quorate.raftsim.node.Counts;
@@ -29,9 +30,12 @@ import java.util.stream.Stream;
  * backup. A damaged backup must be refused, and a tool may crash and be repeated. The recovered
  * group is a fork of the old one. It must keep the data of its backup or surviving node, reject old
  * nodes that return, and replicate to empty ones.
+ *
+ * <p>A <em>fork</em> starts from the old group's data but has a new cluster ID, so the two groups
+ * must never replicate to each other.
  */
 final class DisasterRecovery {
-  private static final String HISTORIES_APART = "histories-apart";
+  private static final String GROUPS_ISOLATED = "histories-apart";
   private static final String KEEPS_DATA = "fork-keeps-data";
   private static final NodeIds ALL = NodeIds.of(1, 2, 3);
   private static final SnapshotMark EMPTY = SnapshotMark.beginning(Membership.NONE);
@@ -88,7 +92,8 @@ final class DisasterRecovery {
       inherited = survived;
       recover(survivor, first, term);
     } else if (method == Method.RESTORE_ALONE) {
-      // This form stores its term last, so after a crash it must run again on an empty directory.
+      // A single-node restore stores an explicit term as its last step, and after a crash must be
+      // repeated on an empty directory. Inject crashes only if no term is specified.
       restore(backup, first, term == 0, file -> file.restoreAlone(first.id(), term, random));
     } else {
       initialNodes = List.of(first, fork.node(first.id() % 3 + 1));
@@ -101,17 +106,23 @@ final class DisasterRecovery {
       }
     }
     initialNodes.forEach(SimNode::start);
-    inherit(
-        parent.judge.agreed(), fork.judge.agreed(), first, method == Method.RESTORE_WITH_MEMBERS);
+    StoredLog parentCommitted = parent.invariantChecker.agreed();
+    StoredLog forkCommitted = fork.invariantChecker.agreed();
+    inherit(parentCommitted, forkCommitted, first, method == Method.RESTORE_WITH_MEMBERS);
     String text = fork.writeSeveral();
     fork.require(
-        text.startsWith(inherited), KEEPS_DATA, "'%s' became '%s'".formatted(inherited, text));
+        text.startsWith(inherited), KEEPS_DATA, "the recovered state should begin with '%s', but is '%s'".formatted(inherited, text));
     fork.require(fork.term() > term, "term-advances", "the term did not advance beyond " + term);
     restartOldNodes(parent, fork);
     grow(fork, text);
     return fork;
   }
 
+  /**
+   * Initializes the fork's expected committed log with the entries that its first node kept from
+   * the parent. If the restore rewrote the snapshot's header, the log begins at that snapshot
+   * instead.
+   */
   private static void inherit(
       StoredLog parent, StoredLog fork, SimNode first, boolean hasNewHeader) {
     StoredLog base = hasNewHeader ? first.written() : parent;
@@ -134,7 +145,10 @@ final class DisasterRecovery {
     return StoredReplica.open(log, 0, EMPTY, SnapshotStore.open(snapshots, 256));
   }
 
-  /** Returns {@code raft recover}; the term 0 stands for none. */
+  /**
+   * Returns a tool that acts like {@code raft recover}. A term of 0 means that the operator
+   * specifies no term.
+   */
   static WalDisk.Tool recovery(NodeIds voters, long term, SplittableRandom random) {
     return (log, snapshots) -> open(log, snapshots).fork(voters, term, random.nextLong());
   }
@@ -142,7 +156,8 @@ final class DisasterRecovery {
   private void recover(SimNode survivor, SimNode node, long term) throws IOException {
     counts.fault("fork-recover");
     node.storage().swap(survivor.storage());
-    node.promised().forgetBefore();
+    DiskState durableState = node.promised();
+    durableState.forgetBefore();
     WalDisk.Tool tool = recovery(random.nextBoolean() ? NodeIds.of(node.id()) : ALL, term, random);
     while (random.nextBoolean()) {
       disk(node).interrupt(tool);
@@ -180,11 +195,15 @@ final class DisasterRecovery {
     }
   }
 
-  /** Leaves either an empty directory, or that of a node which was waiting to join. */
+  /**
+   * Randomly wipes the node's disk. Otherwise it keeps the files that the node wrote while waiting
+   * to join a group.
+   */
   private void maybeWipe(SimNode node) {
     if (random.nextBoolean()) {
       node.storage().renew();
-      node.promised().forgetBefore();
+      DiskState durableState = node.promised();
+      durableState.forgetBefore();
     }
   }
 
@@ -220,13 +239,13 @@ final class DisasterRecovery {
     fork.connectTo(parent);
     fork.advance(4);
     fork.require(
-        logs.get().equals(before), HISTORIES_APART, "%s became %s".formatted(before, logs.get()));
+        logs.get().equals(before), GROUPS_ISOLATED, "connecting the old and the recovered group changed their nodes from %s to %s".formatted(before, logs.get()));
     returned.forEach(SimNode::crash);
   }
 
   private static String describe(SimNode node) {
     Status status = node.status();
-    return "node %d, %s, last entry %d, in doubt %s"
+    return "node %d, %s, last entry %d, may lack entries: %s"
         .formatted(node.id(), status.hardState(), status.lastIndex(), status.inDoubt());
   }
 
@@ -252,9 +271,9 @@ final class DisasterRecovery {
       fork.require(
           found.startsWith(text),
           KEEPS_DATA,
-          "node %d has '%s' (expected: '%s')".formatted(node.id(), found, text));
+          "node %d has the state '%s', which should begin with '%s'".formatted(node.id(), found, text));
     }
     Membership members = fork.leader().status().membership();
-    fork.require(members.equals(Membership.of(1, 2, 3)), KEEPS_DATA, "the members are " + members);
+    fork.require(members.equals(Membership.of(1, 2, 3)), KEEPS_DATA, "nodes 1 to 3 should be voters after the recovery, but the membership is " + members);
   }
 }

@@ -18,11 +18,15 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * Recovers a group with an operator who treats each node differently, and starts the nodes in any
- * order. Several histories may result, so nodes are compared only with those of the same identity.
+ * Simulates a disaster recovery in which the operator makes mistakes: each node is independently
+ * kept, wiped, restored or recovered, and the nodes start in random order. This can create several
+ * separate groups, so a node's state is compared only with nodes that have the same identity
+ * (cluster ID).
+ *
+ * <p>Traces and fault counts call an operator mistake a "slip".
  */
 final class RecoveryMistakes {
-  private static final String HISTORIES_APART = "histories-apart";
+  private static final String GROUPS_ISOLATED = "histories-apart";
   private static final String ONE_GROUP = "one-restored-group";
   private static final String REPORTED = "refusals-reported";
   private static final NodeIds ALL = NodeIds.of(1, 2, 3);
@@ -44,8 +48,8 @@ final class RecoveryMistakes {
   private final ScriptedGroup group;
   private final Map<SimNode, OperatorAction> actions = new HashMap<>();
 
-  /** The text that each history must begin with, by identity. */
-  private final Map<String, String> origins = new HashMap<>();
+  /** The expected prefix of each group's state machine text, by cluster ID. */
+  private final Map<String, String> expectedPrefixes = new HashMap<>();
 
   private String backedUp = "";
   private String latest = "";
@@ -63,7 +67,7 @@ final class RecoveryMistakes {
       Backup backup = Backup.of(group);
       latest = group.writeSeveral();
       group.advance(1);
-      origins.put(identity(group.leader()), latest);
+      expectedPrefixes.put(identity(group.leader()), latest);
       if (random.nextInt(6) == 0) {
         recoverCorruptSurvivor(group.node(random.nextLong(1, 4)));
         return;
@@ -81,11 +85,14 @@ final class RecoveryMistakes {
       group.nodes.forEach(this::requireOwnHistory);
       requireReports();
     } catch (IOException | RuntimeException e) {
-      world.violate(HISTORIES_APART, "the recovery fails: " + e);
+      world.violate(GROUPS_ISOLATED, "the recovery fails: " + e);
     }
   }
 
-  /** Either the survivor leads, or the tool refuses and returning peers still repair it. */
+  /**
+   * Runs {@code raft recover} on a node with a corrupt disk. If the tool succeeds, the node must
+   * serve all data alone. If the tool refuses, the node's peers are restarted and must repair it.
+   */
   private void recoverCorruptSurvivor(SimNode survivor) throws IOException {
     group.nodes.forEach(SimNode::crash);
     survivor.disk().rot();
@@ -97,7 +104,7 @@ final class RecoveryMistakes {
     } catch (IllegalArgumentException refused) {
       group.nodes.forEach(SimNode::start);
     }
-    group.require(group.read(survivor).startsWith(latest), "fork-keeps-data", "writes are lost");
+    group.require(group.read(survivor).startsWith(latest), "fork-keeps-data", "acknowledged writes are missing after the recovery of a corrupt node");
   }
 
   private void applyAction(SimNode node, OperatorAction action, Backup backup) throws IOException {
@@ -144,7 +151,7 @@ final class RecoveryMistakes {
     for (SimNode node : order) {
       node.start();
       if (!identity(node).isEmpty()) {
-        origins.put(identity(node), keepsData(node) ? latest : backedUp);
+        expectedPrefixes.put(identity(node), keepsData(node) ? latest : backedUp);
       }
       if (!node.equals(order.getLast()) && random.nextBoolean()) {
         writeEverywhere(random.nextInt(3));
@@ -164,30 +171,33 @@ final class RecoveryMistakes {
    * Checks that two empty nodes do not bootstrap a second group. The one that started last sends
    * its start handshake to the node with data before it can vote.
    */
-  private void requireNoSecondGroup(SimNode known, List<SimNode> empty) {
+  private void requireNoSecondGroup(SimNode nodeWithData, List<SimNode> empty) {
     world.runUntil(world.nowNanos() + ScriptedGroup.ELECTION_NANOS / 2);
     if (empty.stream().anyMatch(node -> node.status().lastIndex() > 0)) {
       return; // An election was already in progress, and may have ended before the reply.
     }
     if (random.nextBoolean()) {
-      known.crash();
+      nodeWithData.crash();
     }
     writeEverywhere(5);
     for (SimNode node : empty) {
       group.require(
-          identity(node).isEmpty() || origins.containsKey(identity(node)),
+          identity(node).isEmpty() || expectedPrefixes.containsKey(identity(node)),
           "no-second-group",
           "node %d has bootstrapped a second group beside that of node %d"
-              .formatted(node.id(), known.id()));
+              .formatted(node.id(), nodeWithData.id()));
     }
-    known.start();
+    nodeWithData.start();
   }
 
   private static String identity(SimNode node) {
     return node.isUp() ? node.health().identity() : "";
   }
 
-  /** Asks every node to write its own identity, which then marks the history. */
+  /**
+   * Proposes on every node a command that contains its cluster ID, so that a write which leaks into
+   * another group can be detected.
+   */
   private void writeEverywhere(int timeouts) {
     for (int i = 0; i < timeouts; i++) {
       for (SimNode node : group.nodes) {
@@ -206,18 +216,18 @@ final class RecoveryMistakes {
       group.require(
           identity(node).equals(identity(restored.getFirst())),
           ONE_GROUP,
-          "node " + node.id() + " has an identity of its own");
+          "node " + node.id() + " has a different cluster ID than another node restored from the same backup");
       if (restored.size() > 1) {
-        group.require(group.read(node).startsWith(backedUp), ONE_GROUP, "the backup is not served");
+        group.require(group.read(node).startsWith(backedUp), ONE_GROUP, "a read from the restored group lacks the backup's data");
       }
     }
   }
 
   private void requireOwnHistory(SimNode node) {
     String text = group.text(node);
-    String origin = origins.getOrDefault(identity(node), "");
+    String expectedPrefix = expectedPrefixes.getOrDefault(identity(node), "");
     boolean isOwn =
-        isOnePrefixOfOther(text, origin)
+        isOnePrefixOfOther(text, expectedPrefix)
             && !text.replace("#" + identity(node) + ".", "").contains("#");
     for (SimNode other : group.nodes) {
       isOwn &=
@@ -225,8 +235,8 @@ final class RecoveryMistakes {
     }
     group.require(
         isOwn,
-        HISTORIES_APART,
-        "node %d of group %s has '%s'".formatted(node.id(), identity(node), text));
+        GROUPS_ISOLATED,
+        "node %d of group %s has the state '%s', which diverges from that group's history".formatted(node.id(), identity(node), text));
   }
 
   private static boolean isOnePrefixOfOther(String one, String other) {
@@ -261,7 +271,7 @@ final class RecoveryMistakes {
     group.require(
         node.health().foreignPeers().contains(sender.id()) == isExpected,
         REPORTED,
-        "node %d %s node %d"
+        "node %d %s node %d as belonging to another group"
             .formatted(node.id(), isExpected ? "does not report" : "still reports", sender.id()));
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raftsim.disk.DiskHabits;
 import io.quorate.raftsim.disk.NodeDisk;
+import io.quorate.raftsim.disk.StoredLog;
 import io.quorate.raftsim.disk.WalDisk;
 import io.quorate.raftsim.fault.Chaos;
 import io.quorate.raftsim.fault.Faults;
@@ -44,7 +45,7 @@ final class Run {
   private final RaftSimulation plan;
   private final Workload workload;
   private final World world;
-  private final Judge judge;
+  private final Judge invariantChecker;
   private final Tolerance tolerance;
   private final SimNetwork network;
   private final Counts counts = new Counts();
@@ -65,8 +66,8 @@ final class Run {
         plan.faults() != null
             ? plan.faults()
             : Faults.swarm(world.stream("faults"), electionNanos, randomConfig.driftMax());
-    judge = new Judge(world);
-    tolerance = new Tolerance(nodes, judge);
+    invariantChecker = new Judge(world);
+    tolerance = new Tolerance(nodes, invariantChecker);
     network = new SimNetwork(world, faults.network());
     SnapshotMark beginning =
         SnapshotMark.beginning(Membership.of(LongStream.rangeClosed(1, plan.nodes()).toArray()));
@@ -77,7 +78,7 @@ final class Run {
           new SimNode(
               world,
               network,
-              judge,
+              invariantChecker,
               counts,
               randomConfig.node(id),
               disk(id, diskFaults),
@@ -135,7 +136,7 @@ final class Run {
         network.sent(),
         counts.elections(),
         counts.crashes(),
-        judge.agreed().lastIndex(),
+        lastCommittedIndex(),
         counts.changes(),
         counts.installs(),
         counts.doubts(),
@@ -166,6 +167,7 @@ final class Run {
    */
   private void checkLiveness() {
     clients.forEach(Client::stop);
+    // Mark the beginning of the fault-free phase in the trace.
     world.note("calm", 0, 0, 0);
     chaos.end();
     String convergenceProblem =
@@ -177,18 +179,18 @@ final class Run {
     long before = operations;
     clients.getFirst().timeout(electionNanos);
     clients.getFirst().begin();
-    long committed = judge.agreed().lastIndex();
-    String idle =
+    long committed = lastCommittedIndex();
+    String progressProblem =
         await(CONVERGENCE_TIMEOUTS, () -> operations > before ? null : "no operation succeeds");
-    if (idle == null) {
+    if (progressProblem == null) {
       // Answering reads is not enough: the leader must be able to commit entries.
-      idle =
+      progressProblem =
           await(
               CONVERGENCE_TIMEOUTS,
-              () -> judge.agreed().lastIndex() > committed ? null : "no entry is committed");
+              () -> lastCommittedIndex() > committed ? null : "no entry is committed");
     }
-    if (idle != null) {
-      world.violate("works-again", idle);
+    if (progressProblem != null) {
+      world.violate("works-again", progressProblem);
     }
   }
 
@@ -202,7 +204,7 @@ final class Run {
             .mapToLong(node -> node.isUp() ? node.status().lastIndex() : 0)
             .min()
             .orElse(0);
-    return Math.max(0, judge.agreed().lastIndex() - last);
+    return Math.max(0, lastCommittedIndex() - last);
   }
 
   /** Checks that the whole history of the clients is linearizable. */
@@ -217,6 +219,11 @@ final class Run {
       case Verdict.Undecided open ->
           world.violate("linearizable", "the history is too long to be checked: " + open);
     }
+  }
+
+  private long lastCommittedIndex() {
+    StoredLog committedLog = invariantChecker.agreed();
+    return committedLog.lastIndex();
   }
 
   private interface Check {
@@ -250,21 +257,21 @@ final class Run {
     if (leader == null) {
       return "there is no leader";
     }
-    Status best = leader.status();
-    String members = MembershipCheck.convergenceProblem(nodes, best.membership(), judge.losses());
+    Status leaderStatus = leader.status();
+    String members = MembershipCheck.convergenceProblem(nodes, leaderStatus.membership(), invariantChecker.losses());
     if (members != null) {
       return members;
     }
     for (SimNode node : nodes) {
       Status each = node.status();
-      if (best.membership().members().contains(node.id())
-          && (each.commitIndex() != best.lastIndex()
-              || each.lastIndex() != best.lastIndex()
-              || each.durableIndex() != best.lastIndex()
+      if (leaderStatus.membership().members().contains(node.id())
+          && (each.commitIndex() != leaderStatus.lastIndex()
+              || each.lastIndex() != leaderStatus.lastIndex()
+              || each.durableIndex() != leaderStatus.lastIndex()
               || each.inDoubt()
               || each.leader() != leader.id())) {
         return "node %d has not converged with its leader: %s, leader %s"
-            .formatted(node.id(), each, best);
+            .formatted(node.id(), each, leaderStatus);
       }
     }
     return null;

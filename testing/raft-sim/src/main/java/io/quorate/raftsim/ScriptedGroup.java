@@ -38,7 +38,7 @@ final class ScriptedGroup {
   private static final int WAIT_TIMEOUTS = 30;
 
   final SimNetwork network;
-  final Judge judge;
+  final Judge invariantChecker;
   final List<SimNode> nodes = new ArrayList<>();
   private final Map<Long, TextMachine> machines = new HashMap<>();
   private final World world;
@@ -49,11 +49,11 @@ final class ScriptedGroup {
     this(world, random, members, new Judge(world));
   }
 
-  ScriptedGroup(World world, SplittableRandom random, Membership members, Judge judge) {
+  ScriptedGroup(World world, SplittableRandom random, Membership members, Judge invariantChecker) {
     this.world = world;
     this.random = random;
     network = new SimNetwork(world, NetworkHabits.calm());
-    this.judge = judge;
+    this.invariantChecker = invariantChecker;
     boolean isDurable = world.stream("durable").nextBoolean();
     for (long id = 1; id <= 3; id++) {
       CoreConfig core =
@@ -66,7 +66,7 @@ final class ScriptedGroup {
           new SimNode(
               world,
               network,
-              judge,
+              invariantChecker,
               new Counts(),
               ReplicaConfig.of(core, 0),
               new WalDisk(world, random.nextLong(), DiskHabits.calm(), () -> false),
@@ -93,7 +93,7 @@ final class ScriptedGroup {
     return leader().status().hardState().term();
   }
 
-  /** Writes until one command is acknowledged, and returns the text after it. */
+  /** Retries a write until it is acknowledged, and returns the state machine's resulting text. */
   String write() {
     byte[] word = (random.nextInt(1_000_000) + " ").getBytes(UTF_8);
     return new String(retry("answers-writes", callback -> leader().propose(word, callback)), UTF_8);
@@ -113,7 +113,7 @@ final class ScriptedGroup {
     return write();
   }
 
-  /** Returns what a node has applied, whether or not it has a leader. */
+  /** Returns the text in a node's state machine, read locally without consensus. */
   String text(SimNode node) {
     return requireNonNull(machines.get(node.id())).text;
   }
@@ -145,9 +145,9 @@ final class ScriptedGroup {
     world.runUntil(world.nowNanos() + timeouts * ELECTION_NANOS);
   }
 
-  void require(boolean holds, String invariant, String otherwise) {
+  void require(boolean holds, String invariant, String violation) {
     if (!holds) {
-      world.violate(invariant, otherwise);
+      world.violate(invariant, violation);
     }
   }
 

@@ -60,7 +60,10 @@ final class SessionWorkload implements Workload {
     return inner.history();
   }
 
-  /** The client's side of the session protocol, which the real client runs on threads. */
+  /**
+   * Reimplements the client side of the session protocol, because the production client needs real
+   * threads.
+   */
   private final class Session implements SimClient {
     private final SimClient client;
     private long id;

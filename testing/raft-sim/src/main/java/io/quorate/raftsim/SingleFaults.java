@@ -23,13 +23,13 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
   /** How long to wait for a reaction, in election timeouts. */
   private static final int WAIT_TIMEOUTS = 12;
 
-  /** A full log looks for space once per second. */
-  private static final long SPACE_NANOS = 2_000_000_000;
+  /** How long to wait for a log to detect freed disk space, which it checks once per second. */
+  private static final long FREE_SPACE_TIMEOUT_NANOS = 2_000_000_000;
 
   /** Runs one of the scenarios, unless the group cannot tolerate the failure of a voter. */
   void run() {
     if (!within(
-        (int) (SPACE_NANOS / electionNanos),
+        (int) (FREE_SPACE_TIMEOUT_NANOS / electionNanos),
         () -> nodes.stream().allMatch(node -> ((WalDisk) node.disk()).hasRoom()))) {
       world.violate("works-again", "a log does not notice that its disk has space again");
     }
@@ -66,7 +66,10 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
     }
   }
 
-  /** A transfer that is held back until a given time, and all attempts since it began. */
+  /**
+   * A snapshot transfer that the network delays until {@code heldUntil}, with every InstallSnapshot
+   * message sent to the follower since it began.
+   */
   private record Transfer(
       SimNode leader, SimNode follower, long heldUntil, List<Message.InstallSnapshot> attempts) {
     boolean leadsTermOf(Message.InstallSnapshot attempt) {
@@ -93,7 +96,7 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
             world.nowNanos() + (WAIT_TIMEOUTS + 4) * electionNanos,
             new ArrayList<>());
     network.holdSnapshots(transfer.heldUntil, () -> {});
-    // A deposed leader with a slow disk can still send an attempt of its own term.
+    // Ignore snapshots from earlier terms, which a deposed leader with a slow disk may still send.
     network.watchSnapshots(
         follower.id(),
         attempt -> {
@@ -130,7 +133,7 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
     if (index != transfer.index() && transfer.leadsTermOf(transfer.attempts.getFirst())) {
       world.violate(
           "transfer-resumes",
-          "the interrupted transfer of snapshot %d starts over with %d"
+          "the interrupted transfer of snapshot %d is not resumed; the leader sends snapshot %d instead"
               .formatted(transfer.index(), index));
     }
   }

@@ -20,9 +20,12 @@ import java.util.SplittableRandom;
  *       and it causes no election.
  *   <li>If it had no final identity yet, it joins, and discards the entries of its former group.
  * </ul>
+ *
+ * <p>A group's <em>identity</em> is its cluster ID. It is provisional while the group bootstraps,
+ * and <em>final</em> once it can no longer change.
  */
 final class TwoGroups {
-  private static final String HISTORIES_APART = "histories-apart";
+  private static final String GROUPS_ISOLATED = "histories-apart";
 
   private final World world;
   private final Counts counts;
@@ -77,13 +80,16 @@ final class TwoGroups {
         after.lastIndex() == before.lastIndex()
             && after.hardState().equals(before.hardState())
             && !after.inDoubt(),
-        HISTORIES_APART,
+        GROUPS_ISOLATED,
         "a node of another group has changed from %s to %s".formatted(before, after));
     group.require(
-        group.term() == term, HISTORIES_APART, "a node of another group has caused an election");
+        group.term() == term, GROUPS_ISOLATED, "a node of another group has caused an election");
   }
 
-  /** Gives a follower the disk of a group that crashed whenever its leader had stored an entry. */
+  /**
+   * Gives a follower a disk from another group that has no final cluster ID. To keep that ID
+   * provisional, the other group is crashed as soon as its leader stores an entry.
+   */
   private void moveDiskWithoutIdentity(ScriptedGroup other) {
     SimNode follower = group.node(group.leader().id() % 3 + 1);
     SimNode foreign = other.node(follower.id());
@@ -104,7 +110,7 @@ final class TwoGroups {
     }
     counts.fault("foreign-early");
     follower.crash();
-    group.judge.lost(follower, Set.of(), true);
+    group.invariantChecker.lost(follower, Set.of(), true);
     follower.storage().swap(foreign.storage());
     follower.start();
     group.advance(5);
@@ -112,8 +118,8 @@ final class TwoGroups {
     for (SimNode node : group.nodes) {
       group.require(
           group.read(node).startsWith(text),
-          HISTORIES_APART,
-          "node " + node.id() + " has another history");
+          GROUPS_ISOLATED,
+          "node " + node.id() + " lacks this group's writes after a disk was moved in from another group");
     }
   }
 }

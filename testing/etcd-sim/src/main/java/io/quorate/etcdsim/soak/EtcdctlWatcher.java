@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The revisions that {@code etcdctl watch} prints for the keys of the writers. */
+/** Runs {@code etcdctl watch} on the writers' keys, and collects the revisions that it prints. */
 final class EtcdctlWatcher implements AutoCloseable {
   private static final Pattern REVISION = Pattern.compile("\"mod_revision\":(\\d+)");
 
@@ -38,7 +38,8 @@ final class EtcdctlWatcher implements AutoCloseable {
         processes.start(command, this::read).onOutputEnd().join();
       }
     } catch (IOException | IllegalStateException closed) {
-      // What it has printed so far is compared.
+      // The watcher was closed, or etcdctl could not start. The revisions collected so far are
+      // still verified.
     }
   }
 

@@ -109,7 +109,7 @@ public final class SoakEtcd {
               : String.format(Locale.ROOT, "%,d with etcdctl", tool.revisions().size()));
       violations.forEach(System.out::println);
       System.out.println(
-          violations.isEmpty() ? "sound" : violations.size() + " faults, see " + directory);
+          violations.isEmpty() ? "sound" : violations.size() + " violations, see " + directory);
       writers.forEach(Writer::close);
       if (tool != null) {
         tool.close();
@@ -144,7 +144,7 @@ public final class SoakEtcd {
         String key = each.getKv().getKey().toStringUtf8();
         written.add(key + "=" + each.getKv().getValue().toStringUtf8());
         if (key.equals(LeaseKeepAlive.KEY) && each.getType() == EventType.DELETE) {
-          violations.add("the lease has ended at revision " + each.getKv().getModRevision());
+          violations.add("the lease expired despite keep-alives, at revision " + each.getKv().getModRevision());
         }
       }
       for (Writer writer : writers) {
@@ -158,7 +158,7 @@ public final class SoakEtcd {
         awaitStable(() -> each.events().size());
         if (!each.events().equals(history)) {
           violations.add(
-              "a watcher with stubs has seen %d events that differ from the %d in the history"
+              "a gRPC watcher has seen %d events that differ from the %d in the history"
                   .formatted(each.events().size(), history.size()));
         }
       }

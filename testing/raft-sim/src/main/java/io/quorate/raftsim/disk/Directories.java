@@ -24,7 +24,10 @@ record Directories(SimDisk log, SimDisk snapshots) {
     return new Directories(log.afterProcessDeath(), snapshots.afterProcessDeath());
   }
 
-  /** Unless the log may be torn, it keeps only what is durable. */
+  /**
+   * Returns the directories after a power failure. If {@code mayTearLog} is true, random parts of
+   * the log's unsynced writes survive (torn writes); otherwise all of them are lost.
+   */
   Directories afterPowerLoss(SplittableRandom random, boolean mayTearLog) {
     return new Directories(
         log.afterPowerLoss(mayTearLog ? random::nextInt : Choices.oldest()),
@@ -36,7 +39,10 @@ record Directories(SimDisk log, SimDisk snapshots) {
     snapshots.plan(plan);
   }
 
-  /** Lets a number of changes to the two directories succeed, and none after them. */
+  /**
+   * Simulates a power failure after {@code changes} more modifying operations. The interrupted
+   * write keeps {@code keptBytes} bytes.
+   */
   void stopAfter(int changes, int keptBytes) {
     int[] left = {changes};
     plan(
@@ -74,7 +80,10 @@ record Directories(SimDisk log, SimDisk snapshots) {
     return names.stream().filter(name -> flip(disk, name, random)).toList();
   }
 
-  /** A file with two copies survives the loss of one, which an interrupted write may have taken. */
+  /**
+   * Returns whether a file that stores its contents twice has two identical copies. Only then may
+   * one be corrupted, because an interrupted write may already have destroyed the other.
+   */
   private static boolean hasEqualCopies(byte[] file) {
     int half = file.length / 2;
     return Arrays.equals(file, 0, half, file, half, file.length);

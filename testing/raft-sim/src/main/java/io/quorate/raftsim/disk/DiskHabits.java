@@ -1,7 +1,7 @@
 package io.quorate.raftsim.disk;
 
 /**
- * The faults and delays of a simulated disk.
+ * The fault injection settings of a simulated disk: its latencies and failure probabilities.
  *
  * @param forceNanos the mean duration of an fsync
  * @param slowForce the probability of a slow fsync, 0 to 1

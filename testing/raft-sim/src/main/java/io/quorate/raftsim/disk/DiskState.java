@@ -15,6 +15,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The contents of a node's disk.
  *
+ * <p>Each start of a node's process has a unique <em>boot number</em> (incarnation number), which
+ * the node and its peers store. If a peer has stored a boot number that the node itself has no
+ * record of, the node has lost data. These numbers form the <em>start history</em>.
+ *
+ * <p>A node is <em>in doubt</em> while its log may be missing entries that it has acknowledged, for
+ * example after disk corruption.
+ *
  * @hidden
  */
 public final class DiskState {
@@ -28,7 +35,7 @@ public final class DiskState {
    * The contents before the disk was wiped or replaced, kept while the group may still rely on
    * them. Visible to the invariants, but not to the node.
    */
-  private @Nullable DiskState before;
+  private @Nullable DiskState replacedContents;
 
   /** The durable entries that a corrupt disk has lost; known to the invariants, not to the node. */
   private StoredLog lost = new StoredLog();
@@ -39,7 +46,7 @@ public final class DiskState {
   /**
    * All starts of other nodes that this node has ever recorded, including on its previous disks.
    */
-  private final Set<Start> stored = new HashSet<>();
+  private final Set<Start> peerStarts = new HashSet<>();
 
   /** The node's durable votes, by term. */
   private final TreeMap<Long, Long> votes = new TreeMap<>();
@@ -57,7 +64,7 @@ public final class DiskState {
     inDoubt = other.inDoubt;
     starts = other.starts;
     lost = other.lost;
-    stored.addAll(other.stored);
+    peerStarts.addAll(other.peerStarts);
     votes.putAll(other.votes);
   }
 
@@ -105,7 +112,7 @@ public final class DiskState {
 
   /** Whether an entry is on the disk, or was lost and its node has not been repaired yet. */
   public boolean holds(long index, long term) {
-    return has(index, term) || (before != null && before.holds(index, term));
+    return has(index, term) || (replacedContents != null && replacedContents.holds(index, term));
   }
 
   /** Like {@link #holds}, but ignores the contents from before the disk was wiped or replaced. */
@@ -117,8 +124,8 @@ public final class DiskState {
 
   /** Records that these contents have replaced the {@code old} ones. */
   public void replaced(DiskState old) {
-    before = old;
-    stored.addAll(old.stored);
+    replacedContents = old;
+    peerStarts.addAll(old.peerStarts);
   }
 
   /**
@@ -126,12 +133,12 @@ public final class DiskState {
    * voters since.
    */
   public boolean isReplaced() {
-    return before != null;
+    return replacedContents != null;
   }
 
   /** Discards the contents from before the replacement, once the group no longer relies on them. */
   public void forgetBefore() {
-    before = null;
+    replacedContents = null;
   }
 
   void hardState(HardState state) {
@@ -144,12 +151,12 @@ public final class DiskState {
   /** Sets the start history. */
   public void starts(Starts known) {
     starts = known;
-    known.others().forEach((node, start) -> stored.add(new Start(node, start.boot())));
+    known.others().forEach((node, start) -> peerStarts.add(new Start(node, start.boot())));
   }
 
   /** Returns whether this node has ever stored the given boot number of another node. */
   public boolean hasStored(long node, long boot) {
-    return stored.contains(new Start(node, boot));
+    return peerStarts.contains(new Start(node, boot));
   }
 
   void append(EntryBatch batch) {

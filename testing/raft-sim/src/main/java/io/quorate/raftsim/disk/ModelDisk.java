@@ -68,11 +68,13 @@ public final class ModelDisk implements NodeDisk {
     return disk.canRot();
   }
 
+  /** Returns whether acknowledged log entries may be missing. */
   @Override
   public boolean inDoubt() {
     return disk.inDoubt();
   }
 
+  /** Simulates bit rot by corrupting stored data. */
   @Override
   public void rot() {
     disk.rot();
@@ -93,8 +95,9 @@ public final class ModelDisk implements NodeDisk {
     return disk.isFull();
   }
 
+  /** Sets the disk's fault probabilities and latencies. */
   @Override
-  public void behave(DiskHabits other) {
-    disk.behave(other);
+  public void behave(DiskHabits settings) {
+    disk.behave(settings);
   }
 }

@@ -100,12 +100,14 @@ final class SteppedStore implements ReplicaStore {
     store.snapshotTaken(mark);
   }
 
+  /** Records that the log has been repaired and no longer lacks acknowledged entries. */
   @Override
   public void doubtOver(long write) {
     store.doubtOver(write);
     repairWrite = write;
   }
 
+  /** Stores the boot numbers (incarnation numbers) of this node and its peers. */
   @Override
   public void starts(long write, Starts starts) {
     store.starts(write, starts);
@@ -115,6 +117,7 @@ final class SteppedStore implements ReplicaStore {
   public void flush() {
     store.flush();
     disk.flushed();
+    // Simulate a faulty disk that reports writes as durable before they are synced.
     if (disk.settings().lies()) {
       falselyDurable = lastWrite;
       listener.run();
@@ -126,6 +129,7 @@ final class SteppedStore implements ReplicaStore {
     Entries entries = store.range(firstIndex, lastIndex);
     boolean isCached = random.nextDouble() >= disk.settings().cacheMiss();
     return new Entries() {
+      /** Returns whether the entries are cached in memory. */
       @Override
       public boolean isAtHand() {
         return isCached && entries.isAtHand();
@@ -143,6 +147,6 @@ final class SteppedStore implements ReplicaStore {
 
   @Override
   public boolean hasRoom() {
-    return store.hasRoom() && disk.reportsRoom();
+    return store.hasRoom() && disk.reportsFreeSpace();
   }
 }

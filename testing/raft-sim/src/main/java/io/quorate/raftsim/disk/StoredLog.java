@@ -67,7 +67,7 @@ public final class StoredLog {
   public void append(EntryBatch batch) {
     if (batch.firstIndex() != lastIndex() + 1) {
       throw new IllegalStateException(
-          "batch: %d (expected: %d, after the last)"
+          "cannot append a batch at index %d, because the log's next index is %d"
               .formatted(batch.firstIndex(), lastIndex() + 1));
     }
     batches.add(batch);

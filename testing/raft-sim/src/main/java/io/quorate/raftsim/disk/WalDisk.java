@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The store has no threads here: it performs its queued I/O when the simulation calls {@code
  * pump}.
  *
+ * <p>A node is <em>in doubt</em> while its log may be missing entries that it has acknowledged, for
+ * example after disk corruption.
+ *
  * @hidden
  */
 public final class WalDisk implements NodeDisk {
@@ -55,9 +58,10 @@ public final class WalDisk implements NodeDisk {
   private static final int CHUNK_BYTES = 256;
   private static final int REWRITE_EVERY = 200;
 
-  /** About the number of operations that write a snapshot, and the most that a tool performs. */
+  /** The approximate number of disk operations needed to save a snapshot. */
   private static final int SAVE_OPERATIONS = 20;
 
+  /** The approximate maximum number of disk operations that a tool performs. */
   private static final int TOOL_OPERATIONS = 60;
   private static final long IDLE_NANOS = 20_000_000;
 
@@ -227,7 +231,7 @@ public final class WalDisk implements NodeDisk {
     return store != null && store.hasRoom();
   }
 
-  boolean reportsRoom() {
+  boolean reportsFreeSpace() {
     return !(full && fillsAtOnce) && random.nextDouble() >= settings.full();
   }
 
@@ -400,6 +404,7 @@ public final class WalDisk implements NodeDisk {
     stalledUntilNanos = atNanos;
   }
 
+  /** Sets the disk's fault probabilities and latencies. */
   @Override
   public void behave(DiskHabits other) {
     settings = other;

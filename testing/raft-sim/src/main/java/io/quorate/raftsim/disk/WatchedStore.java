@@ -24,7 +24,7 @@ public final class WatchedStore implements ReplicaStore {
   private final StoredLog written;
   private final DiskState durable;
   private final Deque<DiskOp> pending = new ArrayDeque<>();
-  private boolean dead;
+  private boolean crashed;
 
   /**
    * Wraps a store.
@@ -48,14 +48,14 @@ public final class WatchedStore implements ReplicaStore {
 
   /** Marks the node as crashed, so that later writes are ignored. */
   public void die() {
-    dead = true;
+    crashed = true;
   }
 
   @Override
   public void listen(Runnable changed) {
     store.listen(
         () -> {
-          if (!dead) {
+          if (!crashed) {
             markDurable(store.persistedUpTo());
             changed.run();
           }
@@ -81,11 +81,11 @@ public final class WatchedStore implements ReplicaStore {
   }
 
   private boolean trackWrite(long write, Consumer<DiskState> effect) {
-    if (dead) {
+    if (crashed) {
       return false;
     }
     watcher.beforeEffect();
-    if (dead) {
+    if (crashed) {
       return false;
     }
     pending.add(new DiskOp(write, effect));
@@ -146,6 +146,7 @@ public final class WatchedStore implements ReplicaStore {
     }
   }
 
+  /** Records that the log has been repaired and no longer lacks acknowledged entries. */
   @Override
   public void doubtOver(long write) {
     if (trackWrite(write, DiskState::doubtOver)) {
@@ -153,6 +154,7 @@ public final class WatchedStore implements ReplicaStore {
     }
   }
 
+  /** Stores the boot numbers (incarnation numbers) of this node and its peers. */
   @Override
   public void starts(long write, Starts starts) {
     if (trackWrite(write, target -> target.starts(starts))) {
@@ -162,7 +164,7 @@ public final class WatchedStore implements ReplicaStore {
 
   @Override
   public void flush() {
-    if (!dead) {
+    if (!crashed) {
       store.flush();
     }
   }

@@ -245,6 +245,7 @@ public final class Chaos {
   private void restart(SplittableRandom random) {
     for (SimNode node : nodes) {
       if (!node.isUp() && random.nextBoolean()) {
+        // Inject bit rot before the restart, but only if the group can tolerate the data loss.
         if (random.nextDouble() < faults.rot()
             && node.disk().canRot()
             && !node.storage().needsItsSnapshot()
@@ -294,6 +295,7 @@ public final class Chaos {
   public void end() {
     ended = true;
     network.links().heal();
+    // Switch the network, the nodes and their disks to fault-free settings.
     network.behave(NetworkHabits.calm());
     for (SimNode node : nodes) {
       node.behave(NodeHabits.calm());

@@ -159,15 +159,15 @@ final class Operators {
   void swap(SplittableRandom random) {
     SimNode one = randomNode(random);
     SimNode two = randomNode(random);
-    DiskState first = one.promised();
-    DiskState second = two.promised();
+    DiskState firstDisk = one.promised();
+    DiskState secondDisk = two.promised();
     if (one != two
-        && tolerance.allowsReplacement(one, second, one.id(), two.id())
-        && tolerance.allowsReplacement(two, first, one.id(), two.id())) {
+        && tolerance.allowsReplacement(one, secondDisk, one.id(), two.id())
+        && tolerance.allowsReplacement(two, firstDisk, one.id(), two.id())) {
       one.crash();
       two.crash();
-      tolerance.replaced(one, second);
-      tolerance.replaced(two, first);
+      tolerance.replaced(one, secondDisk);
+      tolerance.replaced(two, firstDisk);
       one.storage().swap(two.storage());
       recordFault("swap", one.id(), two.id());
     }

@@ -40,18 +40,22 @@ import java.util.Set;
  * <p><b>A removed node</b> can be wiped at any time. It rejoins without a membership, and does not
  * vote until it has all committed entries.
  *
+ * <p>Each start of a node's process has a unique <em>boot number</em> (incarnation number), which
+ * the node and its peers store. If a peer has stored a boot number that the node itself has no
+ * record of, the node has lost data. "Recording a start" means storing its boot number.
+ *
  * @hidden
  */
 public final class Tolerance {
   private final List<SimNode> nodes;
-  private final Judge judge;
+  private final Judge invariantChecker;
   private final DiskLosses losses;
 
   /** Creates the fault model for a group. */
-  public Tolerance(List<SimNode> nodes, Judge judge) {
+  public Tolerance(List<SimNode> nodes, Judge invariantChecker) {
     this.nodes = nodes;
-    this.judge = judge;
-    losses = judge.losses();
+    this.invariantChecker = invariantChecker;
+    losses = invariantChecker.losses();
   }
 
   private boolean mayLackData(long id) {
@@ -160,13 +164,14 @@ public final class Tolerance {
   }
 
   /**
-   * Returns whether a peer would detect the replacement: it has recorded a start of the node that
-   * the new contents do not include, and that record is not obsolete according to {@link
-   * Starts#since}. A peer without the final identity does not count, because it may forget its
-   * records.
+   * Returns whether a peer would detect the replacement. The peer must have stored a boot number of
+   * the node that the new contents lack, and that record must not be obsolete according to {@link
+   * Starts#since}. A peer whose cluster ID is still provisional does not count, because it may
+   * discard its records.
    */
   private static boolean detectsLoss(SimNode peer, SimNode node, DiskState after) {
-    Starts.Known known = peer.promised().starts().others().get(node.id());
+    DiskState peerDisk = peer.promised();
+    Starts.Known known = peerDisk.starts().others().get(node.id());
     return known != null
         && peer.hasFinalIdentity()
         && !after.starts().remembers(known.boot())
@@ -182,7 +187,7 @@ public final class Tolerance {
         witnesses.add(each.id());
       }
     }
-    judge.lost(node, witnesses, mayVote(node.id()));
+    invariantChecker.lost(node, witnesses, mayVote(node.id()));
   }
 
   /** Records that a membership change concerns these nodes. */

@@ -7,6 +7,7 @@ import io.quorate.raft.quorum.Ballots.Ballot;
 import io.quorate.raft.quorum.JointQuorum;
 import io.quorate.raft.quorum.NodeIds;
 import io.quorate.raft.quorum.VoteResult;
+import io.quorate.raftsim.disk.DiskState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -23,6 +24,7 @@ final class CommittedIsDurable implements Invariant {
     return "committed-is-durable";
   }
 
+  /** Checks a batch that has just been committed. */
   @Override
   public void onAgreed(GroupView group, NodeView node, EntryBatch batch) {
     if (memberships(node, batch.lastIndex()).noneMatch(each -> isDurable(group, each, batch))) {
@@ -72,7 +74,8 @@ final class CommittedIsDurable implements Invariant {
   private static boolean isDurable(GroupView group, long id, EntryBatch batch) {
     for (NodeView each : group.nodes()) {
       if (each.id() == id) {
-        return each.promised().holds(batch.lastIndex(), batch.term());
+        DiskState durableState = each.promised();
+        return durableState.holds(batch.lastIndex(), batch.term());
       }
     }
     return false;

@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  * configuration has removed it from the voters. If the configuration that made it a voter was never
  * committed, it may send messages to witnesses that have discarded that configuration, and to all
  * of them once a leader is elected without it.
+ *
+ * <p>Each start of a node's process has a unique <em>boot number</em> (incarnation number), which
+ * the node and its peers store. If a peer has stored a boot number that the node itself has no
+ * record of, the node has lost data. "Recording a start" means storing its boot number.
  */
 public final class DiskLosses implements Invariant {
   private static final class Loss {
@@ -52,7 +56,8 @@ public final class DiskLosses implements Invariant {
     }
 
     boolean isRepaired(NodeView node) {
-      return demotedAt == null || node.promised().has(demotedAt.lastIndex(), demotedAt.term());
+      DiskState durableState = node.promised();
+      return demotedAt == null || durableState.has(demotedAt.lastIndex(), demotedAt.term());
     }
   }
 
@@ -115,6 +120,7 @@ public final class DiskLosses implements Invariant {
     return "lost-data-does-not-count";
   }
 
+  /** Tracks demotions and promotions when a configuration is committed. */
   @Override
   public void onAgreed(GroupView group, NodeView node, EntryBatch batch) {
     if (!(batch.payload() instanceof Payload.Configuration configuration)) {
@@ -127,13 +133,14 @@ public final class DiskLosses implements Invariant {
       if (loss == null) {
         continue;
       }
+      DiskState durableState = each.promised();
       boolean votes = configuration.membership().quorum().voters().contains(each.id());
       if (!votes) {
         loss.demotedAt = loss.isDemoted ? loss.demotedAt : batch;
         loss.isDemoted = true;
-        each.promised().forgetBefore();
+        durableState.forgetBefore();
       } else if (loss.isDemoted && loss.isRepaired(each)) {
-        each.promised().forgetBefore();
+        durableState.forgetBefore();
         losses.remove(each.id());
       } else {
         // The node is a voter on the basis of acknowledgements that it sent before it lost its
@@ -232,7 +239,7 @@ public final class DiskLosses implements Invariant {
     if (loss != null && !loss.isDemoted && loss.witnesses.contains(to)) {
       group.violate(
           name(),
-          "node %d has lost its data and sends %s to %d, which has recorded an earlier start of that node"
+          "node %d has lost its data and sends %s to node %d before being removed from the voters"
               .formatted(node.id(), message, to));
     }
   }

@@ -33,7 +33,7 @@ final class DurableBeforeSend implements Invariant {
     if (!durable) {
       group.violate(
           name(),
-          "node %d sends %s to %d, but its disk has %s and entries up to %d"
+          "node %d sends %s to node %d before the state it depends on is durable; its disk has %s and entries up to %d"
               .formatted(node.id(), message, to, disk.hardState(), disk.log().lastIndex()));
     }
   }
@@ -66,9 +66,10 @@ final class DurableBeforeSend implements Invariant {
 
   @Override
   public void onStep(GroupView group, NodeView node, Status before, Status after) {
+    DiskState disk = node.promised();
     if (after.role() == Role.LEADER
         && before.role() != Role.LEADER
-        && node.promised().voteIn(after.hardState().term()) != node.id()) {
+        && disk.voteIn(after.hardState().term()) != node.id()) {
       group.violate(
           name(),
           "node %d leads term %d before its own vote is on disk"

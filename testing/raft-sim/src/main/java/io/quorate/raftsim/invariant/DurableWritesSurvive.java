@@ -22,18 +22,20 @@ final class DurableWritesSurvive implements Invariant {
     HardState after = node.status().hardState();
     if (after.term() < before.term()
         || (after.term() == before.term() && before.vote() != 0 && after.vote() != before.vote())) {
-      group.violate(name(), "node %d starts with %s, after %s".formatted(node.id(), after, before));
+      group.violate(name(), "node %d restarts with the term and vote %s, although it had durably stored %s".formatted(node.id(), after, before));
     }
+    // Missing entries are not a violation if the node has itself detected possible data loss.
     if (node.status().inDoubt()) {
       return;
     }
+    StoredLog committedLog = group.agreed();
     for (EntryBatch batch : durable.log().all()) {
       if (batch.lastIndex() > recovered.baseIndex()
           && recovered.term(batch.lastIndex()) != batch.term()) {
         // A later truncation may have reached the disk without being reported as durable, so a
         // missing entry is a violation only if it is committed.
-        if (batch.lastIndex() <= group.agreed().lastIndex()
-            && group.agreed().term(batch.lastIndex()) == batch.term()) {
+        if (batch.lastIndex() <= committedLog.lastIndex()
+            && committedLog.term(batch.lastIndex()) == batch.term()) {
           group.violate(
               name(),
               "node %d starts without entry %d of term %d, which was durable"

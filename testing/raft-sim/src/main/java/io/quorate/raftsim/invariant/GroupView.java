@@ -9,7 +9,7 @@ public interface GroupView {
   /** All nodes by id, members or not. */
   List<? extends NodeView> nodes();
 
-  /** All entries that any node has ever reported as committed, from the first one on. */
+  /** Returns the committed log: all entries that any node has ever reported as committed. */
   StoredLog agreed();
 
   /** Reports a violation. */

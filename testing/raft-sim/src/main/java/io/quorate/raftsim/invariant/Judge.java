@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Passes each event to all invariants, and records the committed batches: those that any node has
- * reported as committed. If two nodes commit different batches at one index, {@code agreement} is
- * violated.
+ * The invariant checker of a simulation. It passes each event to all invariants, and maintains the
+ * committed log: the batches that any node has reported as committed. If two nodes commit different
+ * batches at one index, it reports an {@code agreement} violation.
  */
 public final class Judge implements GroupView {
   private final World world;
@@ -35,7 +35,8 @@ public final class Judge implements GroupView {
   }
 
   /**
-   * Creates a judge for nodes of several groups, which reports only the failures of single nodes.
+   * Creates a checker for nodes that may belong to different groups. It checks no group invariants,
+   * and reports only failures of individual nodes, such as unexpected exceptions.
    */
   public static Judge ofSingleNodes(World world) {
     return new Judge(world, false);
@@ -81,6 +82,7 @@ public final class Judge implements GroupView {
     return nodes;
   }
 
+  /** Returns the committed log. */
   @Override
   public StoredLog agreed() {
     return committedLog;
@@ -139,7 +141,7 @@ public final class Judge implements GroupView {
     while (index < after.commitIndex()) {
       EntryBatch batch = log.batchOf(index + 1);
       if (batch == null) {
-        violate("agreement", "node %d lacks entry %d".formatted(node.id(), index + 1));
+        violate("agreement", "node %d commits entry %d, which is not in its log".formatted(node.id(), index + 1));
         return;
       }
       index = batch.lastIndex();
@@ -152,7 +154,7 @@ public final class Judge implements GroupView {
                   .formatted(node.id(), index, batch.term(), committedLog.term(index)));
         }
       } else if (batch.firstIndex() != committedLog.lastIndex() + 1) {
-        violate("agreement", "node %d splits a batch at %d".formatted(node.id(), index));
+        violate("agreement", "node %d commits a batch ending at index %d that does not start right after the committed log".formatted(node.id(), index));
       } else {
         committedLog.append(batch);
         for (Invariant each : invariants) {

@@ -3,6 +3,7 @@ package io.quorate.raftsim.invariant;
 import io.quorate.raft.core.Role;
 import io.quorate.raft.core.Status;
 import io.quorate.raft.log.EntryBatch;
+import io.quorate.raftsim.disk.StoredLog;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,7 +22,7 @@ final class LeaderAppendsOnly implements Invariant {
   /** By node, the first entry that it has truncated in the current step. */
   private final Map<Long, Long> dropped = new HashMap<>();
 
-  /** The terms in which entries were committed, by the first entry of each. */
+  /** Maps the first index that was committed during each term to that term. */
   private final TreeMap<Long, Long> terms = new TreeMap<>();
 
   @Override
@@ -29,6 +30,7 @@ final class LeaderAppendsOnly implements Invariant {
     return "leader-appends-only";
   }
 
+  /** Records the term during which a batch was committed. */
   @Override
   public void onAgreed(GroupView group, NodeView node, EntryBatch batch) {
     long term = node.now().hardState().term();
@@ -40,8 +42,9 @@ final class LeaderAppendsOnly implements Invariant {
   @Override
   public void onTruncate(GroupView group, NodeView node, long firstIndex) {
     dropped.merge(node.id(), firstIndex, Math::min);
-    if (firstIndex <= group.agreed().lastIndex()
-        && node.written().term(firstIndex) == group.agreed().term(firstIndex)
+    StoredLog committedLog = group.agreed();
+    if (firstIndex <= committedLog.lastIndex()
+        && node.written().term(firstIndex) == committedLog.term(firstIndex)
         && node.now().hardState().term() >= committedIn(firstIndex)) {
       group.violate(
           name(),

@@ -32,13 +32,15 @@ final class LeaderCompleteness implements Invariant {
     }
     StoredLog log = node.written().copy();
     logsAtElection.put(term, log);
-    long last = group.agreed().lastIndex();
-    EntryBatch batch = group.agreed().batchOf(last);
+    StoredLog committedLog = group.agreed();
+    long last = committedLog.lastIndex();
+    EntryBatch batch = committedLog.batchOf(last);
     if (batch != null && committedInTerm < term) {
       require(group, term, log, batch);
     }
   }
 
+  /** Checks a newly committed batch against the leaders already elected in later terms. */
   @Override
   public void onAgreed(GroupView group, NodeView node, EntryBatch batch) {
     // An entry of an old term may be committed in a later one.

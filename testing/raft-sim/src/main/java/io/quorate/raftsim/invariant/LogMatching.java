@@ -28,7 +28,7 @@ final class LogMatching implements Invariant {
     if (before != null && !before.equals(now)) {
       group.violate(
           name(),
-          "entry %d of term %d differs on node %d: it follows term %d, on another node term %d"
+          "entry %d of term %d on node %d differs from another node's copy in its contents or preceding term (%d here, %d there)"
               .formatted(
                   batch.firstIndex(),
                   batch.term(),

@@ -5,9 +5,12 @@ import io.quorate.raftsim.disk.DiskState;
 import io.quorate.raftsim.disk.StoredLog;
 
 /**
- * Terms, commit indexes and applied indexes never decrease while a node runs, and snapshot ≤
- * applied ≤ committed ≤ last. A term does not decrease after a restart either. Source: the Raft
- * paper, figure 2.
+ * Checks that a running node's term and log indexes never decrease, and that its term does not
+ * decrease across a restart (the Raft paper, figure 2).
+ *
+ * <p>The indexes must also be consistent with each other: a node applies only committed entries,
+ * commits only entries in its log, and compacts only entries that its snapshot covers. The last
+ * index that it reports must equal the last index that it has written to its store.
  */
 final class MonotonicIndexes implements Invariant {
   @Override
@@ -20,30 +23,35 @@ final class MonotonicIndexes implements Invariant {
     if (node.status().hardState().term() < durable.hardState().term()) {
       group.violate(
           name(),
-          "node %d starts in term %d, after term %d"
+          "node %d restarts in term %d, although it had durably stored term %d"
               .formatted(node.id(), node.status().hardState().term(), durable.hardState().term()));
     }
   }
 
   @Override
   public void onStep(GroupView group, NodeView node, Status before, Status after) {
-    requireOrdered(group, node, "term", before.hardState().term(), after.hardState().term());
-    requireOrdered(group, node, "commitIndex", before.commitIndex(), after.commitIndex());
-    requireOrdered(group, node, "applyIndex", before.applyIndex(), after.applyIndex());
-    requireOrdered(group, node, "snapshot", before.snapshot().index(), after.snapshot().index());
-    requireOrdered(group, node, "baseIndex", before.baseIndex(), after.baseIndex());
-    requireOrdered(
-        group, node, "applied against committed", after.applyIndex(), after.commitIndex());
-    requireOrdered(group, node, "committed against last", after.commitIndex(), after.lastIndex());
-    requireOrdered(
-        group, node, "base against snapshot", after.baseIndex(), after.snapshot().index());
-    requireOrdered(
-        group, node, "written against log", node.written().lastIndex(), after.lastIndex());
-    requireOrdered(
-        group, node, "log against written", after.lastIndex(), node.written().lastIndex());
+    requireNoDecrease(group, node, "term", before.hardState().term(), after.hardState().term());
+    requireNoDecrease(group, node, "commitIndex", before.commitIndex(), after.commitIndex());
+    requireNoDecrease(group, node, "applyIndex", before.applyIndex(), after.applyIndex());
+    requireNoDecrease(group, node, "snapshot index", before.snapshot().index(), after.snapshot().index());
+    requireNoDecrease(group, node, "last compacted index", before.baseIndex(), after.baseIndex());
+    requireAtMost(group, node, "applyIndex", after.applyIndex(), "commitIndex", after.commitIndex());
+    requireAtMost(group, node, "commitIndex", after.commitIndex(), "lastIndex", after.lastIndex());
+    requireAtMost(group, node, "last compacted index", after.baseIndex(), "snapshot index", after.snapshot().index());
+    long lastWritten = node.written().lastIndex();
+    requireAtMost(group, node, "last written index", lastWritten, "reported lastIndex", after.lastIndex());
+    requireAtMost(group, node, "reported lastIndex", after.lastIndex(), "last written index", lastWritten);
   }
 
-  private void requireOrdered(
+  private void requireAtMost(
+      GroupView group, NodeView node, String what, long value, String limitName, long limit) {
+    if (value > limit) {
+      group.violate(
+          name(), "node %d: %s %d exceeds %s %d".formatted(node.id(), what, value, limitName, limit));
+    }
+  }
+
+  private void requireNoDecrease(
       GroupView group, NodeView node, String what, long before, long after) {
     if (after < before) {
       group.violate(

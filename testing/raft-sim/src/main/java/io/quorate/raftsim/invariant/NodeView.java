@@ -26,8 +26,8 @@ public interface NodeView {
   StoredLog written();
 
   /**
-   * Returns the data that the node's disk must contain, because the store has reported it as
-   * durable.
+   * Returns the node's durable state: the data that its disk must contain, because the store has
+   * reported it as durable.
    */
   DiskState promised();
 }

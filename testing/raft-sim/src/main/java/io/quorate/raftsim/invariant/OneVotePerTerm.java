@@ -18,6 +18,7 @@ final class OneVotePerTerm implements Invariant {
     return "one-vote-per-term";
   }
 
+  /** Discards the recorded votes of a node whose disk was wiped or replaced. */
   @Override
   public void onLost(GroupView group, NodeView node) {
     votes.keySet().removeIf(each -> each.node == node.id());
@@ -37,7 +38,7 @@ final class OneVotePerTerm implements Invariant {
     if (other != null && other != candidate) {
       group.violate(
           name(),
-          "node %d votes for %d and for %d in term %d"
+          "node %d votes for both node %d and node %d in term %d"
               .formatted(node.id(), other, candidate, term));
     }
   }

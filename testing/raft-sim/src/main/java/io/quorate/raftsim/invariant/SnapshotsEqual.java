@@ -1,6 +1,7 @@
 package io.quorate.raftsim.invariant;
 
 import io.quorate.raft.log.SnapshotMark;
+import io.quorate.raftsim.disk.StoredLog;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -28,7 +29,8 @@ final class SnapshotsEqual implements Invariant {
           "node %d has a different snapshot of entry %d: %s, on another node %s"
               .formatted(node.id(), mark.index(), now, before));
     }
-    if (group.agreed().term(mark.index()) != mark.term()) {
+    StoredLog committedLog = group.agreed();
+    if (committedLog.term(mark.index()) != mark.term()) {
       group.violate(
           name(),
           "node %d has a snapshot of entry %d, term %d, which is not committed"

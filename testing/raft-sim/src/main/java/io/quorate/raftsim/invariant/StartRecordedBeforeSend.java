@@ -2,11 +2,17 @@ package io.quorate.raftsim.invariant;
 
 import io.quorate.raft.core.Message;
 import io.quorate.raft.core.Starts;
+import io.quorate.raftsim.disk.DiskState;
+import java.util.List;
 
 /**
- * A node sends Raft messages to a peer only after that peer has durably recorded the node's current
- * start (see {@link Starts}). Otherwise the peer could rely on a vote or an acknowledgement, and be
- * unable to detect it if the node later lost its disk.
+ * Checks that a node sends Raft messages to a peer only after that peer has durably stored the
+ * sender's current boot number.
+ *
+ * <p>Each start of a node's process has a unique <em>boot number</em> (incarnation number), which
+ * the node and its peers store. If a peer has stored a boot number that the node itself has no
+ * record of, the node has lost data. A peer that accepted a vote or an acknowledgement before
+ * storing the number could not detect that the sender later lost its disk. See {@link Starts}.
  */
 final class StartRecordedBeforeSend implements Invariant {
   @Override
@@ -16,17 +22,19 @@ final class StartRecordedBeforeSend implements Invariant {
 
   @Override
   public void onSend(GroupView group, NodeView node, long to, Message message) {
-    Starts starts = node.promised().starts();
-    if (starts.own().isEmpty()) {
+    DiskState senderDisk = node.promised();
+    List<Long> bootNumbers = senderDisk.starts().own();
+    if (bootNumbers.isEmpty()) {
       return;
     }
-    long boot = starts.own().getLast();
+    long bootNumber = bootNumbers.getLast();
     for (NodeView receiver : group.nodes()) {
-      if (receiver.id() == to && !receiver.promised().hasStored(node.id(), boot)) {
+      DiskState receiverDisk = receiver.promised();
+      if (receiver.id() == to && !receiverDisk.hasStored(node.id(), bootNumber)) {
         group.violate(
             name(),
-            "node %d sends %s to %d, which has not stored its start %d"
-                .formatted(node.id(), message, to, boot));
+            "node %d sends %s to node %d, which has not yet stored the sender's boot number %d"
+                .formatted(node.id(), message, to, bootNumber));
       }
     }
   }

@@ -27,20 +27,21 @@ final class StateMachineSafety implements Invariant {
 
   @Override
   public void onApplied(GroupView group, NodeView node, long index, long hash) {
-    if (index > group.agreed().lastIndex()) {
+    StoredLog committedLog = group.agreed();
+    if (index > committedLog.lastIndex()) {
       group.violate(
           name(), "node %d applies entry %d, which is not committed".formatted(node.id(), index));
     }
     Long before = last.put(node.id(), index);
     if (before != null && before >= index) {
       group.violate(
-          name(), "node %d applies entry %d after %d".formatted(node.id(), index, before));
+          name(), "node %d applies entry %d out of order, after entry %d".formatted(node.id(), index, before));
     }
     Long other = applied.putIfAbsent(index, hash);
     if (other != null && other != hash) {
       group.violate(
           name(),
-          "node %d applies a different entry %d than another node".formatted(node.id(), index));
+          "node %d applies a different command at index %d than another node".formatted(node.id(), index));
     }
   }
 

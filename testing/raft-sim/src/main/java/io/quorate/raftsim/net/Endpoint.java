@@ -8,6 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node that receives messages from the simulated network.
  *
+ * <p>In the <em>start handshake</em>, a node that has just started exchanges boot numbers
+ * (incarnation numbers) with its peers, to detect whether it has lost data. A <em>stamp</em> is the
+ * encoded cluster ID that a node attaches to its messages.
+ *
  * @hidden
  */
 public interface Endpoint {

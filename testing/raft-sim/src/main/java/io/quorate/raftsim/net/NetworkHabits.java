@@ -1,7 +1,7 @@
 package io.quorate.raftsim.net;
 
 /**
- * The faults and delays of the simulated network.
+ * The fault injection settings of the simulated network: its latencies and failure probabilities.
  *
  * @param loss the probability that a message is lost, 0 to 1
  * @param told the probability that a loss is reported to the sender, 0 to 1

@@ -21,6 +21,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delivers messages between nodes, and loses, repeats, delays and reorders them.
  *
+ * <p>In the <em>start handshake</em>, a node that has just started exchanges boot numbers
+ * (incarnation numbers) with its peers, to detect whether it has lost data. A <em>stamp</em> is the
+ * encoded cluster ID that a node attaches to its messages.
+ *
  * @hidden
  */
 public final class SimNetwork {
@@ -88,11 +92,12 @@ public final class SimNetwork {
   }
 
   void send(long from, long to, Message message, long stamp) {
+    // Sometimes cut the inbound links of a leader that is transferring its leadership.
     if (message instanceof Message.TimeoutNow && random.nextDouble() < settings.deafLeaver()) {
       cutInboundLinks(from);
     }
     Message received =
-        isEncoding ? unchanged(message, MessageCodec.decode(encode(message))) : message;
+        isEncoding ? checkRoundTrip(message, MessageCodec.decode(encode(message))) : message;
     send(from, to, message.term(), target -> target.deliver(from, received, stamp));
   }
 
@@ -103,7 +108,7 @@ public final class SimNetwork {
 
   void send(long from, long to, StartMessage message, long stamp) {
     StartMessage received =
-        isEncoding ? unchanged(message, StartCodec.decode(StartCodec.encode(message))) : message;
+        isEncoding ? checkRoundTrip(message, StartCodec.decode(StartCodec.encode(message))) : message;
     send(from, to, message.term(), target -> target.deliver(from, received, stamp));
   }
 
@@ -113,6 +118,7 @@ public final class SimNetwork {
     boolean twice = random.nextDouble() < settings.duplicate();
     if (lost || !links.isOpen(from, to)) {
       world.note("lost", from, to, term);
+      // Sometimes notify the sender that the message was lost.
       if (random.nextDouble() < settings.told()) {
         Endpoint sender = endpoints.get(from);
         if (sender != null) {
@@ -133,7 +139,7 @@ public final class SimNetwork {
     return bytes.flip();
   }
 
-  private <T> T unchanged(T message, T decoded) {
+  private <T> T checkRoundTrip(T message, T decoded) {
     if (!decoded.equals(message)) {
       world.violate("codec", "%s is decoded as %s".formatted(message, decoded));
     }
@@ -179,7 +185,7 @@ public final class SimNetwork {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     Endpoint target = endpoints.get(to);
     observers.getOrDefault(to, any -> {}).accept(install);
-    unchanged(install, MessageCodec.decode(encode(install)));
+    checkRoundTrip(install, MessageCodec.decode(encode(install)));
     long held = Math.max(0, snapshotsHeldUntil - world.nowNanos());
     if (held > 0) {
       onHeld.run();
@@ -194,7 +200,7 @@ public final class SimNetwork {
     private final Message.InstallSnapshot install;
     private final SnapshotBytes bytes;
     private final CompletableFuture<Boolean> done;
-    private long startOfTarget;
+    private long targetIncarnation;
     private long offset;
 
     Transfer(
@@ -219,7 +225,7 @@ public final class SimNetwork {
         end(false);
         return;
       }
-      startOfTarget = target.starts();
+      targetIncarnation = target.starts();
       try {
         offset = sink.resumeAt();
       } catch (IOException e) {
@@ -230,7 +236,7 @@ public final class SimNetwork {
     }
 
     private void chunk(Endpoint target, SnapshotSink sink) {
-      boolean disconnected = target.starts() != startOfTarget || !links.isOpen(from, to);
+      boolean disconnected = target.starts() != targetIncarnation || !links.isOpen(from, to);
       if (disconnected || random.nextDouble() < settings.brokenTransfer()) {
         sink.abort();
         end(false);

@@ -14,6 +14,10 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The transport of a running node in the simulated network.
  *
+ * <p>In the <em>start handshake</em>, a node that has just started exchanges boot numbers
+ * (incarnation numbers) with its peers, to detect whether it has lost data. A <em>stamp</em> is the
+ * encoded cluster ID that a node attaches to its messages.
+ *
  * @hidden
  */
 @Internal

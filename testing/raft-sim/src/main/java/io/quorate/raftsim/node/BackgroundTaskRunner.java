@@ -19,6 +19,7 @@ record BackgroundTaskRunner(World world, long node, BooleanSupplier isRunning)
     try {
       task.run();
     } catch (SimCrash crash) {
+      // An injected crash interrupted this task. The node is already down, so only trace it.
       world.note("crash outside the loop", node, 0, 0);
     }
   }

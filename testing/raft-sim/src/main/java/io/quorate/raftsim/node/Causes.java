@@ -18,8 +18,9 @@ final class Causes {
   }
 
   /**
-   * Returns whether a node has stopped as documented after an I/O error that the simulation
-   * injected: one in writing its identity, or in reading the snapshot that it restores.
+   * Returns whether the exception was caused by an injected I/O error that is expected to stop a
+   * node: a failure to write its cluster ID file ({@code identity}), or to read a snapshot that it
+   * is restoring.
    */
   static boolean isInjectedError(Throwable thrown) {
     for (Throwable each = thrown; each != null; each = each.getCause()) {

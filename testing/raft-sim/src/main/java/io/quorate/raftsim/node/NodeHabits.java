@@ -1,7 +1,7 @@
 package io.quorate.raftsim.node;
 
 /**
- * The scheduling delays and the crash rate of a simulated node.
+ * The fault injection settings of a simulated node: its scheduling delays and crash rate.
  *
  * @param laneNanos the mean time that a task waits for the consensus thread
  * @param applyNanos the mean time that a task waits for the state machine's thread

@@ -48,6 +48,14 @@ import org.jspecify.annotations.Nullable;
  * A simulated node, which runs a real {@link Replica} on simulated threads, with a simulated clock
  * and a disk that survives crashes.
  *
+ * <p>An <em>incarnation</em> is one lifetime of the node's process, from a start to the next crash.
+ * The node reports its writes, messages and status changes to the invariant checker ({@link
+ * Judge}).
+ *
+ * <p>A group's <em>identity</em> is its cluster ID. It is provisional while the group bootstraps,
+ * and <em>final</em> once it can no longer change. A <em>stamp</em> is the encoded cluster ID that
+ * a node attaches to its messages.
+ *
  * @hidden
  */
 public final class SimNode implements NodeView, Endpoint {
@@ -55,7 +63,7 @@ public final class SimNode implements NodeView, Endpoint {
 
   private final World world;
   private final SimNetwork network;
-  private final Judge judge;
+  private final Judge invariantChecker;
   private final Counts counts;
   private final ReplicaConfig config;
   private final Storage storage;
@@ -75,7 +83,7 @@ public final class SimNode implements NodeView, Endpoint {
   @SuppressWarnings("NullAway.Init")
   private StoredLog written;
 
-  private long starts;
+  private long startCount;
   private boolean paused;
   private BooleanSupplier hasFinalIdentity = () -> false;
   private final long ticksEveryNanos;
@@ -87,7 +95,7 @@ public final class SimNode implements NodeView, Endpoint {
             world,
             () -> randomDelay(settings.laneNanos()),
             () -> 1 + schedulingRandom.nextInt(settings.tasksMax()),
-            new LoopTurn(this));
+            new EventLoopRunner(this));
     private final BackgroundTaskRunner background =
         new BackgroundTaskRunner(world, id(), () -> running == this);
     private final SimThread apply =
@@ -97,26 +105,26 @@ public final class SimNode implements NodeView, Endpoint {
     private final LocalMember member = new LocalMember(SimNode.this, world, clock, apply);
     private final WatchedMachine machine = WatchedMachine.of(machines.apply(member), storage, this);
     private final WatchedStore store;
-    private final WatchedSnapshotStore vault;
+    private final WatchedSnapshotStore snapshotStore;
     private final Replica replica;
     private final List<Proposal> proposals = new ArrayList<>();
     private boolean tickPending;
 
-    Incarnation(NodeDisk.Opened opened, StoredLog found) {
-      store = new WatchedStore(opened.store(), this, found, storage.durable());
+    Incarnation(NodeDisk.Opened opened, StoredLog recoveredLog) {
+      store = new WatchedStore(opened.store(), this, recoveredLog, storage.durable());
       storage.machineStore().onWrite(this::beforeEffect);
-      vault =
+      snapshotStore =
           new WatchedSnapshotStore(
               opened.vault(),
               (mark, hash) ->
-                  judge.snapshot(
+                  invariantChecker.snapshot(
                       SimNode.this, mark, machine instanceof DurableStateMachine ? 0 : hash));
       replica =
           new Replica(
               config,
               opened.restored(),
               store,
-              vault,
+              snapshotStore,
               machine,
               new SimTransport(network, id(), this::beforeSend, this::beforeSend),
               new Lanes(loop, apply, fileIo),
@@ -126,7 +134,7 @@ public final class SimNode implements NodeView, Endpoint {
                 world.note("role " + change.role(), id(), change.term(), change.leader());
                 member.roleChanged(change);
               },
-              why -> stopped(this, why));
+              cause -> stopped(this, cause));
     }
 
     private boolean beforeSend(long to, Object message) {
@@ -134,38 +142,41 @@ public final class SimNode implements NodeView, Endpoint {
         return false;
       }
       beforeEffect();
-      requireIdentity(vault.hasStored(replica.stamp()), "sends a stamp that is not durable");
+      requireIdentity(snapshotStore.hasStored(replica.stamp()), "sends a message with a cluster ID that it has not durably stored");
       if (message instanceof Message raftMessage) {
-        judge.sends(SimNode.this, to, raftMessage);
+        invariantChecker.sends(SimNode.this, to, raftMessage);
       }
       world.trace().say(world.nowNanos(), () -> id() + " -> " + to + " " + message);
       return true;
     }
 
-    private void requireIdentity(boolean holds, String otherwise) {
+    private void requireIdentity(boolean holds, String violation) {
       if (!holds) {
-        judge.violate("identity-before-data", "node " + id() + " " + otherwise);
+        invariantChecker.violate("identity-before-data", "node " + id() + " " + violation);
       }
     }
 
     @Override
     public void applying(long index, long hash) {
       requireIdentity(
-          vault.hasFinalIdentity(), "applies a command without a durable, final identity");
-      judge.applied(SimNode.this, index, hash);
+          snapshotStore.hasFinalIdentity(), "applies a command before it has durably stored the final cluster ID");
+      invariantChecker.applied(SimNode.this, index, hash);
     }
 
     @Override
     public void returned(long index, long hash) {
-      judge.returned(SimNode.this, index, hash);
+      invariantChecker.returned(SimNode.this, index, hash);
     }
 
+    /** Randomly crashes the node just before a side effect: a disk write or a message send. */
     @Override
     public void beforeEffect() {
       if (running == this && crashRandom.nextDouble() < settings.crashAtEffect()) {
+        // Trace a crash in the middle of a task. A leader may already have committed entries in
+        // this task, so report them to the invariant checker before its state is lost.
         world.note("crash inside", id(), 0, 0);
         if (replica.status().role() == Role.LEADER) {
-          judge.committed(SimNode.this, status, replica.status());
+          invariantChecker.committed(SimNode.this, status, replica.status());
         }
         crash();
         throw new SimCrash();
@@ -178,16 +189,19 @@ public final class SimNode implements NodeView, Endpoint {
         counts.change();
       }
       requireIdentity(
-          batch.payload() instanceof Payload.NewTerm || vault.hasFinalIdentity(),
-          "appends data without a durable, final identity");
-      judge.appends(SimNode.this, batch);
+          batch.payload() instanceof Payload.NewTerm || snapshotStore.hasFinalIdentity(),
+          "appends a log entry before it has durably stored the final cluster ID");
+      invariantChecker.appends(SimNode.this, batch);
     }
 
     @Override
     public void onTruncate(long firstIndex) {
-      // The empty entries of another identity may equal committed ones by index and term.
-      if (firstIndex > 1 || vault.hasFinalIdentity()) {
-        judge.truncates(SimNode.this, firstIndex);
+      // A node whose cluster ID is still provisional may discard its whole log when it adopts
+      // another ID. That log holds only no-op entries, but they can have the same index and term as
+      // committed entries. Do not report this truncation, because the checker would mistake it for
+      // the loss of committed entries.
+      if (firstIndex > 1 || snapshotStore.hasFinalIdentity()) {
+        invariantChecker.truncates(SimNode.this, firstIndex);
       }
     }
 
@@ -195,7 +209,7 @@ public final class SimNode implements NodeView, Endpoint {
     public void onInstall(SnapshotMark mark) {
       counts.install();
       stallMachine(restoreNanos.getAsLong());
-      judge.installs(SimNode.this, mark);
+      invariantChecker.installs(SimNode.this, mark);
     }
 
     private void die() {
@@ -206,21 +220,21 @@ public final class SimNode implements NodeView, Endpoint {
     }
   }
 
-  private final class LoopTurn implements SimThread.Consumer {
-    private final Incarnation start;
+  private final class EventLoopRunner implements SimThread.Consumer {
+    private final Incarnation incarnation;
 
-    LoopTurn(Incarnation start) {
-      this.start = start;
+    EventLoopRunner(Incarnation incarnation) {
+      this.incarnation = incarnation;
     }
 
     @Override
     public void task(Runnable task) {
-      guarded(start, task);
+      runAndCheckInvariants(incarnation, task);
     }
 
     @Override
     public void endTurn() {
-      guarded(start, () -> start.replica.endTurn());
+      runAndCheckInvariants(incarnation, () -> incarnation.replica.endTurn());
     }
   }
 
@@ -228,7 +242,7 @@ public final class SimNode implements NodeView, Endpoint {
   public SimNode(
       World world,
       SimNetwork network,
-      Judge judge,
+      Judge invariantChecker,
       Counts counts,
       ReplicaConfig config,
       NodeDisk disk,
@@ -236,14 +250,14 @@ public final class SimNode implements NodeView, Endpoint {
       Supplier<StateMachine> machines,
       NodeHabits settings) {
     this(
-        world, network, judge, counts, config, disk, beginning, member -> machines.get(), settings);
+        world, network, invariantChecker, counts, config, disk, beginning, member -> machines.get(), settings);
   }
 
   /** Creates and starts a node. Each start gets a new state machine from {@code machines}. */
   public SimNode(
       World world,
       SimNetwork network,
-      Judge judge,
+      Judge invariantChecker,
       Counts counts,
       ReplicaConfig config,
       NodeDisk disk,
@@ -252,7 +266,7 @@ public final class SimNode implements NodeView, Endpoint {
       NodeHabits settings) {
     this.world = world;
     this.network = network;
-    this.judge = judge;
+    this.invariantChecker = invariantChecker;
     this.counts = counts;
     this.config = config;
     this.machines = machines;
@@ -267,7 +281,7 @@ public final class SimNode implements NodeView, Endpoint {
     ticksEveryNanos = config.core().heartbeatInterval().toNanos() / 3;
     start();
     network.join(id(), this);
-    judge.join(this);
+    invariantChecker.join(this);
     world.after(schedulingRandom.nextLong(ticksEveryNanos), this::tick);
   }
 
@@ -283,40 +297,43 @@ public final class SimNode implements NodeView, Endpoint {
     try {
       NodeDisk.Opened opened = storage.open();
       clock.restart(schedulingRandom.nextLong(1L << 40));
-      StoredLog found = RecoveredLog.entries(opened);
-      written = found;
-      starts++;
-      Incarnation start = new Incarnation(opened, found);
-      status = start.replica.status();
-      judge.started(this, promised(), found);
-      promised().reopened(opened.restored(), found.copy());
+      StoredLog recoveredLog = RecoveredLog.entries(opened);
+      written = recoveredLog;
+      startCount++;
+      Incarnation incarnation = new Incarnation(opened, recoveredLog);
+      status = incarnation.replica.status();
+      DiskState durableState = storage.durable();
+      invariantChecker.started(this, durableState, recoveredLog);
+      durableState.reopened(opened.restored(), recoveredLog.copy());
       if (status.inDoubt()) {
         counts.doubt();
       }
-      running = start;
+      running = incarnation;
       paused = false;
-      hasFinalIdentity = start.vault::hasFinalIdentity;
+      hasFinalIdentity = incarnation.snapshotStore::hasFinalIdentity;
       if (status.snapshot().index() > 0) {
         stallMachine(restoreNanos.getAsLong());
       }
       world.note("start", id(), status.hardState().term(), status.lastIndex());
     } catch (IOException | RuntimeException e) {
       if (disk().isFull()) {
+        // Startup writes to the disk, so it may fail while the disk is full. Trace the failure
+        // without reporting a violation.
         world.note("no room to start", id(), 0, 0);
         return;
       }
-      judge.violate("starts-again", "node %d: %s".formatted(id(), Causes.text(e)));
+      invariantChecker.violate("starts-again", "node %d fails to start: %s".formatted(id(), Causes.text(e)));
     }
   }
 
   /** Kills the node's process, or cuts its power. Does nothing if it is down. */
   public void crash() {
-    Incarnation start = running;
-    if (start == null) {
+    Incarnation incarnation = running;
+    if (incarnation == null) {
       return;
     }
     running = null;
-    start.die();
+    incarnation.die();
     if (crashRandom.nextInt(3) == 0) {
       counts.fault("kill");
       disk().kill();
@@ -328,29 +345,29 @@ public final class SimNode implements NodeView, Endpoint {
     world.note("crash", id(), status.hardState().term(), status.lastIndex());
   }
 
-  private void stopped(Incarnation start, Throwable why) {
-    if (running != start) {
+  private void stopped(Incarnation incarnation, Throwable cause) {
+    if (running != incarnation) {
       return;
     }
-    if (start.store.hasFailed() || Causes.isInjectedError(why)) {
+    if (incarnation.store.hasFailed() || Causes.isInjectedError(cause)) {
       counts.diskFailure();
       world.note("disk failed", id(), 0, 0);
-      world.after(0, () -> fail(start));
+      world.after(0, () -> fail(incarnation));
     } else {
-      judge.violate("stays-up", "node %d stops: %s".formatted(id(), Causes.text(why)));
+      invariantChecker.violate("stays-up", "node %d stops unexpectedly: %s".formatted(id(), Causes.text(cause)));
     }
   }
 
   /** Stops the node after a disk failure, and schedules a restart. */
-  private void fail(Incarnation start) {
-    if (running == start) {
+  private void fail(Incarnation incarnation) {
+    if (running == incarnation) {
       crash();
       world.after(schedulingRandom.nextLong(20 * ticksEveryNanos), this::start);
     }
   }
 
-  private void guarded(Incarnation start, Runnable task) {
-    if (running != start) {
+  private void runAndCheckInvariants(Incarnation incarnation, Runnable task) {
+    if (running != incarnation) {
       return;
     }
     counts.step();
@@ -359,32 +376,32 @@ public final class SimNode implements NodeView, Endpoint {
     } catch (SimCrash crash) {
       return;
     } catch (RuntimeException e) {
-      if (start.store.hasFailed()) {
-        fail(start);
+      if (incarnation.store.hasFailed()) {
+        fail(incarnation);
         return;
       }
-      judge.violate("no-exception", "node %d: %s".formatted(id(), Causes.text(e)));
+      invariantChecker.violate("no-exception", "node %d throws on its event loop: %s".formatted(id(), Causes.text(e)));
       return;
     }
-    if (running == start) {
+    if (running == incarnation) {
       Status before = status;
-      Status after = start.replica.status();
+      Status after = incarnation.replica.status();
       status = after;
       if (after.role() == Role.LEADER && before.role() != Role.LEADER) {
         counts.election();
       }
-      judge.stepped(this, before, after);
+      invariantChecker.stepped(this, before, after);
     }
   }
 
   private void tick() {
-    Incarnation start = running;
-    if (start != null && !start.tickPending) {
-      start.tickPending = true;
-      start.loop.execute(
+    Incarnation incarnation = running;
+    if (incarnation != null && !incarnation.tickPending) {
+      incarnation.tickPending = true;
+      incarnation.loop.execute(
           () -> {
-            start.tickPending = false;
-            start.replica.tick();
+            incarnation.tickPending = false;
+            incarnation.replica.tick();
           });
     }
     world.after(ticksEveryNanos / 2 + schedulingRandom.nextLong(ticksEveryNanos), this::tick);
@@ -392,24 +409,24 @@ public final class SimNode implements NodeView, Endpoint {
 
   /** Pauses the node, while time goes on and messages are queued. */
   public void pause() {
-    Incarnation start = running;
-    if (start != null && !paused) {
+    Incarnation incarnation = running;
+    if (incarnation != null && !paused) {
       paused = true;
-      start.loop.pause();
-      start.apply.pause();
-      start.fileIo.pause();
+      incarnation.loop.pause();
+      incarnation.apply.pause();
+      incarnation.fileIo.pause();
       world.note("pause", id(), 0, 0);
     }
   }
 
   /** Resumes the node. */
   public void resume() {
-    Incarnation start = running;
-    if (start != null && paused) {
+    Incarnation incarnation = running;
+    if (incarnation != null && paused) {
       paused = false;
-      start.loop.resume();
-      start.apply.resume();
-      start.fileIo.resume();
+      incarnation.loop.resume();
+      incarnation.apply.resume();
+      incarnation.fileIo.resume();
       world.note("resume", id(), 0, 0);
     }
   }
@@ -456,11 +473,11 @@ public final class SimNode implements NodeView, Endpoint {
 
   /** Runs a task with the replica, on its event loop; returns false if the node is down. */
   public boolean onLoop(Consumer<Replica> task) {
-    Incarnation start = running;
-    if (start == null) {
+    Incarnation incarnation = running;
+    if (incarnation == null) {
       return false;
     }
-    start.loop.execute(() -> task.accept(start.replica));
+    incarnation.loop.execute(() -> task.accept(incarnation.replica));
     return true;
   }
 
@@ -471,19 +488,19 @@ public final class SimNode implements NodeView, Endpoint {
    * @return false if the node is down
    */
   public boolean propose(byte[] command, BiConsumer<byte[], Throwable> done) {
-    Incarnation start = running;
-    if (start == null) {
+    Incarnation incarnation = running;
+    if (incarnation == null) {
       return false;
     }
     CompletableFuture<byte[]> result = new CompletableFuture<>();
-    listen(start, result, done);
-    start.proposals.add(new Proposal(ByteBuffer.wrap(command).asReadOnlyBuffer(), result));
-    if (start.proposals.size() == 1) {
-      start.loop.execute(
+    listen(incarnation, result, done);
+    incarnation.proposals.add(new Proposal(ByteBuffer.wrap(command).asReadOnlyBuffer(), result));
+    if (incarnation.proposals.size() == 1) {
+      incarnation.loop.execute(
           () -> {
-            List<Proposal> all = List.copyOf(start.proposals);
-            start.proposals.clear();
-            start.replica.propose(all);
+            List<Proposal> all = List.copyOf(incarnation.proposals);
+            incarnation.proposals.clear();
+            incarnation.replica.propose(all);
           });
     }
     return true;
@@ -491,23 +508,23 @@ public final class SimNode implements NodeView, Endpoint {
 
   /** Reads from the state machine, linearizably; otherwise like {@link #propose}. */
   public <T> boolean read(Function<StateMachine, T> lookup, BiConsumer<T, Throwable> done) {
-    Incarnation start = running;
-    if (start == null) {
+    Incarnation incarnation = running;
+    if (incarnation == null) {
       return false;
     }
     CompletableFuture<T> result = new CompletableFuture<>();
-    listen(start, result, done);
-    ReadTask<T> task = new ReadTask<>(() -> lookup.apply(start.machine.machine()), result);
-    start.loop.execute(() -> start.replica.read(task));
+    listen(incarnation, result, done);
+    ReadTask<T> task = new ReadTask<>(() -> lookup.apply(incarnation.machine.machine()), result);
+    incarnation.loop.execute(() -> incarnation.replica.read(task));
     return true;
   }
 
   private <T> void listen(
-      Incarnation start, CompletableFuture<T> result, BiConsumer<T, Throwable> done) {
+      Incarnation incarnation, CompletableFuture<T> result, BiConsumer<T, Throwable> done) {
     CompletableFuture<T> unused =
         result.whenComplete(
             (value, failure) -> {
-              if (running == start) {
+              if (running == incarnation) {
                 done.accept(value, failure);
               }
             });
@@ -542,8 +559,8 @@ public final class SimNode implements NodeView, Endpoint {
 
   @Override
   public @Nullable SnapshotSink snapshot(Message.InstallSnapshot install) {
-    Incarnation start = running;
-    return start == null ? null : start.vault.incoming(install);
+    Incarnation incarnation = running;
+    return incarnation == null ? null : incarnation.snapshotStore.incoming(install);
   }
 
   @Override
@@ -551,9 +568,10 @@ public final class SimNode implements NodeView, Endpoint {
     return running != null && running.replica.acceptsSnapshotFrom(node);
   }
 
+  /** Returns how many times the node has started, or -1 while it is down. */
   @Override
   public long starts() {
-    return running == null ? -1 : starts;
+    return running == null ? -1 : startCount;
   }
 
   @Override
@@ -581,6 +599,7 @@ public final class SimNode implements NodeView, Endpoint {
     return written;
   }
 
+  /** Returns the node's durable state: all writes that its store has reported as durable. */
   @Override
   public DiskState promised() {
     return storage.durable();

@@ -14,6 +14,9 @@ import java.util.Arrays;
 /**
  * Wraps a node's snapshot storage (its vault), and reports the hash of each saved snapshot so that
  * the snapshots of different nodes can be compared.
+ *
+ * <p>It also tracks which cluster ID (identity) the node has stored. A <em>stamp</em> is the
+ * encoded cluster ID that a node attaches to its messages.
  */
 final class WatchedSnapshotStore implements SnapshotVault {
   /** Receives saved snapshots. */
@@ -34,11 +37,16 @@ final class WatchedSnapshotStore implements SnapshotVault {
     previousStamp = stamp;
   }
 
-  /** The previous stamp counts too, because the event loop learns of a write a little later. */
+  /**
+   * Returns whether the cluster ID in an outgoing message is durable. The previously stored ID is
+   * also accepted, because the event loop keeps sending it until it is notified that the new one
+   * has been written.
+   */
   boolean hasStored(long sent) {
     return sent == stamp || sent == previousStamp;
   }
 
+  /** Returns whether the stored cluster ID can no longer change. */
   boolean hasFinalIdentity() {
     return IdentityStamp.isFinal(stamp);
   }

@@ -34,13 +34,13 @@ public final class RegisterWorkload implements Workload {
 
   private final Map<Long, Long> values = new HashMap<>();
   private final long[] latestVersions = new long[KEYS];
-  private final Set<Long> notDone = new HashSet<>();
+  private final Set<Long> rejected = new HashSet<>();
   private final Set<Long> applied = new HashSet<>();
   private Consumer<String> onViolation = what -> {};
   private long operations;
 
   /** The register of the last write. */
-  private int written;
+  private int lastWrittenKey;
 
   private long nowNanos;
   private final HistoryRecorder recorder = new HistoryRecorder(OPERATIONS_MAX, () -> nowNanos);
@@ -62,7 +62,7 @@ public final class RegisterWorkload implements Workload {
 
   private void applied(long operation) {
     applied.add(operation);
-    if (notDone.contains(operation)) {
+    if (rejected.contains(operation)) {
       onViolation.accept(
           "operation %d is applied, but was reported as refused".formatted(operation));
     }
@@ -72,7 +72,7 @@ public final class RegisterWorkload implements Workload {
   public void next(SimClient client) {
     boolean read = client.random().nextInt(3) == 0;
     // Read the register of the last write often: a stale read is detected there.
-    int key = read && client.random().nextBoolean() ? written : client.random().nextInt(KEYS);
+    int key = read && client.random().nextBoolean() ? lastWrittenKey : client.random().nextInt(KEYS);
     long before = latestVersions[key];
     if (read) {
       Call call = call(client, key, Register.GET, null, null);
@@ -143,7 +143,7 @@ public final class RegisterWorkload implements Workload {
       observe(key, version, result.getLong());
       if (version < before) {
         onViolation.accept(
-            "register %d is read at version %d, after %d was known"
+            "register %d is read at version %d, although version %d was observed before the operation began"
                 .formatted(key, version, before));
       }
     }
@@ -157,12 +157,12 @@ public final class RegisterWorkload implements Workload {
         long value = result.getLong();
         boolean changed = result.get() == 1;
         if (changed) {
-          written = key;
+          lastWrittenKey = key;
         }
         observe(key, version, value);
         if (version < before || (changed && version == before)) {
           onViolation.accept(
-              "register %d is written at version %d, after %d was known"
+              "register %d is written at version %d, although version %d was observed before the operation began"
                   .formatted(key, version, before));
         }
         if (changed != (value == operation) || (changed && compare && version != before + 1)) {
@@ -171,7 +171,7 @@ public final class RegisterWorkload implements Workload {
         }
       }
       case Outcome.NotDone no -> {
-        notDone.add(operation);
+        rejected.add(operation);
         if (applied.contains(operation)) {
           onViolation.accept(
               "operation %d was applied, but is reported as refused".formatted(operation));

@@ -43,8 +43,8 @@ final class ClusterMonitor implements AutoCloseable {
   private final Map<Long, String> digests = new HashMap<>();
 
   /**
-   * By the socket file of a process, the snapshots that it has taken and restored; guarded by the
-   * lock.
+   * The numbers of snapshots that each process has taken and restored, keyed by its socket path;
+   * guarded by the lock.
    */
   private final Map<Path, int[]> snapshots = new HashMap<>();
 

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 final class LogDamage {
   /** The corruption begins at most this far before the end: older records may be obsolete. */
-  private static final int REACH_BYTES = 16 << 10;
+  private static final int TAIL_BYTES = 16 << 10;
 
   /** Where the records of a segment begin. */
   private static final int HEADER_BYTES = 4096;
@@ -49,7 +49,7 @@ final class LogDamage {
 
   /** Removes the end of the log: overwrites it with zeros. */
   String loseEnd() throws IOException {
-    long durablePosition = Math.min(durablePositionInSlots(), recovery().nextPosition());
+    long durablePosition = Math.min(durablePositionInStateFiles(), recovery().nextPosition());
     NavigableMap<Long, Path> segments = segments();
     long from = randomPositionBefore(durablePosition);
     if (from < 0) {
@@ -97,7 +97,7 @@ final class LogDamage {
 
   /** A random position near the end; -1 if there is none. */
   private long randomPositionBefore(long end) {
-    long start = Math.max(recovery().firstPosition(), end - REACH_BYTES);
+    long start = Math.max(recovery().firstPosition(), end - TAIL_BYTES);
     return start < end ? random.nextLong(start, end) : -1;
   }
 
@@ -128,7 +128,7 @@ final class LogDamage {
   }
 
   /** The position up to which the log was durable, according to both state files. */
-  private long durablePositionInSlots() throws IOException {
+  private long durablePositionInStateFiles() throws IOException {
     long durablePosition = Long.MAX_VALUE;
     for (String which : new String[] {"a", "b"}) {
       byte[] bytes = Files.readAllBytes(log.resolve(STATE + which));

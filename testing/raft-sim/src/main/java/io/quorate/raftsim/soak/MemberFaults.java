@@ -131,6 +131,7 @@ final class MemberFaults {
       change.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
       return true;
     } catch (TimeoutException | ExecutionException e) {
+      // The membership change failed, or did not complete in time after all faults had ended.
       findings.add("%s: not done %s after all was healed: %s".formatted(what, timeout, e));
       return false;
     }

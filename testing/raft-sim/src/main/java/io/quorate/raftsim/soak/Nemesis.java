@@ -22,6 +22,9 @@ import java.util.function.Consumer;
  * ones. Not thread-safe.
  *
  * <p>The name is Jepsen's term for a fault injector.
+ *
+ * <p>A node is <em>in doubt</em> while its log may be missing entries that it has acknowledged, for
+ * example after disk corruption.
  */
 final class Nemesis {
   /**
@@ -38,7 +41,7 @@ final class Nemesis {
    * The longest pause between a recovery and the next fault, in which logs grow and snapshots are
    * taken.
    */
-  private static final int CALM_MILLIS_MAX = 2_000;
+  private static final int FAULT_INTERVAL_MILLIS_MAX = 2_000;
 
   private final SoakGroup group;
   private final Load load;
@@ -53,7 +56,7 @@ final class Nemesis {
   private final MemberFaults memberships;
   private final long began;
   private final Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
-  private int doubts;
+  private int incompleteLogRestarts;
   private int injected;
 
   /** Never counted down; used to wait with a timeout. */
@@ -95,8 +98,8 @@ final class Nemesis {
   }
 
   /** The number of restarts at which a corrupted log was detected as incomplete. */
-  int doubts() {
-    return doubts;
+  int incompleteLogRestarts() {
+    return incompleteLogRestarts;
   }
 
   /**
@@ -130,7 +133,7 @@ final class Nemesis {
         report("  members are " + group.nodeIds());
       }
       targets.clear();
-      waitMillis(random.nextInt(CALM_MILLIS_MAX));
+      waitMillis(random.nextInt(FAULT_INTERVAL_MILLIS_MAX));
       if (recovered && plan instanceof FaultPlan && ++injected % OPERATIONAL_FAULT_EVERY == 0) {
         recovered = operationalFault(injected / OPERATIONAL_FAULT_EVERY);
       }
@@ -156,7 +159,7 @@ final class Nemesis {
         report("slow snapshots for " + behind);
         command(group.nodeIds(), "snapshots " + CHUNK_PAUSE_MILLIS);
         group.kill(behind);
-        waitMillis(CALM_MILLIS_MAX);
+        waitMillis(FAULT_INTERVAL_MILLIS_MAX);
         group.start(behind);
       }
       default -> {
@@ -164,7 +167,7 @@ final class Nemesis {
         command(group.nodeIds(), "neighbour");
       }
     }
-    waitMillis(2 * CALM_MILLIS_MAX);
+    waitMillis(2 * FAULT_INTERVAL_MILLIS_MAX);
     boolean madeProgress = awaitProgress("  not healed; an operation succeeded after %d ms");
     command(group.nodeIds(), "full false");
     command(group.nodeIds(), "snapshots 0");
@@ -184,6 +187,7 @@ final class Nemesis {
     long since = ticker.nanos();
     while (!load.hasSucceededSince(since)) {
       if (ticker.nanos() - since > RECOVERY_MAX.toNanos()) {
+        // No client operation succeeded in time, although the group should be available.
         findings.add("nothing was done for %s with all healed".formatted(RECOVERY_MAX));
         return false;
       }
@@ -198,11 +202,12 @@ final class Nemesis {
    */
   private void awaitRepair(long node, boolean startedInDoubt) throws InterruptedException {
     if (startedInDoubt) {
-      doubts++;
+      incompleteLogRestarts++;
     }
     long since = ticker.nanos();
     while (!targets.isLeaving(node) && !members.hasCompleteLog(node)) {
       if (ticker.nanos() - since > RECOVERY_MAX.toNanos()) {
+        // The leader did not replicate the missing log entries to this node in time.
         findings.add("node %d was not filled up in %s".formatted(node, RECOVERY_MAX));
         return;
       }

@@ -82,6 +82,6 @@ final class ProcessFaults {
   /** Waits for the repair of a node whose log was corrupted. */
   interface RepairWaiter {
     /** Returns when the node's log is complete again, or a timeout has been reported. */
-    void await(long node, boolean startedInDoubt) throws InterruptedException;
+    void await(long node, boolean detectedDataLoss) throws InterruptedException;
   }
 }

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The processes of the nodes, and the links between them. Nodes are numbered from 1; the number of
  * a removed node is never reused. Queries are thread-safe; changes are made by one thread.
+ *
+ * <p>A node is <em>in doubt</em> while its log may be missing entries that it has acknowledged, for
+ * example after disk corruption.
  */
 final class SoakGroup implements ClientEndpoints, AutoCloseable {
   private final Links links;

@@ -11,6 +11,9 @@ import java.util.Map;
 /**
  * The result of a soak test.
  *
+ * <p>A node is <em>in doubt</em> while its log may be missing entries that it has acknowledged, for
+ * example after disk corruption.
+ *
  * @param done the number of successful operations
  * @param refused the number of operations that were certainly not applied
  * @param unknown the number of operations with an unknown outcome
@@ -55,17 +58,17 @@ public record SoakReport(
 
   /** Returns a human-readable, multi-line summary. */
   public String words() {
-    StringBuilder words = new StringBuilder();
-    words.append(
+    StringBuilder text = new StringBuilder();
+    text.append(
         "operations: %d done, %d refused, %d unknown; %d writes acknowledged%n"
             .formatted(done, refused, unknown, acknowledgedWrites));
-    words.append("faults:");
+    text.append("faults:");
     for (Kind kind : Kind.values()) {
       if (faults.containsKey(kind)) {
-        words.append(" %s %d".formatted(kind, faults.get(kind)));
+        text.append(" %s %d".formatted(kind, faults.get(kind)));
       }
     }
-    words.append(
+    text.append(
         String.format(
             Locale.ROOT,
             "%nnodes that started in doubt: %d; elections seen: %d; longest time without a"
@@ -73,16 +76,16 @@ public record SoakReport(
             doubts,
             elections,
             longestGap.toMillis() / 1e3));
-    words.append(converged ? "converged%n".formatted() : "NOT converged%n".formatted());
-    findings.forEach(finding -> words.append("WRONG: %s%n".formatted(finding)));
-    words.append("history: %s%n".formatted(history));
-    words.append(
+    text.append(converged ? "converged%n".formatted() : "NOT converged%n".formatted());
+    findings.forEach(finding -> text.append("WRONG: %s%n".formatted(finding)));
+    text.append("history: %s%n".formatted(history));
+    text.append(
         switch (verdict) {
           case Verdict.Linearizable good ->
               "linearizable: %d keys, %d steps".formatted(good.orders().size(), good.steps());
           case Verdict.Undecided open -> "UNDECIDED, the search reached a limit: " + open.reached();
           case Verdict.Violation violation -> "VIOLATION: " + violation;
         });
-    return words.append("%nverdict: %s".formatted(isSound() ? "sound" : "NOT SOUND")).toString();
+    return text.append("%nverdict: %s".formatted(isSound() ? "sound" : "NOT SOUND")).toString();
   }
 }

@@ -167,7 +167,7 @@ public final class SoakRun {
             writeChecker.acknowledged(),
             nemesis.counts(),
             network,
-            nemesis.doubts(),
+            nemesis.incompleteLogRestarts(),
             seen.elections,
             seen.longestGap,
             verdict,

@@ -9,9 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The trace of a run: a hash of all events and, if an output is set, a line of text for each. Runs
  * with the same hash are identical, except with negligible probability.
  *
- * <pre>
- *   h' = mix(h ⊕ event) × φ
- * </pre>
+ * <p>Each field of an event is XORed into the hash, which is then scrambled by multiplication.
  */
 public final class Trace {
   private final @Nullable Consumer<String> output;

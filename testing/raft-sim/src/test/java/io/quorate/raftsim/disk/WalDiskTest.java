@@ -14,7 +14,12 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the faults that a simulated disk injects into the real store. */
+/**
+ * Tests the faults that a simulated disk injects into the real store.
+ *
+ * <p>A node is <em>in doubt</em> while its log may be missing entries that it has acknowledged, for
+ * example after disk corruption.
+ */
 @SuppressWarnings("deprecation")
 final class WalDiskTest {
   private static final long SECOND = 1_000_000_000;
@@ -75,8 +80,8 @@ final class WalDiskTest {
   }
 
   /**
-   * The first configuration that such a node receives may be an obsolete one in which it is a
-   * voter.
+   * A new node must not vote until it has caught up, because the first configuration that it
+   * receives may be an obsolete one in which it is a voter.
    */
   @Test
   void a_new_node_without_a_membership_is_in_doubt_until_it_has_caught_up() throws IOException {
@@ -100,19 +105,19 @@ final class WalDiskTest {
   void contents_are_copied_restored_and_deleted() throws IOException {
     World world = new World(1, null);
     for (NodeDisk disk : List.of(disk(world), new ModelDisk(world, 1, DiskHabits.calm()))) {
-      long first = disk.open(BEGINNING).restored().boot();
+      long firstBootNumber = disk.open(BEGINNING).restored().boot();
       disk.crash();
       NodeDisk.Copy copy = disk.copy();
-      long second = disk.open(BEGINNING).restored().boot();
+      long secondBootNumber = disk.open(BEGINNING).restored().boot();
       disk.crash();
 
       disk.restore(copy);
       assertThat(disk.open(BEGINNING).restored().starts().own())
-          .contains(first)
-          .doesNotContain(second);
+          .contains(firstBootNumber)
+          .doesNotContain(secondBootNumber);
       disk.crash();
       disk.wipe();
-      assertThat(disk.open(BEGINNING).restored().starts().own()).hasSize(1).doesNotContain(first);
+      assertThat(disk.open(BEGINNING).restored().starts().own()).hasSize(1).doesNotContain(firstBootNumber);
     }
   }
 }

@@ -20,7 +20,7 @@ final class FakeGroup implements GroupView {
   static final Membership MEMBERS = Membership.of(1, 2, 3);
 
   final List<NodeView> nodes = new ArrayList<>();
-  final StoredLog agreed = new StoredLog();
+  final StoredLog committedLog = new StoredLog();
   final List<String> violated = new ArrayList<>();
 
   /** A node whose status, log and disk are set directly by a test. */
@@ -93,6 +93,7 @@ final class FakeGroup implements GroupView {
       return written;
     }
 
+    /** Returns the node's durable state. */
     @Override
     public DiskState promised() {
       return durable;
@@ -120,7 +121,7 @@ final class FakeGroup implements GroupView {
 
   @Override
   public StoredLog agreed() {
-    return agreed;
+    return committedLog;
   }
 
   @Override

@@ -65,7 +65,7 @@ final class InvariantsCanFailTest {
   @Test
   void a_leader_without_a_committed_entry_breaks_leader_completeness() {
     Invariant invariant = new LeaderCompleteness();
-    group.agreed.append(batch(1, 1));
+    group.committedLog.append(batch(1, 1));
     one.written.append(batch(1, 1));
     step(invariant, group, one, one.status(Role.LEADER, 2, 1, 1));
     assertNoViolation();
@@ -88,7 +88,7 @@ final class InvariantsCanFailTest {
   @Test
   void different_commands_at_one_index_break_state_machine_safety() {
     Invariant invariant = new StateMachineSafety();
-    group.agreed.append(batch(1, 1));
+    group.committedLog.append(batch(1, 1));
     invariant.onApplied(group, one, 1, 77);
     invariant.onApplied(group, two, 1, 77);
     assertNoViolation();
@@ -179,7 +179,7 @@ final class InvariantsCanFailTest {
   @Test
   void losing_a_committed_entry_across_a_restart_is_detected() {
     Invariant invariant = new DurableWritesSurvive();
-    group.agreed.append(batch(1, 1));
+    group.committedLog.append(batch(1, 1));
     one.disk(1, 0, batch(1, 1));
     invariant.onStart(group, one, one.durable, one.durable.log());
     assertNoViolation();
@@ -219,7 +219,7 @@ final class InvariantsCanFailTest {
   @Test
   void different_snapshots_of_one_index_are_detected() {
     Invariant invariant = new SnapshotsEqual();
-    group.agreed.append(batch(1, 1));
+    group.committedLog.append(batch(1, 1));
     SnapshotMark mark = new SnapshotMark(1, 1, FakeGroup.MEMBERS);
     invariant.onSnapshot(group, one, mark, 7);
     invariant.onSnapshot(group, two, mark, 7);
@@ -244,12 +244,13 @@ final class InvariantsCanFailTest {
   @Test
   void truncating_a_committed_entry_is_detected() {
     Invariant invariant = new LeaderAppendsOnly();
-    group.agreed.append(batch(1, 1));
+    group.committedLog.append(batch(1, 1));
     one.written.append(batch(1, 1));
     invariant.onTruncate(group, one, 1);
     assertViolated(invariant);
   }
 
+  /** Returns a node's record of its own boot number (incarnation number) and those of its peers. */
   private static Starts starts(long own, Map<Long, Starts.Known> others) {
     return new Starts(0, false, 0, List.of(own), new TreeMap<>(others), false);
   }

@@ -43,7 +43,7 @@ final class LoadTest {
    */
   private List<Operation> historyFor(String response) throws Exception {
     CountDownLatch responsesSent = new CountDownLatch(RESPONSES);
-    Path socketPath = directory.resolve("door");
+    Path socketPath = directory.resolve("socket");
     try (ServerSocketChannel node = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       node.bind(UnixDomainSocketAddress.of(socketPath));
       Load load =

@@ -98,7 +98,7 @@ final class SoakRunTest {
   @Tag("long")
   @Test
   void a_node_exits_and_deletes_its_socket_when_its_parent_exits() throws Exception {
-    Path socketDirectory = Files.createDirectory(directory.resolve("doors"));
+    Path socketDirectory = Files.createDirectory(directory.resolve("sockets"));
     Process node =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -82,7 +82,7 @@ final class TccOnRaftTest {
     public void confirm(TccCall<Integer> call, String seat) throws IOException {
       if (unavailable) {
         decided.countDown();
-        throw new IOException("away");
+        throw new IOException("unavailable");
       }
       held.remove(call.key());
       taken.add(call.key());

@@ -40,7 +40,7 @@ import java.util.stream.LongStream;
  *     members ROLE DOUBT JOINT VOTERS LEARNERS   the last configuration in the log
  *   join NODE | remove NODE
  *     done                            committed, and joint consensus has ended
- *     refused RULE                    BAD_CHANGE: committed before
+ *     refused RULE                    rejected; BAD_CHANGE if already committed
  *     unknown WHY
  * </pre>
  *

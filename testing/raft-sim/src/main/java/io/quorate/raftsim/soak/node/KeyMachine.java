@@ -107,7 +107,7 @@ public final class KeyMachine implements StateMachine {
       registers.put(key, next);
       return next.encode(true);
     } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
-      return "makes no sense";
+      return "malformed command";
     }
   }
 

@@ -40,8 +40,8 @@ final class KeyMachineTest {
 
   @Test
   void a_malformed_command_returns_an_error_and_changes_no_register() {
-    assertThat(apply("put x 1")).isEqualTo("makes no sense");
-    assertThat(apply("put")).isEqualTo("makes no sense");
+    assertThat(apply("put x 1")).isEqualTo("malformed command");
+    assertThat(apply("put")).isEqualTo("malformed command");
     assertThat(machine.read(1)).isEqualTo("0 - false");
   }
 

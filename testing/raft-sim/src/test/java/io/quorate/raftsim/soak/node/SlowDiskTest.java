@@ -21,12 +21,12 @@ final class SlowDiskTest {
     SlowDisk disk = new SlowDisk(new FileSystemDisk(directory));
     try (DiskFile file = disk.create("a")) {
       disk.delay(Duration.ofDays(1));
-      Thread forces = Thread.ofPlatform().start(() -> force(file));
+      Thread fsyncThread = Thread.ofPlatform().start(() -> force(file));
       await()
-          .failFast(() -> !forces.isAlive())
-          .until(forces::getState, Thread.State.TIMED_WAITING::equals);
+          .failFast(() -> !fsyncThread.isAlive())
+          .until(fsyncThread::getState, Thread.State.TIMED_WAITING::equals);
       disk.delay(Duration.ZERO);
-      forces.join();
+      fsyncThread.join();
       file.force();
     }
   }
