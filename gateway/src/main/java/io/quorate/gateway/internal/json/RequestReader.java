@@ -96,7 +96,7 @@ public final class RequestReader {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "path: \"{%s}\" (expected: a field of %s with one value)"
+                    "path: \"{%s}\" (expected: a non-repeated field of %s with a scalar value, such as a string or a number)"
                         .formatted(names, request.getFullName())));
   }
 

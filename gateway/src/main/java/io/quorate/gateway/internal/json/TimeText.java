@@ -14,9 +14,9 @@ final class TimeText {
   private static final int NANOS_MAX = 999_999_999;
   private static final int DAY_SECONDS = 86_400;
   private static final String TIMESTAMP =
-      "an RFC 3339 date and time that exists, in the years 1 to 9999, such as 2025-12-31T23:59:59Z";
+      "a valid RFC 3339 date and time in the years 1 to 9999, such as 2025-12-31T23:59:59Z";
   private static final String DURATION =
-      "seconds with up to nine decimals, such as \"1.5s\", within 10,000 years";
+      "seconds with up to nine decimals, such as \"1.5s\", for a duration of at most 10,000 years";
 
   private final JsonInput in;
   private final String rule;
@@ -143,7 +143,7 @@ final class TimeText {
         || seconds > DURATION_SECONDS_MAX
         || Math.abs(nanos) > NANOS_MAX
         || Long.signum(seconds) * Long.signum(nanos) < 0) {
-      throw outOfRange(seconds, nanos, "a duration within 10,000 years, with one sign");
+      throw outOfRange(seconds, nanos, "a duration of at most 10,000 years, whose seconds and nanos have the same sign");
     }
     out.ascii(seconds < 0 || nanos < 0 ? "\"-" : "\"").integer(Math.abs(seconds));
     writeNanos(Math.abs(nanos), out);

@@ -172,7 +172,7 @@ final class WireInput {
   private int tag() {
     long tag = varint();
     if (tag >>> 32 != 0 || tag >>> 3 == 0) {
-      throw malformed(tag >>> 3 == 0 ? "a field number" : "a tag of 32 bits");
+      throw malformed(tag >>> 3 == 0 ? "a field number greater than 0" : "a field tag that fits in 32 bits");
     }
     return (int) tag;
   }
@@ -195,7 +195,7 @@ final class WireInput {
           skip(inner, depth + 1);
         }
       }
-      default -> throw malformed("a wire type that starts a value");
+      default -> throw malformed("a valid wire type: 0, 1, 2, 3 or 5");
     }
     return 0;
   }

@@ -45,7 +45,7 @@ final class Oracle {
           "(expected: true or false)",
           "(expected: a base64 string)",
           "(expected: a number in the range of",
-          "(expected: an RFC 3339",
+          "(expected: a valid RFC 3339",
           "(expected: seconds with",
           "(expected: @type and value)",
           "value: is missing");
@@ -56,7 +56,7 @@ final class Oracle {
    */
   private static final Pattern STRICTER_WIRE =
       Pattern.compile(
-          "expected: (UTF-8|a tag of 32 bits|a varint of at most ten|\\d{10,} more bytes)");
+          "expected: (UTF-8|a field tag that fits in 32 bits|a varint of at most ten|\\d{10,} more bytes)");
 
   static final Parser<DynamicMessage> DYNAMIC =
       DynamicMessage.getDefaultInstance(Sample.getDescriptor()).getParserForType();

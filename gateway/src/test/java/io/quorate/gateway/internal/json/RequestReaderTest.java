@@ -75,7 +75,7 @@ class RequestReaderTest {
       delimiter = '|',
       textBlock =
           """
-          oneTimestamp=2025-31-12T00:00:00Z | one_timestamp: "2025-31-12T00:00:00Z" (expected: an RFC
+          oneTimestamp=2025-31-12T00:00:00Z | one_timestamp: "2025-31-12T00:00:00Z" (expected: a valid RFC
           oneSample.oneInt32=x              | one_sample.one_int32: Not an int32 value: "x"
           oneBool=1                         | one_bool: "1" (expected: true or false)
           chosenUint32=1                    | chosen_uint32: conflicts with another field

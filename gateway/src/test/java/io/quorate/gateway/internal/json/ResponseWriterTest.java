@@ -107,9 +107,9 @@ class ResponseWriterTest {
     "62ffffffffffffffffff01, 18446744073709551615 more bytes",
     "6201ff, UTF-8",
     "0001, a field number",
-    "0c, a wire type",
-    "0f, a wire type",
-    "0b14, a wire type",
+    "0c, a valid wire type",
+    "0f, a valid wire type",
+    "0b14, a valid wire type",
     "0b0801, the rest of a varint",
     "c20103000000, 4 more bytes"
   })
@@ -139,7 +139,7 @@ class ResponseWriterTest {
             .build();
     assertThatThrownBy(() -> new Oracle(2).write(empties.toByteString()))
         .isInstanceOf(InvalidProtocolBufferException.class)
-        .hasMessageContaining("too much JSON");
+        .hasMessageContaining("the JSON output is too large");
   }
 
   @Test
