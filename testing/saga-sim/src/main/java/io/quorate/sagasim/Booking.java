@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The reservations of one TCC transaction at its participants, and the checks on them. */
+/**
+ * Tracks the reservations that one TCC transaction holds at its three participants (stock, wallet
+ * and seat), and checks them against the log and the reported outcomes.
+ */
 final class Booking {
   /** The branch that an interactive transaction can do without. */
   static final String OPTIONAL = "extra/seat";
@@ -50,7 +53,7 @@ final class Booking {
     history.requireUnlessLost(
         before == (ref.phase() == Phase.TRY ? null : Phase.TRY),
         Invariant.AT_MOST_ONCE,
-        ref.key() + " took effect after " + before);
+        ref.key() + " took effect twice or out of order; the previous phase was " + before);
   }
 
   /** Returns the start of the transaction if it holds a reservation. */
@@ -58,12 +61,19 @@ final class Booking {
     return branches.containsValue(Phase.TRY) ? Optional.of(startedAt) : Optional.empty();
   }
 
-  /** A sweeper must find such a transaction in the log, or it would cancel the branch's row. */
+  /**
+   * Returns whether an operator has confirmed a branch manually. Such a transaction must not be
+   * purged from the log: its barrier row still shows a reservation, which the sweeper would cancel
+   * as an orphan.
+   */
   boolean isConfirmedManually() {
     return isConfirmedManually;
   }
 
-  /** Acts as the operator, who does the work by hand where no retry can. */
+  /**
+   * Chooses the operator's action for a stuck branch: a retry if that can succeed, and otherwise a
+   * manual confirmation or cancellation.
+   */
   Optional<Action> decide(Timeline.Node node) {
     boolean isStuck =
         isBroken
@@ -74,7 +84,7 @@ final class Booking {
       return Optional.empty();
     }
     history.requireUnlessLost(
-        node.state() != State.CONFLICT, Invariant.ATOMICITY, node.name() + " is in conflict");
+        node.state() != State.CONFLICT, Invariant.ATOMICITY, node.name() + " reported a state that contradicts the coordinator's decision");
     if (node.state() == State.PARKED && !isBeyondRetry(node)) {
       return Optional.of(Action.RETRY);
     }
@@ -88,7 +98,8 @@ final class Booking {
   }
 
   /**
-   * The barrier has deleted the row, or has had nothing to cancel for a try that reported success.
+   * Returns whether retrying is futile, because the barrier has deleted the branch's row, or has
+   * found nothing to cancel for a try that reported success.
    */
   private boolean isBeyondRetry(Timeline.Node node) {
     return Causes.decode(node.detail()) instanceof Failure.TooOld
@@ -106,7 +117,7 @@ final class Booking {
       history.requireUnlessLost(
           isCommitted() && (!(done.value() instanceof Boolean promised) || promised == hasSeat),
           Invariant.ATOMICITY,
-          "it was reported as " + outcome + ", but its branches are " + branches);
+          "it was reported as " + outcome + ", but the last phases applied to its branches are " + branches);
     }
   }
 
@@ -125,8 +136,8 @@ final class Booking {
     history.requireUnlessLost(
         isCommitted() || !branches.containsValue(Phase.CONFIRM),
         Invariant.ATOMICITY,
-        "its branches are " + branches);
+        "only some branches were confirmed: " + branches);
     history.requireUnlessLost(
-        heldSince().isEmpty(), Invariant.NOTHING_HELD, "its branches are " + branches);
+        heldSince().isEmpty(), Invariant.NOTHING_HELD, "a reservation was neither confirmed nor cancelled: " + branches);
   }
 }

@@ -75,7 +75,8 @@ final class Client {
     events.note(replica.process.name, "order", tx + " " + order);
     try {
       if (events.random.chance(0.3)) {
-        // A nudge is only a hint: it may be missing, or follow a rollback.
+        // Starts the saga in a local transaction. nudge() only makes the coordinator poll sooner,
+        // so it must be safe both to omit it and to call it after a rollback.
         for (boolean commits = false; !commits; ) {
           commits = !events.fails(0.2);
           transact(replica, commits, local -> coordinator.startWithin(saga, tx, order, local));
@@ -127,7 +128,8 @@ final class Client {
   private boolean signal(Replica replica, String base, String id) {
     int version = release(replica).version;
     boolean isFirstAttempt = !values.containsKey(id);
-    // Prefers the newest format, which an owner of an older release cannot decode.
+    // Prefers the newest payload format, to cover sagas whose owning replica runs an older release
+    // and cannot decode it.
     int format = events.random.chance(0.8) ? version : events.random.between(1, version);
     Payload value = values.computeIfAbsent(id, text -> new Payload(format, text));
     if (value.format() > version || (base.equals("feedback") && version == 1)) {

@@ -112,7 +112,10 @@ final class Cluster {
     return eligible.isEmpty() ? Optional.empty() : Optional.of(events.random.pick(eligible));
   }
 
-  /** Repeats a request on random replicas, until an attempt returns true and its replica lives. */
+  /**
+   * Retries a request on random replicas, until an attempt returns true without its replica having
+   * crashed.
+   */
   void request(Duration delay, Predicate<Replica> attempt) {
     openRequests++;
     events.blockingAfter(
@@ -136,7 +139,11 @@ final class Cluster {
     }
   }
 
-  /** Includes a skipped transaction, because {@link ReplicaChecker} judges the reason for that. */
+  /**
+   * Returns whether a client should retry after this failure. That includes a transaction that the
+   * coordinator could not load; {@link ReplicaChecker} checks separately that an injected fault was
+   * the cause.
+   */
   static boolean isRetriable(@Nullable Throwable failure) {
     return failure instanceof LogUnavailableException
         || failure instanceof IndeterminateException

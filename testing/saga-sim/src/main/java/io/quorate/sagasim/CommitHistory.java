@@ -36,7 +36,7 @@ final class CommitHistory {
     this.sim = sim;
   }
 
-  /** Returns the last history, also after a purge. */
+  /** Returns the most recently read history, even if the log has since purged it. */
   Timeline timeline() {
     return timeline;
   }
@@ -109,13 +109,16 @@ final class CommitHistory {
         !reported.contains(isCommitted ? Outcome.Direction.BACKWARD : Outcome.Direction.FORWARD)
             && timeline.course() != (isCommitted ? State.UNDONE : State.DONE),
         Invariant.STABLE_OUTCOME,
-        "it is %scommitted, but is %s in the log and was reported as %s"
+        "the participants have %scommitted it, which contradicts its state in the log (%s) or a decision reported to clients (%s)"
             .formatted(isCommitted ? "" : "not ", timeline.course(), reported));
     require(!isOpen(), Invariant.TERMINATION, "it is still " + timeline.state());
     sim.events.count(isCommitted ? Occurrence.DONE : Occurrence.UNDONE);
   }
 
-  /** Lets an operator look at the branches now and then, and resolve those that it chooses. */
+  /**
+   * Simulates an operator who periodically inspects the branches and resolves those for which
+   * {@code decide} returns an action.
+   */
   void supervise(
       Function<Replica, Operator> api, Function<Timeline.Node, Optional<Action>> decide) {
     if (timeline.nodes().stream()

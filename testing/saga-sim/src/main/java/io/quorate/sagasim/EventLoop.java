@@ -22,6 +22,7 @@ final class EventLoop {
   /** A violated invariant. The {@code subject} is a saga's ID, or empty. */
   record Violation(Invariant invariant, Duration after, String subject, String detail) {}
 
+  /** The nesting depth of blocked calls at which further blocking actions are postponed. */
   private static final int BLOCKED_MAX = 12;
 
   final SimWorld world;
@@ -78,7 +79,10 @@ final class EventLoop {
         });
   }
 
-  /** Schedules an action that may block. It must not wait for a stalled job lower on the stack. */
+  /**
+   * Schedules an action that may block. It is postponed while a job is stalled: that job is lower
+   * on the same stack, so waiting for it would deadlock.
+   */
   void blockingAfter(Duration delay, Runnable action) {
     after(
         delay,
@@ -105,7 +109,10 @@ final class EventLoop {
     return isStalled;
   }
 
-  /** Blocks in the middle of a job, which may hold a saga's mailbox. */
+  /**
+   * Runs {@code wait} in the middle of a coordinator task (a job). Other tasks of the same saga may
+   * be queued behind that job until it returns.
+   */
   void stall(Runnable wait) {
     isStalled = true;
     wait.run();

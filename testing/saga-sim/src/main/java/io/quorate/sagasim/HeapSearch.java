@@ -16,7 +16,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Searches the objects that coordinators can reach for the IDs of certain transactions. */
+/**
+ * Detects memory leaks by searching the objects reachable from the coordinators for the IDs of
+ * finished transactions.
+ */
 record HeapSearch(Set<TxId> ids) {
   private record Step(Object value, String name, @Nullable Step from) {
     String path() {
@@ -50,7 +53,7 @@ record HeapSearch(Set<TxId> ids) {
     Deque<Step> open = new ArrayDeque<>(List.of(new Step(roots, "coordinator", null)));
     for (Step step = open.poll(); step != null; step = open.poll()) {
       if (step.value() instanceof TxId tx && ids.contains(tx)) {
-        return Optional.of(tx + " has ended, but is still in " + step.path());
+        return Optional.of(tx + " has ended, but is still referenced by " + step.path());
       }
       if (seen.add(step.value())) {
         follow(step, open);

@@ -9,9 +9,9 @@ import io.quorate.saga.Winner;
 import java.time.Duration;
 
 /**
- * The choice between two signals and a timer. Both signals carry the same text, so only their
- * option distinguishes them. Clients and checkers represent a winner as a payload whose text is its
- * option.
+ * The order saga's {@code firstOf} step, which waits for the first of three options: two signals
+ * and a timer. Both signals carry the same value, so only the option's name shows which one won.
+ * Clients and checkers therefore represent the winner as a {@link Payload} whose text is that name.
  */
 record Offer(Steps<Payload> steps, Codec<Payload> codec) {
   static final String STEP = "offer";

@@ -15,7 +15,10 @@ import java.util.function.Function;
 
 /** The services that sagas call, directly or through a broker. They share a barrier. */
 final class Participants {
-  /** Starts the cause of an {@code Unknown} reply, which is different for each message. */
+  /**
+   * The prefix of an {@code Unknown} reply's cause. A message number follows it, so that the
+   * checker can recognize duplicates.
+   */
   static final String BUSY = "busy ";
 
   private final EventLoop events;

@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 
 /** Deletes ended transactions from the log, as the log's retention does. */
 final class Purger {
-  /** Exceeds every delay of a process, as a real retention does. */
+  /** The log's retention period. As in production, it is longer than any process is delayed. */
   private static final Duration RETENTION = Duration.ofSeconds(15);
 
   private final EventLoop events;
@@ -46,7 +46,7 @@ final class Purger {
   void onCommit(TxId tx) {
     postpone(tx);
     if (purged.contains(tx)) {
-      events.violate(Invariant.STABLE_OUTCOME, tx.value(), "it has a record after it was purged");
+      events.violate(Invariant.STABLE_OUTCOME, tx.value(), "a record was appended after the transaction had ended and been purged");
     }
   }
 

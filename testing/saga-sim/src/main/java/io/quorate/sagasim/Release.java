@@ -87,7 +87,8 @@ final class Release implements Workload.Deployment {
   public AutoCloseable open(Replica replica, SimLog log, RuntimeConfig config)
       throws EpochHeldException {
     SagaDefinition<?>[] all = definitions.toArray(SagaDefinition<?>[]::new);
-    // The recovery loop would block the only thread while the backlog holds all of its slots.
+    // Raises the limit on concurrent recoveries. If the backlog reached it, the recovery loop would
+    // block the simulator's only thread.
     return scenario.isExclusive()
         ? SagaCoordinator.open(log, config.withRecoveriesMax(256), all)
         : SagaCoordinator.share(log, config, all);
@@ -96,7 +97,7 @@ final class Release implements Workload.Deployment {
   /** Returns the name of a step without its version. */
   static String baseName(String step) {
     int suffix = step.indexOf("-v");
-    return suffix < 0 ? step : step.substring(0, suffix) + step.substring(suffix + 3);
+    return suffix < 0 ? step : step.substring(0, suffix) + step.substring(suffix + "-v1".length());
   }
 
   private static String name(String base, int version) {

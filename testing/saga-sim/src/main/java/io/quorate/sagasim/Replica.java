@@ -116,7 +116,10 @@ final class Replica implements Platform, DatabaseLink {
     }
   }
 
-  /** Closes a crashed coordinator, because the JVM keeps a list of those that hold a log alone. */
+  /**
+   * Closes the coordinator at the end of a run, even if it has crashed. Coordinators that own a log
+   * exclusively stay in a JVM-wide list until they are closed.
+   */
   void discard() {
     if (coordinator != null && scenario.isExclusive()) {
       process.kill();
@@ -210,7 +213,10 @@ final class Replica implements Platform, DatabaseLink {
     }
   }
 
-  /** Injects an armed fault between a record and its call, perhaps after the record was flushed. */
+  /**
+   * May inject the fault set by {@link #arm} after the coordinator has appended a record but before
+   * it calls the participant. The record is sometimes flushed first.
+   */
   private void beforeCall() {
     Runnable fault = armedFault;
     if (fault != null && events.fails(0.2)) {

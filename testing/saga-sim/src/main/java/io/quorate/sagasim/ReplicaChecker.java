@@ -21,17 +21,20 @@ final class ReplicaChecker {
     this.replica = replica;
   }
 
-  /** A failed read justifies only the skipping of a transaction that was not running. */
+  /**
+   * Checks a transaction that the coordinator has skipped. Skipping is allowed only if an injected
+   * read failure prevented loading it, and it was not already running.
+   */
   void onSkipped(TxId tx, String cause, Collection<BranchRef> inFlight) {
     if (!tx.value().startsWith(Simulation.ID_PREFIX)) {
-      return; // The backlog has no definition.
+      return; // Backlog sagas have no registered definition, so skipping them is expected.
     }
     sim.events.count(Occurrence.SKIPPED);
     skipped.add(tx);
     boolean wasRunning =
         !sim.scenario.losesWrites() && inFlight.stream().anyMatch(call -> call.tx().equals(tx));
     if (sim.workload.isReadable(tx, replica) && (wasRunning || !cause.contains(Replica.BAD_READ))) {
-      sim.events.violate(Invariant.NEEDLESS_SKIP, tx.value(), "it was skipped: " + cause);
+      sim.events.violate(Invariant.NEEDLESS_SKIP, tx.value(), "the coordinator skipped it although it was running or readable: " + cause);
     }
   }
 
@@ -42,13 +45,14 @@ final class ReplicaChecker {
         && !skipped.contains(tx)
         && sim.workload.isReadable(tx, replica)
         && !sim.workload.wasParked(tx)) {
-      sim.events.violate(Invariant.FALSE_PARKED, tx.value(), "it was reported as " + outcome);
+      sim.events.violate(Invariant.FALSE_PARKED, tx.value(), "it was never parked, but was reported as " + outcome);
     }
   }
 
   /**
-   * Only a lost write makes an engine forget an attempt that is in flight. A reply message can end
-   * one before its call has returned, so the next may overlap it.
+   * Checks that the same attempt of a call is never in flight twice. Scenarios that lose writes are
+   * exempt, because the coordinator can then lose track of an attempt. Different attempts may
+   * overlap, because an asynchronous reply can complete one before its call returns.
    */
   void onCall(BranchRef ref, Collection<BranchRef> inFlight) {
     if (!sim.scenario.losesWrites()
@@ -56,7 +60,7 @@ final class ReplicaChecker {
         && inFlight.stream()
             .anyMatch(call -> call.key().equals(ref.key()) && call.attempt() == ref.attempt())) {
       sim.events.violate(
-          Invariant.OVERLAPPING_CALLS, ref.tx().value(), ref.key() + " runs twice at once");
+          Invariant.OVERLAPPING_CALLS, ref.tx().value(), ref.key() + " was called again while the same attempt was still in flight");
     }
   }
 }

@@ -12,7 +12,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Checks that a barrier's retention has to cover only the retries of a saga's call, not its waits.
+ * Computes when a saga's call became due, for {@link Invariant#RETENTION}. A barrier must measure a
+ * call's age from that time, so that a saga can wait for longer than the barrier retains its rows.
  */
 final class Retention {
   private Retention() {}
@@ -35,7 +36,8 @@ final class Retention {
   }
 
   /**
-   * A step that was parked may have succeeded without its barrier, or by an operator's decision.
+   * Returns whether the participant is known to have executed the step. A step that was ever parked
+   * does not count, because it may have bypassed the barrier or been completed by an operator.
    */
   private static boolean isDoneByParticipant(Timeline timeline, String step) {
     List<TimelineEvent> own =

@@ -35,10 +35,16 @@ import java.util.stream.Stream;
 
 /** Compares the committed history of one saga with what its client and its participants saw. */
 final class SagaChecker {
-  /** One attempt to send a signal, after this number of failovers that lost records of the saga. */
+  /**
+   * One attempt to send a signal. {@code losses} counts the failovers that had lost records of the
+   * saga before the attempt.
+   */
   record Signal(String step, Payload value, int losses) {}
 
-  /** Covers several redeliveries, and is far shorter than the longest signal timeout. */
+  /**
+   * The deadline for delivering an accepted signal. It allows several redeliveries, and is far
+   * shorter than the longest signal timeout.
+   */
   private static final Duration DELIVERY_MAX = Duration.ofSeconds(60);
 
   private static final Timeline EMPTY =
@@ -117,7 +123,9 @@ final class SagaChecker {
   }
 
   /**
-   * A newer release may have stored a value in its own format, even in a saga of an older version.
+   * Returns whether {@code release} must be able to decode the saga. That requires it to be at
+   * least as new as every release that has written to the saga, because each may store values in
+   * its own format.
    */
   boolean isReadableBy(Release release) {
     return !hasLostRecords() && release.version >= newestWriter && release.runs(timeline.version());
@@ -162,7 +170,10 @@ final class SagaChecker {
         .toList();
   }
 
-  /** A time in the past is recorded as the time of the request. */
+  /**
+   * Checks that the log contains a rescheduled timer. If {@code until} was in the past, the log has
+   * the time of the request instead.
+   */
   void onTimerMoved(String step, Instant until) {
     events.count(Occurrence.TIMER_MOVED);
     require(
@@ -178,7 +189,7 @@ final class SagaChecker {
                         end.equals(until)
                             || (end.isAfter(until) && !end.isAfter(events.world.now()))),
         Invariant.FULL_WAIT,
-        "the move of " + step + " was acknowledged, but is not in the log");
+        "rescheduling the timer of " + step + " was acknowledged, but is not in the log");
   }
 
   void onCall(BranchRef ref) {
@@ -209,11 +220,14 @@ final class SagaChecker {
         .filter(finishes)
         .forEach(event -> open.remove(Release.baseName(event.step())));
     int bound = Release.parallelism(timeline.version());
-    require(open.size() <= bound, Invariant.PARALLELISM, open + " are in progress together");
+    require(open.size() <= bound, Invariant.PARALLELISM, open + " run concurrently, which exceeds the limit of " + bound);
     countIf(open.size() == bound, atBound);
   }
 
-  /** Unlike atomicity, this includes the calls that have not taken effect yet. */
+  /**
+   * Checks that a rolled-back saga has compensated every list item that it called, unless the item
+   * refused. Unlike {@link #checkAtomicity}, this covers calls that have not taken effect yet.
+   */
   private void checkItemsCompensated() {
     if (timeline.course() == State.UNDONE && !hasLostRecords()) {
       for (String item : begunItems) {
@@ -238,7 +252,7 @@ final class SagaChecker {
               || !scenario.hasWaits()
               || due.isBefore(barrier.cutoff().plus(Scenario.RETENTION_LEAST)),
           Invariant.RETENTION,
-          ref.key() + " is too old, but became due only at " + due);
+          ref.key() + " was rejected by the barrier as too old, but became due only at " + due);
     }
     checkAtomicity();
   }
@@ -247,7 +261,7 @@ final class SagaChecker {
     require(
         !database.isOwnedWith(tx, token) || (hasLostToken && database.isRewound()),
         Invariant.FENCING_TOKEN,
-        "its owner has token " + token + ", but a participant has seen " + newest);
+        "its current owner was rejected: it has fencing token " + token + ", but a participant has seen " + newest);
   }
 
   void onFailover(SimDatabase.Loss loss) {
@@ -332,21 +346,21 @@ final class SagaChecker {
         hasExpired == winners.contains(Offer.EXPIRED)
             && find(EventType.DONE, Offer.STEP).count() <= 1,
         Invariant.ONE_WINNER,
-        "the choice has not ended exactly once, with " + winners);
+        "the choice completed twice, or its timeout disagrees with its winners: " + winners);
     for (Payload winner : winners) {
       Predicate<Signal> isWinner = signal -> signal.value().equals(winner);
       require(
           winner.equals(Offer.EXPIRED)
               || (sent.stream().anyMatch(isWinner) && refused.stream().noneMatch(isWinner)),
           Invariant.ONE_WINNER,
-          winner + " has won, but was refused or never sent");
+          "signal " + winner + " won the choice, but was refused or never sent");
     }
     if (winners.stream().noneMatch(this::wasSentBeforeLoss)) {
       accepted.keySet().stream()
           .filter(signal -> signal.step().equals(Offer.STEP))
           .forEach(signal -> winners.add(signal.value()));
     }
-    require(winners.size() <= 1, Invariant.ONE_WINNER, winners + " have all won");
+    require(winners.size() <= 1, Invariant.ONE_WINNER, "the choice has several winners: " + winners);
   }
 
   private void checkSignals() {
@@ -357,7 +371,7 @@ final class SagaChecker {
       require(
           !valuesOf(signal.step()).contains(signal.value()),
           Invariant.REFUSED_SIGNAL,
-          signal.value() + " was refused, but took effect");
+          "signal " + signal.value() + " was refused, but took effect");
     }
     for (Signal signal : accepted.keySet()) {
       List<Payload> values = valuesOf(signal.step());
@@ -365,17 +379,20 @@ final class SagaChecker {
           values.stream()
               .allMatch(value -> value.equals(signal.value()) || wasSentBeforeLoss(value)),
           Invariant.ACCEPTED_SIGNAL,
-          signal.value() + " was accepted, but its step has " + values);
+          "signal " + signal.value() + " was accepted, but its step recorded the values " + values);
       require(
           // An operator can restart a wait that has timed out, which then takes a signal again.
           find(EventType.TIMED_OUT, signal.step()).count()
               <= find(EventType.RETRY, signal.step()).count(),
           Invariant.ACCEPTED_SIGNAL,
-          signal.value() + " was accepted, but its step timed out");
+          "signal " + signal.value() + " was accepted, but its step timed out");
     }
   }
 
-  /** Its delivery may have been in flight while the failover freed its slot for another value. */
+  /**
+   * Returns whether the value was sent before a failover that lost records. Such a signal may still
+   * be delivered, although the log has lost it and has accepted another value for the step.
+   */
   private boolean wasSentBeforeLoss(Payload value) {
     return sent.stream()
         .anyMatch(signal -> signal.losses() < losses && signal.value().equals(value));
@@ -391,7 +408,7 @@ final class SagaChecker {
                 find(EventType.DONE, Release.baseName(branch)).findAny().isEmpty()
                     || effects.compensatedSteps.contains(Release.baseName(branch)));
       }
-      require(left.isEmpty(), Invariant.ATOMICITY, "it is undone, but " + left + " remain");
+      require(left.isEmpty(), Invariant.ATOMICITY, "it was rolled back, but the effects of " + left + " remain");
     } else if (timeline.course() == State.DONE) {
       Set<String> present =
           SagaEffects.baseNames(hasLostRecords() ? effects.performed : effects.present);
@@ -402,7 +419,7 @@ final class SagaChecker {
               && present.stream().filter(step -> step.startsWith("parcels")).count()
                   == Release.parcels(items),
           Invariant.ATOMICITY,
-          "it is done, but has only the effects " + present);
+          "it completed, but the only steps in effect are " + present);
     }
   }
 
@@ -424,13 +441,16 @@ final class SagaChecker {
               require(
                   false,
                   Invariant.ACCEPTED_SIGNAL,
-                  signal.value() + " was accepted, but is not delivered");
+                  "signal " + signal.value() + " was accepted, but is not delivered");
             }
           });
     }
   }
 
-  /** A saga that is rolling back, or whose version lacks the step, has no use for a signal. */
+  /**
+   * Returns whether a signal still has to be delivered. It does not if the saga is rolling back, or
+   * if its version lacks the step.
+   */
   private boolean isOutstanding(Signal signal) {
     return timeline.course() == State.RUNNING
         && timeline.nodes().stream()
@@ -454,7 +474,7 @@ final class SagaChecker {
           reported.stream().allMatch(outcome::equals),
           Invariant.STABLE_OUTCOME,
           "it is " + outcome + ", but was reported as " + reported);
-      require(timeline.state() != State.CONFLICT, Invariant.ATOMICITY, "it is a hazard");
+      require(timeline.state() != State.CONFLICT, Invariant.ATOMICITY, "it became a Hazard: a participant reported a conflict");
     }
     countIf(outcome == State.ABANDONED, Occurrence.ABANDONED);
     countIf(timeline.course() == State.DONE, Occurrence.DONE);

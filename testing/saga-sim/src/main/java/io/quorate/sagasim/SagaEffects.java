@@ -34,7 +34,7 @@ final class SagaEffects {
 
   void perform(String branch) {
     if (baseNames(performed).contains(Release.baseName(branch))) {
-      onRepeated.accept(branch + " took effect after " + performed);
+      onRepeated.accept(branch + " took effect twice; the steps already performed are " + performed);
     }
     performed.add(branch);
     present.add(branch);
@@ -42,7 +42,7 @@ final class SagaEffects {
 
   void undo(String branch) {
     if (!present.remove(branch)) {
-      onRepeated.accept(branch + " was undone, but had no effect left");
+      onRepeated.accept(branch + " was compensated although it never ran or was already compensated");
     }
   }
 
@@ -51,7 +51,8 @@ final class SagaEffects {
   }
 
   /**
-   * Completes a call that no retry can, unless it has taken effect. Returns whether it is complete.
+   * Simulates an operator who manually performs a call that the barrier has rejected as too old,
+   * unless it has already taken effect. Returns whether the call is now complete.
    */
   boolean repairManually(String step, Phase phase) {
     String base = Release.baseName(step);

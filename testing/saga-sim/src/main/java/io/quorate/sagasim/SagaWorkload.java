@@ -83,7 +83,10 @@ final class SagaWorkload implements Workload {
     return checkers.values().stream().allMatch(SagaChecker::isSettled);
   }
 
-  /** Deploys only if the release cannot read everything, since a restart can hide a stuck saga. */
+  /**
+   * Deploys the newest release if the current one cannot read every saga. It avoids other
+   * deployments, because a restart could hide a stuck saga by recovering it.
+   */
   private void deployIfNeeded() {
     Release target = (Release) sim.cluster.target();
     if (target.version < sim.cluster.newestVersion()

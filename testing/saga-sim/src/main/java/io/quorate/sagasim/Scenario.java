@@ -11,13 +11,15 @@ import java.util.stream.Stream;
  * can mask the consequences of another.
  *
  * @param isExclusive whether one coordinator at a time holds the log, instead of equal replicas
- * @param hasDeployments whether replicas are replaced, which also ends their leaks
+ * @param hasDeployments whether replicas are replaced, which can hide memory leaks
  * @param isGuarded whether calls need receipts
  * @param retention of the barrier's rows; shorter than many waits and outages
- * @param backlog the number of due sagas that no replica can run; 64 make the replicas read pages
+ * @param backlog the number of due sagas that no replica can run; at 64 or more, replicas
+ *     have to read them page by page
  * @param lossRate the probability of each network fault, for each statement or message
  * @param badReadRate the probability that the read of one transaction fails while the log works
- * @param signalTimeout may outlast all faults, so that a timeout cannot rescue a discarded signal
+ * @param signalTimeout how long a step waits for a signal; sometimes longer than the fault period,
+ *     so that the timeout cannot mask a lost signal
  */
 record Scenario(
     int replicas,
@@ -71,7 +73,7 @@ record Scenario(
         random.pick(List.of(0.0, 0.02, 0.1)),
         Stream.of(Occurrence.CRASH, Occurrence.PAUSE, Occurrence.CLOCK_BEHIND, Occurrence.FAILOVER)
             .filter(fault -> random.chance(0.5))
-            // Only the log of equal replicas is simulated with its detection of failovers.
+            // The simulated log detects failovers only when replicas share it.
             .filter(fault -> !isExclusive || fault != Occurrence.FAILOVER)
             .toList());
   }

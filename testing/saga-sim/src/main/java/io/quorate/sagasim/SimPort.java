@@ -88,7 +88,7 @@ final class SimPort implements RuntimePort {
       process.after(events.millis(0, 3_000), () -> protocol.perform(state, call));
       reply(call, call.timeout(), () -> handler.accept(new Verdict.Unknown("timeout"), false));
     } else {
-      // In two steps, so that after a pause the other threads can wake up first.
+      // Scheduled as two events, so that other threads can run first after a process pause.
       process.execute(
           () -> process.after(events.millis(0, 20), () -> perform(protocol, state, call, handler)));
     }

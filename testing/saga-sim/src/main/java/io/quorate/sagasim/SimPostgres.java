@@ -30,7 +30,10 @@ final class SimPostgres {
     private String row = "";
     private String status = "in progress";
 
-    /** Its part in the log's database, if it has stored a decision there. */
+    /**
+     * The matching transaction in the simulated log database, if this one stores a commit decision
+     * there.
+     */
     private @Nullable Connection inLog;
   }
 
@@ -192,7 +195,10 @@ final class SimPostgres {
     return xact.number;
   }
 
-  /** Returns whether it has committed, which a failover of the log's database prevents. */
+  /**
+   * Commits or rolls back a transaction, and returns whether it committed. A failover of the log's
+   * database makes the commit fail.
+   */
   private boolean end(Xact xact, boolean commits) {
     boolean isCommitted = commits;
     try (Connection inLog = xact.inLog) {

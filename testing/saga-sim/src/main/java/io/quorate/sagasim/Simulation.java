@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One seed: a period with faults, and then a healthy period until the workload has settled. */
+/**
+ * The simulation run for one seed: a period with faults, followed by a healthy period that lasts
+ * until all work has finished.
+ */
 final class Simulation {
   record Result(
       long seed,
@@ -26,7 +29,7 @@ final class Simulation {
   /** Leaves time for the last failover and the late calls. */
   private static final Duration SETTLING_TIME = Duration.ofSeconds(10);
 
-  /** Longer than all waits of a saga together. */
+  /** The deadline of a run, which allows for the sum of all waits of a saga. */
   private static final Instant END = SimWorld.ORIGIN.plus(Duration.ofMinutes(20));
 
   final EventLoop events;

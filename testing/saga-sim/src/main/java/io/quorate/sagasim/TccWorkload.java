@@ -46,7 +46,7 @@ final class TccWorkload implements Workload {
     for (String name : PARTICIPANTS) {
       ParticipantKinds<String, String> named = Participant.named(name, TEXT, TEXT);
       var local = named.jdbc(sim.barrier.source(), sim.barrier.barrier(), new Inventory());
-      // Only a local participant has the coordinator's sweeper, which a lease needs.
+      // Leases need local participants, because only those are swept for expired reservations.
       var participant = isLeased ? local : named.calls((ref, input) -> callRemotely(local, ref));
       participants.add((sim.scenario.isGuarded() ? participant.guarded() : participant).on(TERMS));
     }
@@ -74,7 +74,8 @@ final class TccWorkload implements Workload {
   }
 
   /**
-   * With a lease, the retention must also last until the sweeper has found an orphaned reservation.
+   * Periodically deletes old barrier rows. If reservations are leased, it keeps the rows of those
+   * still held, because the sweeper needs them to find and cancel orphans.
    */
   private void cleanUp() {
     sim.barrier.maybeCleanUp(

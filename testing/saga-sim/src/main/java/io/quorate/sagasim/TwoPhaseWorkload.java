@@ -227,7 +227,9 @@ final class TwoPhaseWorkload implements Workload {
     for (Transfer transfer : transfers.values()) {
       CommitHistory history = transfer.history();
       history.onFailover(loss);
-      // Under presumed abort, removing its owner was the decision to roll it back.
+      // Under presumed abort, removing a dead replica from the group decides to roll back its
+      // unlogged transactions. If the failover has undone that removal, the decision is lost. The
+      // second part of the ID is the replica's number.
       long owner = Long.parseLong(history.tx.value().split("\\.", -1)[1], Character.MAX_RADIX);
       if (loss.revived().contains(owner) && history.timeline().events().isEmpty()) {
         history.onRecordsLost();

@@ -29,7 +29,7 @@ final class Waits {
     if (startsWait(event) && step.equals("pickup")) {
       return pickup.equals(event.until())
           ? Optional.empty()
-          : Optional.of("the pickup is not at " + pickup);
+          : Optional.of("the pickup timer has the wrong due time; it should be " + pickup);
     }
     if (startsWait(event) && !writer.mayHaveReadStaleClock()) {
       Instant earliest =

@@ -94,15 +94,15 @@ public abstract class BarrierFailures extends BarrierScenarios {
           };
       verdict = barrier.execute(shop.dataSource(), ref(phase), work);
     }
-    boolean mine = competingPhase == null || competingPhase == phase;
+    boolean shouldSucceed = competingPhase == null || competingPhase == phase;
     if (deadlockRollsBackTransaction()) {
-      assertThat(verdict instanceof Verdict.Ok).as("%s", verdict).isEqualTo(mine);
+      assertThat(verdict instanceof Verdict.Ok).as("%s", verdict).isEqualTo(shouldSucceed);
       assertThat(runs)
           .as("the work is retried unless another call has decided the branch")
           .hasValue(competingPhase == null ? 2 : 1);
     }
     Verdict again = execute(shop.dataSource(), ref(phase));
-    assertThat(again instanceof Verdict.Ok).as("%s", again).isEqualTo(mine);
+    assertThat(again instanceof Verdict.Ok).as("%s", again).isEqualTo(shouldSucceed);
     assertThat(shop.effects(ref(phase))).isEqualTo(effects);
   }
 
@@ -157,7 +157,7 @@ public abstract class BarrierFailures extends BarrierScenarios {
     }
     assertThat(verdict).isEqualTo(new Verdict.No("no stock"));
     assertThat(runs).hasValue(1);
-    assertThat(shop.state(ref(Phase.TRY))).isEqualTo(5);
+    assertThat(shop.state(ref(Phase.TRY))).isEqualTo(Shop.REFUSED);
   }
 
   /**

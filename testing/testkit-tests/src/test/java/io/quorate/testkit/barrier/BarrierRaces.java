@@ -100,15 +100,15 @@ public abstract class BarrierRaces extends BarrierStatements {
       throws SQLException {
     String effects = shop.effects(ref);
     switch (shop.state(ref)) {
-      case 2 -> {
+      case Shop.CONFIRMED -> {
         assertThat(effects).as(ref + " seed " + seed).isEqualTo("TRY CONFIRM");
         confirmed.incrementAndGet();
       }
-      case 3 -> {
+      case Shop.CANCELLED -> {
         assertThat(effects).as(ref + " seed " + seed).isEqualTo("TRY CANCEL");
         cancelled.incrementAndGet();
       }
-      case 4 -> assertThat(effects).as(ref + " seed " + seed).isEmpty();
+      case Shop.CANCELLED_BEFORE_TRY -> assertThat(effects).as(ref + " seed " + seed).isEmpty();
       default -> fail("%s seed %d: state %d", ref, seed, shop.state(ref));
     }
   }
@@ -287,7 +287,7 @@ public abstract class BarrierRaces extends BarrierStatements {
       assertThat(cancelling.get(60, SECONDS)).isInstanceOf(Verdict.Ok.class);
     }
     assertThat(shop.effects(ref(Phase.TRY))).isEqualTo("TRY CANCEL");
-    assertThat(shop.state(ref(Phase.TRY))).isEqualTo(3);
+    assertThat(shop.state(ref(Phase.TRY))).isEqualTo(Shop.CANCELLED);
   }
 
   @Test

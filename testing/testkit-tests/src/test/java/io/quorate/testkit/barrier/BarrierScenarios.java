@@ -114,8 +114,8 @@ public abstract class BarrierScenarios {
   }
 
   /**
-   * {@code state} is the row's final state, and {@code effects} lists all phases whose work has
-   * run.
+   * {@code state} is the row's final state code (see the constants of {@link Shop}; 0 means no
+   * row), and {@code effects} lists all phases whose work has run.
    */
   @ParameterizedTest
   @CsvSource({
@@ -234,7 +234,7 @@ public abstract class BarrierScenarios {
               throw new Refusal("no stock");
             });
     assertThat(refused).isEqualTo(new Verdict.No("no stock"));
-    assertThat(shop.state(ref(Phase.TRY))).isEqualTo(5);
+    assertThat(shop.state(ref(Phase.TRY))).isEqualTo(Shop.REFUSED);
     assertThat(shop.effects(ref(Phase.TRY))).isEmpty();
     assertThat(call(ref(Phase.TRY))).isEqualTo(new BarrierResult.Refused<byte[]>("no stock"));
     assertThat(call(ref(Phase.CONFIRM))).isInstanceOf(BarrierResult.Conflict.class);
@@ -255,7 +255,7 @@ public abstract class BarrierScenarios {
                 throw new Refusal("not now");
               });
       assertThat(refused).isEqualTo(new Verdict.No("not now"));
-      assertThat(shop.state(ref(phase))).isEqualTo(1);
+      assertThat(shop.state(ref(phase))).isEqualTo(Shop.TRIED);
     }
   }
 
@@ -281,7 +281,7 @@ public abstract class BarrierScenarios {
     assertThat(shop.effects(ref("before", Phase.TRY, FIRST))).isEqualTo("TRY");
     assertThat(shop.effects(ref("after", Phase.TRY, FIRST))).isEqualTo("TRY");
     assertThat(shop.effects(ref(Phase.TRY))).isEmpty();
-    assertThat(shop.state(ref(Phase.TRY))).isEqualTo(5);
+    assertThat(shop.state(ref(Phase.TRY))).isEqualTo(Shop.REFUSED);
   }
 
   @Test
@@ -319,7 +319,7 @@ public abstract class BarrierScenarios {
     faulty.onCommit(
         (connection, commit) -> {
           commit.run();
-          throw new SQLException("lost after", "08006");
+          throw new SQLException("connection lost after the commit", "08006");
         });
     assertThat(execute(faulty, ref(Phase.TRY))).isInstanceOf(Verdict.Unknown.class);
     assertThat(call(ref(Phase.TRY))).isEqualTo(new BarrierResult.Duplicate<>("did TRY"));
@@ -327,7 +327,7 @@ public abstract class BarrierScenarios {
     faulty.onCommit(
         (connection, commit) -> {
           connection.rollback();
-          throw new SQLException("lost before", "08006");
+          throw new SQLException("connection lost before the commit", "08006");
         });
     assertThat(execute(faulty, ref(Phase.CONFIRM))).isInstanceOf(Verdict.Unknown.class);
     assertThat(call(ref(Phase.CONFIRM))).isEqualTo(new BarrierResult.Ran<>("did CONFIRM"));
@@ -376,7 +376,7 @@ public abstract class BarrierScenarios {
     failures[0] = Integer.MAX_VALUE;
     assertThat(execute(faulty, ref(Phase.CONFIRM))).isInstanceOf(Verdict.Unknown.class);
     assertThat(Integer.MAX_VALUE - failures[0]).as("attempts").isEqualTo(12);
-    assertThat(shop.state(ref(Phase.CONFIRM))).isEqualTo(1);
+    assertThat(shop.state(ref(Phase.CONFIRM))).isEqualTo(Shop.TRIED);
   }
 
   @Test

@@ -47,13 +47,18 @@ public abstract class BarrierStatements extends BarrierFailures {
     return perform(shop.dataSource(), ref);
   }
 
-  private static String executeAsSql(Verdict verdict) {
+  private static String describe(Verdict verdict) {
     return verdict instanceof Verdict.Ok(byte[] answer)
         ? "Ok " + new String(answer, UTF_8)
         : verdict.toString();
   }
 
-  /** Times are days after the start. The call is made twice, with a cleanup before each attempt. */
+  /**
+   * Makes the same call twice, and garbage-collects the barrier's rows up to a watermark before
+   * each attempt. All times are days after the transaction's start: {@code action} is when the TRY
+   * became due, and {@code call} is when the tested call did. {@code wasTried} is whether the TRY
+   * really ran, and {@code isDone} whether the coordinator recorded its success.
+   */
   @ParameterizedTest
   @CsvSource({
     // phase, action due, was tried, is done, call due, two watermarks, effects, last verdict is Ok
@@ -109,12 +114,12 @@ public abstract class BarrierStatements extends BarrierFailures {
         BranchRef code = ref(phase + "-code-" + epoch.number(), phase, epoch);
         BranchRef sql = ref(phase + "-sql-" + epoch.number(), phase, epoch);
         for (Phase before : history.phases) {
-          assertThat(executeAsSql(perform(ref(sql.tx().value(), before, FIRST))))
+          assertThat(describe(perform(ref(sql.tx().value(), before, FIRST))))
               .isEqualTo(
-                  executeAsSql(execute(shop.dataSource(), ref(code.tx().value(), before, FIRST))));
+                  describe(execute(shop.dataSource(), ref(code.tx().value(), before, FIRST))));
         }
         for (int again = 0; again < 2; again++) {
-          assertThat(executeAsSql(perform(sql))).isEqualTo(executeAsSql(execute(shop.dataSource(), code)));
+          assertThat(describe(perform(sql))).isEqualTo(describe(execute(shop.dataSource(), code)));
           assertThat(shop.state(sql)).isEqualTo(shop.state(code));
           assertThat(shop.epoch(sql)).isEqualTo(shop.epoch(code));
           assertThat(shop.effects(sql)).isEqualTo(shop.effects(code));
@@ -130,7 +135,7 @@ public abstract class BarrierStatements extends BarrierFailures {
             .then("delete from " + shop.table() + "_effects where tx = ?", "nobody");
     assertThat(perform(ref(Phase.TRY), none.orRefuse("no stock")))
         .isEqualTo(new Verdict.No("no stock"));
-    assertThat(shop.state(ref(Phase.TRY))).isEqualTo(5);
+    assertThat(shop.state(ref(Phase.TRY))).isEqualTo(Shop.REFUSED);
     assertThat(shop.effects(ref(Phase.TRY))).isEmpty();
     assertThat(perform(ref(Phase.TRY))).as("a duplicate try").isEqualTo(new Verdict.No("no stock"));
     assertThat(shop.effects(ref(Phase.TRY))).isEmpty();
@@ -153,10 +158,10 @@ public abstract class BarrierStatements extends BarrierFailures {
 
   @Test
   void empty_work_still_advances_the_barrier_row() throws SQLException {
-    assertThat(executeAsSql(perform(ref(Phase.TRY), SqlChanges.none()))).isEqualTo("Ok did TRY");
-    assertThat(executeAsSql(perform(ref(Phase.CONFIRM), SqlChanges.none())))
+    assertThat(describe(perform(ref(Phase.TRY), SqlChanges.none()))).isEqualTo("Ok did TRY");
+    assertThat(describe(perform(ref(Phase.CONFIRM), SqlChanges.none())))
         .isEqualTo("Ok did CONFIRM");
-    assertThat(shop.state(ref(Phase.TRY))).isEqualTo(2);
+    assertThat(shop.state(ref(Phase.TRY))).isEqualTo(Shop.CONFIRMED);
   }
 
   @Test
@@ -165,7 +170,7 @@ public abstract class BarrierStatements extends BarrierFailures {
     faulty.onCommit(
         (connection, commit) -> {
           commit.run();
-          throw new SQLException("lost after", "08006");
+          throw new SQLException("connection lost after the commit", "08006");
         });
     for (Phase phase : new Phase[] {Phase.TRY, Phase.CONFIRM}) {
       BranchRef ref = ref(phase);
@@ -186,7 +191,7 @@ public abstract class BarrierStatements extends BarrierFailures {
     try (HikariDataSource pool = new HikariDataSource(config)) {
       for (Phase phase : new Phase[] {Phase.TRY, Phase.CONFIRM, Phase.CANCEL}) {
         Verdict expected = execute(shop.dataSource(), ref("code", phase, FIRST));
-        assertThat(executeAsSql(perform(pool, ref("sql", phase, FIRST)))).isEqualTo(executeAsSql(expected));
+        assertThat(describe(perform(pool, ref("sql", phase, FIRST)))).isEqualTo(describe(expected));
         assertThat(shop.effects(ref("sql", phase, FIRST)))
             .isEqualTo(shop.effects(ref("code", phase, FIRST)));
         try (Connection next = pool.getConnection()) {

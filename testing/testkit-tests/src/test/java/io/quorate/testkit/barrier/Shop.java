@@ -21,6 +21,13 @@ record Shop(DataSource dataSource, String table) {
   static final int ACCOUNTS = 8;
   static final long MONEY = 1_000_000;
 
+  // The codes in the state column of the barrier's table.
+  static final int TRIED = 1;
+  static final int CONFIRMED = 2;
+  static final int CANCELLED = 3;
+  static final int CANCELLED_BEFORE_TRY = 4;
+  static final int REFUSED = 5;
+
   void create() throws SQLException {
     try (Connection connection = dataSource.getConnection();
         Statement statement = connection.createStatement()) {

@@ -92,7 +92,7 @@ final class FlawsAreFoundTest {
       assertThat(found.invariant()).as("%s", found).isEqualTo(invariant);
       return found;
     }
-    throw new AssertionError("nothing found (expected: " + invariant + ")");
+    throw new AssertionError("the exploration should have found a violation of " + invariant);
   }
 
   /** Returns a test whose participants use a barrier with the given defect. */

@@ -140,7 +140,7 @@ record ToyProtocol(
       for (String fact : UTF_8.decode(body).toString().split(";", -1)) {
         state =
             state == null
-                ? ToyState.begun(first.tx(), recovery.epoch(), Instant.parse(fact.substring(6)))
+                ? ToyState.begun(first.tx(), recovery.epoch(), Instant.parse(fact.substring("begun ".length())))
                 : state.apply(fact);
       }
     }

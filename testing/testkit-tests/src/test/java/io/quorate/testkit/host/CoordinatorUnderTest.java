@@ -31,7 +31,8 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /**
- * A coordinator of any kind. Its transaction commits, and then has one more call to make.
+ * Adapts a saga, TCC or two-phase coordinator for the contract tests. Its test transaction makes a
+ * participant call after the commit decision, which a test can fail to keep it pending.
  *
  * @param run runs that transaction, and blocks until it has an outcome
  */

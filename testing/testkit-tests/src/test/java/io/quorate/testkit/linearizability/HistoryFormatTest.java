@@ -129,7 +129,7 @@ final class HistoryFormatTest {
         "\"arg\":5|\"arg\":\"\\u00g0\"|column 45|g0\\\",\\\"ok\\\":true,\\\"start…|four hexadecimal"
             + " digits",
         "20}|20|column 71|the end of the line|}",
-        "20}|20} x|column 73|x|the end of the line: one object a line",
+        "20}|20} x|column 73|x|the end of the line after the JSON object",
         "{|[|column 1|[\\\"client\\\":1,\\\"key\\\":\\\"x…|{",
       })
   void a_bad_line_is_named_with_field_value_and_rule(
@@ -167,7 +167,7 @@ final class HistoryFormatTest {
   void a_control_character_in_a_string_must_be_escaped() {
     assertThatThrownBy(() -> read(GOOD.replace("x", "a\tb")))
         .isInstanceOf(HistoryFormatException.class)
-        .hasMessageContaining("no control character in a string");
+        .hasMessageContaining("an escape sequence instead of a raw control character");
   }
 
   @Test

@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the log detects silent data corruption. */
 class BitRotTest {
-  private static final int BLOCK = 4096;
+  private static final int SEGMENT_HEADER_BYTES = 4096;
+  private static final int SECOND_HEADER_COPY_OFFSET = 2048;
+  private static final int RECORD_HEADER_BYTES = 48;
 
   /**
    * Writes a log of two segments whose last batch is acknowledged. If {@code sealed}, a seal record
@@ -82,9 +84,9 @@ class BitRotTest {
   }
 
   private static boolean isInsidePayload(WalWorld world, String segment, int at) {
-    long position = Long.parseLong(segment.substring(0, 16), 16) + at - BLOCK;
+    long position = Long.parseLong(segment.substring(0, 16), 16) + at - SEGMENT_HEADER_BYTES;
     return world.appended.stream()
-        .anyMatch(each -> position >= each.start() + 48 && position < each.end() - 9);
+        .anyMatch(each -> position >= each.start() + RECORD_HEADER_BYTES && position < each.end() - 9);
   }
 
   @Tag("long")
@@ -112,7 +114,7 @@ class BitRotTest {
     WalWorld world = written(true);
     WalRecord victim = world.appended.get(1);
     String segment = segments(world.disk).getFirst();
-    world.disk.flip(segment, BLOCK + victim.start() + 48 + 100, 3);
+    world.disk.flip(segment, SEGMENT_HEADER_BYTES + victim.start() + RECORD_HEADER_BYTES + 100, 3);
     byte[] before = world.disk.contents(segment);
     int changes = world.disk.changes();
     for (int again = 0; again < 2; again++) {
@@ -144,7 +146,7 @@ class BitRotTest {
     assertThat(last.payload()).hasSize(50);
     String segment = segments(world.disk).getLast();
     long first = Long.parseLong(segment.substring(0, 16), 16);
-    world.disk.flip(segment, BLOCK + last.start() - first + 50, 0);
+    world.disk.flip(segment, SEGMENT_HEADER_BYTES + last.start() - first + 50, 0);
     Recovery recovery = WalWorld.checkReported(world.disk, world, world.acknowledged);
     assertThat(recovery.lost()).hasSize(1);
     LostRange range = recovery.lost().getFirst();
@@ -158,7 +160,7 @@ class BitRotTest {
     WalWorld world = written(true);
     world.open();
     WalRecord victim = world.appended.get(2);
-    world.disk.flip(segments(world.disk).getFirst(), BLOCK + victim.start() + 20, 1);
+    world.disk.flip(segments(world.disk).getFirst(), SEGMENT_HEADER_BYTES + victim.start() + 20, 1);
     WalCorruptException corruption =
         catchThrowableOfType(WalCorruptException.class, world::replayed);
     assertThat(corruption.lost())
@@ -222,7 +224,7 @@ class BitRotTest {
           .isEqualTo(Verdict.CLEAN);
       damaged = world.disk.copy();
       damaged.flip(victim, 3, 0);
-      damaged.flip(victim, 2048 + 3, 0);
+      damaged.flip(victim, SECOND_HEADER_COPY_OFFSET + 3, 0);
       assertThat(WalWorld.checkReported(damaged, world, world.acknowledged).verdict())
           .isEqualTo(Verdict.ROTTEN);
     }

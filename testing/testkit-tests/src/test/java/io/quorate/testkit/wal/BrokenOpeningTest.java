@@ -34,7 +34,7 @@ class BrokenOpeningTest {
     AtomicInteger operation = new AtomicInteger();
     return op -> {
       if (operation.getAndIncrement() == ordinal) {
-        throw new OutOfMemoryError("drill");
+        throw new OutOfMemoryError("injected");
       }
       return Fault.NONE;
     };
@@ -62,8 +62,8 @@ class BrokenOpeningTest {
         WalRuntime runtime = threads ? WalRuntime.threads() : WalRuntime.inline(() -> 0, at);
         try {
           WriteAheadLog.open(world.disk, WalWorld.SMALL, runtime).close();
-        } catch (OutOfMemoryError drill) {
-          assertThat(drill).hasMessage("drill");
+        } catch (OutOfMemoryError injected) {
+          assertThat(injected).hasMessage("injected");
           thrown++;
         }
         world.disk.plan(FaultPlan.none());
@@ -83,14 +83,14 @@ class BrokenOpeningTest {
       WalRuntime broken =
           new WalRuntime(
               () -> {
-                throw new OutOfMemoryError("drill");
+                throw new OutOfMemoryError("injected");
               },
               () -> 7,
               "a test",
               inline);
       assertThatThrownBy(() -> WriteAheadLog.open(disk, WalWorld.SMALL, broken))
           .isInstanceOf(OutOfMemoryError.class)
-          .hasMessage("drill");
+          .hasMessage("injected");
       WalWorld world = new WalWorld(disk, WalWorld.SMALL);
       world.open();
       world.appendDurably(10);
@@ -104,7 +104,7 @@ class BrokenOpeningTest {
     for (boolean threads : new boolean[] {false, true}) {
       WalWorld world = crashed.fork(crashed.disk.copy());
       int changes = world.disk.changes();
-      IllegalStateException refusal = new IllegalStateException("not mine");
+      IllegalStateException refusal = new IllegalStateException("rejected by the validator");
       List<Long> seen = new ArrayList<>();
       WalRuntime runtime = threads ? WalRuntime.threads() : WalRuntime.inline(() -> 0, 5);
       assertThatThrownBy(

@@ -62,7 +62,7 @@ class CrashPointTest {
   void a_power_loss_at_every_operation_loses_nothing_acknowledged() {
     int changes = countDiskOperations();
     assertThat(changes).isBetween(60, 2000);
-    System.out.println("power and errors at each of " + changes + " operations");
+    System.out.println("injecting a power loss at each of " + changes + " operations");
     for (int crash = 0; crash < changes; crash++) {
       WalWorld world = newWorld();
       world.disk.plan(FaultPlan.at(crash, new Fault.PowerLoss(crash * 37 % 1500)));

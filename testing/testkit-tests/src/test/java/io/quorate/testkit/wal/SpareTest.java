@@ -94,7 +94,7 @@ class SpareTest {
               && created.get() == 2
               && op.kind() == kind
               && injections.getAndIncrement() == 0) {
-            throw new OutOfMemoryError("drill");
+            throw new OutOfMemoryError("injected");
           }
           return Fault.NONE;
         });

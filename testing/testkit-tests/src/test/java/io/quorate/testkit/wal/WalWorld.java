@@ -186,20 +186,20 @@ final class WalWorld {
     long first = log().firstPosition();
     assertThat(first).isLessThanOrEqualTo(truncated);
     List<WalRecord> expected = new ArrayList<>();
-    int held = 0;
+    int truncatedRecords = 0;
     for (WalRecord each : appended) {
       if (each.start() >= first) {
         expected.add(each);
       } else {
-        held++;
+        truncatedRecords++;
       }
     }
     assertThat(found.size()).isLessThanOrEqualTo(expected.size());
     assertThat(found).isEqualTo(expected.subList(0, found.size()));
     assertThat(log().recovery().records()).isEqualTo(found.size());
-    int kept = held + found.size();
+    int kept = truncatedRecords + found.size();
     assertThat(appended.subList(kept, appended.size()))
-        .as("lost, acknowledged up to %d", acknowledged)
+        .as("lost records, which must all end after the acknowledged position %d", acknowledged)
         .allMatch(each -> each.end() > acknowledged);
     assertThat(log().durablePosition()).isGreaterThanOrEqualTo(acknowledged);
     assertThat(log().nextPosition()).isEqualTo(log().recovery().nextPosition());

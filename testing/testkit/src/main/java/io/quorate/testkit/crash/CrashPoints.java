@@ -117,7 +117,7 @@ public final class CrashPoints {
 
   /**
    * Sets whether TRY only reserves and CONFIRM makes the reservation final, which determines
-   * whether {@code INV-tx-ATOMICITY} or {@code INV-tx-SAGA_ORDER} applies. The default is true for
+   * whether {@code INV-tx-A} (atomicity) or {@code INV-tx-H} (saga order) applies. The default is true for
    * the protocol families {@code tcc} and {@code twopc}, and false otherwise.
    */
   public CrashPoints twoPhase(boolean twoPhase) {
@@ -224,7 +224,7 @@ public final class CrashPoints {
    * Runs the protocol's own step code like {@link #performing}, but without a barrier. The code
    * receives every duplicate, late call and call from a stale epoch, so it must be idempotent by
    * key and must refuse an action that arrives after its compensation. Participants are not checked
-   * for fencing ({@code INV-tx-FENCING}).
+   * for fencing ({@code INV-tx-I}).
    */
   public CrashPoints performingUnguarded(Runnable reset, Runnable check) {
     return with(

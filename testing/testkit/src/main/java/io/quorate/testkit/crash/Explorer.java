@@ -164,10 +164,10 @@ final class Explorer<S> {
         return again;
       }
       throw new NotDeterministicException(
-          "%s violated %s, but %s on replay"
+          "run %s violated %s, but its replay violated %s"
               .formatted(script, violated.statement().id(), again.invariant()));
     }
     throw new NotDeterministicException(
-        "%s violated %s, but nothing on replay".formatted(script, violated.statement().id()));
+        "run %s violated %s, but its replay passed".formatted(script, violated.statement().id()));
   }
 }

@@ -65,8 +65,8 @@ public final class Invariants {
   static final Statement SAGA_ORDER =
       new Statement(
           "INV-tx-H",
-          "all steps remain or none; each starts after and is undone before those it waits for;"
-              + " nothing is undone past the point of no return",
+          "all steps stay in effect or none; a step runs after its prerequisites and is undone"
+              + " before them; nothing is undone past the point of no return",
           "Garcia-Molina, Salem, Sagas, 1987, §2");
 
   static final Statement FENCING =
@@ -76,7 +76,7 @@ public final class Invariants {
           "fencing by sequencers: Burrows, The Chubby lock service, 2006, §2.4");
 
   static final Statement CHECK =
-      new Statement("CHECK", "what the test itself checks when nothing moves any more", "the test");
+      new Statement("CHECK", "the test's own check passes at the end of every run", "the test");
 
   private static final List<Statement> ALL =
       List.of(

@@ -17,7 +17,7 @@ final class Liveness extends Invariant {
     require(
         head == null || head.status() != TxHead.Status.OPEN,
         tx,
-        "is open at record %d, but is stuck: it has no call in flight, no timer and no due time"
+        "is stuck after log record %d: it is unfinished, but has no call in flight, no timer and no due time"
             .formatted(head == null ? -1 : head.seq()));
   }
 }

@@ -51,7 +51,8 @@ final class Messages<S> {
   }
 
   /**
-   * Notes a transaction's state, and returns its standing without the branches that have no effect.
+   * Records a transaction's state, and returns its status without the branches that have no effect
+   * at a participant.
    */
   Standing observe(TxId tx, S state, Standing standing) {
     states.put(tx, state);

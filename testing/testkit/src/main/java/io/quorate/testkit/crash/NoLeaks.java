@@ -17,7 +17,7 @@ final class NoLeaks extends Invariant {
     if (end.head() != null && !end.isEnded()) {
       return;
     }
-    require(end.locks().isEmpty(), tx, "has ended and holds the locks " + end.locks());
+    require(end.locks().isEmpty(), tx, "has ended, but still holds the locks " + end.locks());
     for (BranchFacts branch : tx.branches()) {
       require(
           end.head() != null || !branch.isInEffect(),

@@ -11,7 +11,7 @@ public final class NotDeterministicException extends IllegalStateException {
   NotDeterministicException(String what) {
     super(
         what
-            + ": the protocol is not a pure function of its arguments, or the code it performs"
-            + " keeps something from one run to the next");
+            + ": the protocol is not a pure function of its arguments, or its step code"
+            + " keeps state from one run to the next");
   }
 }

@@ -80,7 +80,10 @@ final class Run<S> {
         : Optional.empty();
   }
 
-  /** Returns the standing against which the invariants check the participants. */
+  /**
+   * Returns the transaction's status as the protocol reports it, which the invariants compare with
+   * the participants' effects.
+   */
   Standing observe(TxId tx, S state) {
     Standing standing = protocol.standing(state);
     return messages == null ? standing : messages.observe(tx, state, standing);

@@ -139,7 +139,10 @@ final class SimProcess<S> {
     }
   }
 
-  /** Replaces periodic polling, which would keep a run from ever becoming idle. */
+  /**
+   * Resumes a transaction when it becomes due. This replaces periodic polling, which would keep a
+   * run from ever becoming idle.
+   */
   void resumeAt(Instant due, TxId tx) {
     recoverAt(due, tx, () -> stepped.resume(tx));
   }

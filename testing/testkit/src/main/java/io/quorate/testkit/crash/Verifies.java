@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 
 /**
  * Declares the invariants that a test verifies, or whose violation it shows to be detected, for
- * example {@code @Verifies("INV-tx-AT_MOST_ONCE")}. The documentation uses it to list the tests of
+ * example {@code @Verifies("INV-tx-C")}. The documentation uses it to list the tests of
  * each invariant.
  */
 @Documented

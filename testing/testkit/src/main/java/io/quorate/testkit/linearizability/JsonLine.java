@@ -66,7 +66,7 @@ final class JsonLine {
     }
     skipSpace();
     if (at < text.length()) {
-      throw unexpected("the end of the line: one object a line");
+      throw unexpected("the end of the line after the JSON object");
     }
     return fields;
   }
@@ -141,7 +141,7 @@ final class JsonLine {
       char c = next("the closing quote of the string");
       if (c < ' ') {
         at--;
-        throw unexpected("no control character in a string, but its escape");
+        throw unexpected("an escape sequence instead of a raw control character");
       }
       string.append(c == '\\' ? escaped() : c);
     }

@@ -77,7 +77,7 @@ public final class Register implements Model<Register.Content> {
                     !Boolean.TRUE.equals(operation.result()),
                     "result",
                     operation.result(),
-                    "not true, because ok is false");
+                    "false or null, because ok is false");
             case UNKNOWN -> Optional.empty();
           };
       default -> unless(false, "op", operation.op(), "put, get or cas");

@@ -58,7 +58,7 @@ public sealed interface Verdict {
     @Override
     public String toString() {
       Prefix first = longest.getFirst();
-      return "not linearizable at %s: of %d operations %d can be put in order, and in state %s%s%s"
+      return "not linearizable at %s: of %d operations, only %d can be ordered; in the resulting state %s%s%s"
           .formatted(
               Values.shown(partition),
               operations.size(),

@@ -102,7 +102,7 @@ public final class ViolationPage {
         .append(violation.operations().size())
         .append(" operations). After it the state is <code>")
         .append(escaped(cut(prefix.state(), TIP_CHARS_MAX)))
-        .append("</code>, and none of the operations that can be next by their times fits.");
+        .append("</code>, in which no operation that could come next returns its recorded result.");
     if (left > 0) {
       page.append(" Not drawn: ").append(left).append(" operations farther away.");
     }
@@ -269,7 +269,7 @@ public final class ViolationPage {
 
   private static final String LEGEND =
       """
-      <p>Blue: placed, at the point with its number. Red, thick: could be next, and does not fit.
-      Grey: not placed. Dashed, without right end: outcome unknown. Hover over a bar for its times.</p>
+      <p>Blue: linearized at its numbered point. Red: could come next, but has an impossible result.
+      Grey: not linearized. Dashed and open-ended: outcome unknown. Hover over a bar for its times.</p>
       """;
 }

@@ -106,7 +106,7 @@ public final class SimTransactionLog implements TransactionLog {
     int volatileAppends = disk.pending(this);
     if (appends < 0 || appends > volatileAppends) {
       throw new IllegalArgumentException(
-          "appends: %d (expected: 0..%d, the volatile ones)".formatted(appends, volatileAppends));
+          "appends: %d (expected: 0..%d, the number of appends that are not yet durable)".formatted(appends, volatileAppends));
     }
   }
 
@@ -220,7 +220,7 @@ public final class SimTransactionLog implements TransactionLog {
                 .formatted(record, first));
       }
       if (record.kind() == LogRecord.Kind.END && i < records.size() - 1) {
-        throw new IllegalArgumentException("records: more after " + record + " (expected: none)");
+        throw new IllegalArgumentException("records: no record may follow the END record " + record);
       }
     }
   }
