@@ -325,6 +325,9 @@ final class Http1Exchange extends Exchange {
       }
       isResponseComplete = true;
       unsent.unreserve();
+      if (isHttp10) {
+        resetOnClose(true);
+      }
       context.flush().close();
     }
   }
