@@ -344,7 +344,8 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
         Duration idle = settings.config().streamIdle();
         Status status =
             Status.DEADLINE_EXCEEDED.withDescription(
-                "%s: the stream timed out after %s without a message (streamIdle)".formatted(policy.policy(), PolicyText.of(idle)));
+                "%s: the stream timed out after %s without a message (streamIdle)"
+                    .formatted(policy.policy(), PolicyText.of(idle)));
         policy.executor().execute(() -> context.cancel(status.asException()));
       }
     }

@@ -207,7 +207,8 @@ class StreamCallTest {
               assertThatThrownBy(() -> responses.forEachRemaining(received::add))
                   .satisfies(
                       e -> assertThat(status(e).getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED))
-                  .hasMessageContaining("stock: the stream timed out after 100ms without a message");
+                  .hasMessageContaining(
+                      "stock: the stream timed out after 100ms without a message");
               return !received.isEmpty(); // The first message may take too long as well.
             });
     assertThat(received).containsExactly("a");

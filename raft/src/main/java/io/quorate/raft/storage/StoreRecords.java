@@ -115,9 +115,13 @@ final class StoreRecords {
     long lastIndex = payload.getLong();
     int count = payload.getInt();
     if (count < 0 || count > Checkpoint.REPAIRED_RANGES_MAX) {
-      throw new CodecException("number of repaired log ranges in a checkpoint record", count, "0.." + Checkpoint.REPAIRED_RANGES_MAX);
+      throw new CodecException(
+          "number of repaired log ranges in a checkpoint record",
+          count,
+          "0.." + Checkpoint.REPAIRED_RANGES_MAX);
     }
-    requireLength("a checkpoint record's list of repaired log ranges", payload, count * 2 * Long.BYTES);
+    requireLength(
+        "a checkpoint record's list of repaired log ranges", payload, count * 2 * Long.BYTES);
     List<CorruptRange> repaired = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       repaired.add(new CorruptRange(payload.getLong(), payload.getLong()));
@@ -130,13 +134,17 @@ final class StoreRecords {
     try {
       return new SnapshotMark(index, term, membership);
     } catch (IllegalArgumentException broken) {
-      throw new CodecException("snapshot metadata in a log record", "" + broken.getMessage(), "a valid index, term and membership");
+      throw new CodecException(
+          "snapshot metadata in a log record",
+          "" + broken.getMessage(),
+          "a valid index, term and membership");
     }
   }
 
   private static void requireLength(String part, ByteBuffer payload, int minimum) {
     if (payload.remaining() < minimum) {
-      throw new CodecException("length of " + part, payload.remaining() + " bytes", ">= " + minimum);
+      throw new CodecException(
+          "length of " + part, payload.remaining() + " bytes", ">= " + minimum);
     }
   }
 
@@ -150,7 +158,8 @@ final class StoreRecords {
   private static int flags(ByteBuffer payload) {
     int flags = payload.get();
     if (flags < 0 || flags > GroupState.FLAGS_MAX) {
-      throw new CodecException("group state flags in a log record", flags, "0.." + GroupState.FLAGS_MAX);
+      throw new CodecException(
+          "group state flags in a log record", flags, "0.." + GroupState.FLAGS_MAX);
     }
     return flags;
   }

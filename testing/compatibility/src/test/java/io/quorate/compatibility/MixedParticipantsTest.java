@@ -27,8 +27,7 @@ final class MixedParticipantsTest {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void mixing_releases_changes_neither_outcomes_nor_effects(Release earlier)
-      throws Exception {
+  void mixing_releases_changes_neither_outcomes_nor_effects(Release earlier) throws Exception {
     List<String> before = run("before", earlier, earlier);
 
     assertThat(before)

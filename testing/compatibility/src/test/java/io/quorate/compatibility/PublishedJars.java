@@ -21,7 +21,9 @@ final class PublishedJars {
         Release.current().jars().stream()
             .filter(jar -> bom.contains(">" + jar.getFileName().toString().split("-\\d")[0] + "<"))
             .toList();
-    assertThat(jars).as("the current build's jars; run Maven's verify phase to create them").isNotEmpty();
+    assertThat(jars)
+        .as("the current build's jars; run Maven's verify phase to create them")
+        .isNotEmpty();
     return jars;
   }
 }

@@ -62,7 +62,10 @@ final class RaftGroupStore implements Store {
     }
   }
 
-  /** Starts the only voter of a group. During {@link #read}, the node holds no election until {@link #elect}. */
+  /**
+   * Starts the only voter of a group. During {@link #read}, the node holds no election until {@link
+   * #elect}.
+   */
   static RaftNode join(Fixture fixture, StateMachine machine) {
     return join(fixture, machine, config -> config);
   }

@@ -28,8 +28,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The child process of {@link RollbackTableTest}. It has one saga for each feature, with the feature's
- * name as its ID.
+ * The child process of {@link RollbackTableTest}. It has one saga for each feature, with the
+ * feature's name as its ID.
  *
  * <p>Every release registers a definition with the name and version of every saga, so only a saga's
  * records can cause it to be skipped.

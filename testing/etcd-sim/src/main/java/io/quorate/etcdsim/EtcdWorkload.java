@@ -409,7 +409,9 @@ final class EtcdWorkload implements Workload {
     for (WatchResponse each : watcher.responses()) {
       long revision = each.getHeader().getRevision();
       if (!each.getCreated() && each.getEventsCount() == 0 && revision < start - 1) {
-        onViolation.accept("a watcher that starts at revision %d received a progress notification for the earlier revision %d".formatted(start, revision));
+        onViolation.accept(
+            "a watcher that starts at revision %d received a progress notification for the earlier revision %d"
+                .formatted(start, revision));
       }
     }
   }

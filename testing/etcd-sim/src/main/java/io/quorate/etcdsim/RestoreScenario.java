@@ -93,7 +93,9 @@ final class RestoreScenario {
       restore(states.get(0), states.get(1), states.get(2));
       return Optional.empty();
     } catch (Violation violation) {
-      return Optional.of("after a restore in which the nodes' data came from %s: %s".formatted(origins, violation.getMessage()));
+      return Optional.of(
+          "after a restore in which the nodes' data came from %s: %s"
+              .formatted(origins, violation.getMessage()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -86,7 +86,8 @@ final class SimulatedEtcd implements StateMachine {
 
   @Override
   public byte[] apply(long index, ByteBuffer command) {
-    throw new UnsupportedOperationException("the term is required; call apply(index, term, command)");
+    throw new UnsupportedOperationException(
+        "the term is required; call apply(index, term, command)");
   }
 
   @Override

@@ -90,7 +90,8 @@ final class WatchSession implements WatchStream.Outlet {
     }
     responses.add(response);
     if (response.getEventsCount() > 0) {
-      resumeRevision = response.getEvents(response.getEventsCount() - 1).getKv().getModRevision() + 1;
+      resumeRevision =
+          response.getEvents(response.getEventsCount() - 1).getKv().getModRevision() + 1;
     } else if (!response.getCreated() || resumeRevision == 0) {
       resumeRevision = Math.max(resumeRevision, response.getHeader().getRevision() + 1);
     }

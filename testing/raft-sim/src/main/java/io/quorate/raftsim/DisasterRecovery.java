@@ -111,7 +111,9 @@ final class DisasterRecovery {
     inherit(parentCommitted, forkCommitted, first, method == Method.RESTORE_WITH_MEMBERS);
     String text = fork.writeSeveral();
     fork.require(
-        text.startsWith(inherited), KEEPS_DATA, "the recovered state should begin with '%s', but is '%s'".formatted(inherited, text));
+        text.startsWith(inherited),
+        KEEPS_DATA,
+        "the recovered state should begin with '%s', but is '%s'".formatted(inherited, text));
     fork.require(fork.term() > term, "term-advances", "the term did not advance beyond " + term);
     restartOldNodes(parent, fork);
     grow(fork, text);
@@ -239,7 +241,10 @@ final class DisasterRecovery {
     fork.connectTo(parent);
     fork.advance(4);
     fork.require(
-        logs.get().equals(before), GROUPS_ISOLATED, "connecting the old and the recovered group changed their nodes from %s to %s".formatted(before, logs.get()));
+        logs.get().equals(before),
+        GROUPS_ISOLATED,
+        "connecting the old and the recovered group changed their nodes from %s to %s"
+            .formatted(before, logs.get()));
     returned.forEach(SimNode::crash);
   }
 
@@ -271,9 +276,13 @@ final class DisasterRecovery {
       fork.require(
           found.startsWith(text),
           KEEPS_DATA,
-          "node %d has the state '%s', which should begin with '%s'".formatted(node.id(), found, text));
+          "node %d has the state '%s', which should begin with '%s'"
+              .formatted(node.id(), found, text));
     }
     Membership members = fork.leader().status().membership();
-    fork.require(members.equals(Membership.of(1, 2, 3)), KEEPS_DATA, "nodes 1 to 3 should be voters after the recovery, but the membership is " + members);
+    fork.require(
+        members.equals(Membership.of(1, 2, 3)),
+        KEEPS_DATA,
+        "nodes 1 to 3 should be voters after the recovery, but the membership is " + members);
   }
 }

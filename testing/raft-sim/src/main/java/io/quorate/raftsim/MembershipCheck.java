@@ -49,8 +49,8 @@ final class MembershipCheck {
   }
 
   /**
-   * Reports a voter that has not recorded the latest boot number of the given node, or returns null if
-   * all have. Without that record, a later loss of the node's disk could go undetected.
+   * Reports a voter that has not recorded the latest boot number of the given node, or returns null
+   * if all have. Without that record, a later loss of the node's disk could go undetected.
    */
   private static @Nullable String missingBootNumber(
       List<SimNode> nodes, Membership members, SimNode node) {

@@ -104,7 +104,10 @@ final class RecoveryMistakes {
     } catch (IllegalArgumentException refused) {
       group.nodes.forEach(SimNode::start);
     }
-    group.require(group.read(survivor).startsWith(latest), "fork-keeps-data", "acknowledged writes are missing after the recovery of a corrupt node");
+    group.require(
+        group.read(survivor).startsWith(latest),
+        "fork-keeps-data",
+        "acknowledged writes are missing after the recovery of a corrupt node");
   }
 
   private void applyAction(SimNode node, OperatorAction action, Backup backup) throws IOException {
@@ -216,9 +219,14 @@ final class RecoveryMistakes {
       group.require(
           identity(node).equals(identity(restored.getFirst())),
           ONE_GROUP,
-          "node " + node.id() + " has a different cluster ID than another node restored from the same backup");
+          "node "
+              + node.id()
+              + " has a different cluster ID than another node restored from the same backup");
       if (restored.size() > 1) {
-        group.require(group.read(node).startsWith(backedUp), ONE_GROUP, "a read from the restored group lacks the backup's data");
+        group.require(
+            group.read(node).startsWith(backedUp),
+            ONE_GROUP,
+            "a read from the restored group lacks the backup's data");
       }
     }
   }
@@ -236,7 +244,8 @@ final class RecoveryMistakes {
     group.require(
         isOwn,
         GROUPS_ISOLATED,
-        "node %d of group %s has the state '%s', which diverges from that group's history".formatted(node.id(), identity(node), text));
+        "node %d of group %s has the state '%s', which diverges from that group's history"
+            .formatted(node.id(), identity(node), text));
   }
 
   private static boolean isOnePrefixOfOther(String one, String other) {

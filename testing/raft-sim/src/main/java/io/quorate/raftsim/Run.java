@@ -258,7 +258,9 @@ final class Run {
       return "there is no leader";
     }
     Status leaderStatus = leader.status();
-    String members = MembershipCheck.convergenceProblem(nodes, leaderStatus.membership(), invariantChecker.losses());
+    String members =
+        MembershipCheck.convergenceProblem(
+            nodes, leaderStatus.membership(), invariantChecker.losses());
     if (members != null) {
       return members;
     }

@@ -119,7 +119,9 @@ final class TwoGroups {
       group.require(
           group.read(node).startsWith(text),
           GROUPS_ISOLATED,
-          "node " + node.id() + " lacks this group's writes after a disk was moved in from another group");
+          "node "
+              + node.id()
+              + " lacks this group's writes after a disk was moved in from another group");
     }
   }
 }

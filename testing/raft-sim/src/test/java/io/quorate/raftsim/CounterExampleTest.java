@@ -59,7 +59,11 @@ final class CounterExampleTest {
                       if (outcome instanceof Outcome.Done done) {
                         long now = ByteBuffer.wrap(done.result()).getLong();
                         if (now <= before) {
-                          throw new AssertionError("an increment returned " + now + ", but the counter was already " + before);
+                          throw new AssertionError(
+                              "an increment returned "
+                                  + now
+                                  + ", but the counter was already "
+                                  + before);
                         }
                         known.accumulateAndGet(now, Math::max);
                       }

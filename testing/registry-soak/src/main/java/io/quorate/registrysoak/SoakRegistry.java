@@ -196,7 +196,11 @@ public final class SoakRegistry {
   private void checkForLeaks(String processName, Worker.Report before, Worker.Report after) {
     System.out.printf(
         "%s: heap %d → %d MiB, threads %d → %d%n",
-        processName, before.of("heapMiB"), after.of("heapMiB"), before.of("threads"), after.of("threads"));
+        processName,
+        before.of("heapMiB"),
+        after.of("heapMiB"),
+        before.of("threads"),
+        after.of("threads"));
     if (after.of("heapMiB") > before.of("heapMiB") * 1.3 + 10
         || after.of("threads") > before.of("threads") + 20) {
       violations.add("the process of the " + processName + " has leaked memory or threads");

@@ -84,7 +84,9 @@ final class Booking {
       return Optional.empty();
     }
     history.requireUnlessLost(
-        node.state() != State.CONFLICT, Invariant.ATOMICITY, node.name() + " reported a state that contradicts the coordinator's decision");
+        node.state() != State.CONFLICT,
+        Invariant.ATOMICITY,
+        node.name() + " reported a state that contradicts the coordinator's decision");
     if (node.state() == State.PARKED && !isBeyondRetry(node)) {
       return Optional.of(Action.RETRY);
     }
@@ -117,7 +119,10 @@ final class Booking {
       history.requireUnlessLost(
           isCommitted() && (!(done.value() instanceof Boolean promised) || promised == hasSeat),
           Invariant.ATOMICITY,
-          "it was reported as " + outcome + ", but the last phases applied to its branches are " + branches);
+          "it was reported as "
+              + outcome
+              + ", but the last phases applied to its branches are "
+              + branches);
     }
   }
 
@@ -138,6 +143,8 @@ final class Booking {
         Invariant.ATOMICITY,
         "only some branches were confirmed: " + branches);
     history.requireUnlessLost(
-        heldSince().isEmpty(), Invariant.NOTHING_HELD, "a reservation was neither confirmed nor cancelled: " + branches);
+        heldSince().isEmpty(),
+        Invariant.NOTHING_HELD,
+        "a reservation was neither confirmed nor cancelled: " + branches);
   }
 }

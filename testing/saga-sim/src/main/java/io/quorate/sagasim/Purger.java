@@ -46,7 +46,10 @@ final class Purger {
   void onCommit(TxId tx) {
     postpone(tx);
     if (purged.contains(tx)) {
-      events.violate(Invariant.STABLE_OUTCOME, tx.value(), "a record was appended after the transaction had ended and been purged");
+      events.violate(
+          Invariant.STABLE_OUTCOME,
+          tx.value(),
+          "a record was appended after the transaction had ended and been purged");
     }
   }
 

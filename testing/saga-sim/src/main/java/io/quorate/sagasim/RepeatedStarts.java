@@ -94,7 +94,10 @@ final class RepeatedStarts {
   /** Checks an acknowledged start. A release that cannot decode the stored input accepts any. */
   void onAccepted(Replica replica, String sent) {
     if (sim.workload.isReadable(tx, replica) && accepted.add(sent) && accepted.size() > 1) {
-      events.violate(Invariant.ONE_INPUT, tx.value(), "it was started with different inputs, and all were accepted: " + accepted);
+      events.violate(
+          Invariant.ONE_INPUT,
+          tx.value(),
+          "it was started with different inputs, and all were accepted: " + accepted);
     }
   }
 }

@@ -34,7 +34,10 @@ final class ReplicaChecker {
     boolean wasRunning =
         !sim.scenario.losesWrites() && inFlight.stream().anyMatch(call -> call.tx().equals(tx));
     if (sim.workload.isReadable(tx, replica) && (wasRunning || !cause.contains(Replica.BAD_READ))) {
-      sim.events.violate(Invariant.NEEDLESS_SKIP, tx.value(), "the coordinator skipped it although it was running or readable: " + cause);
+      sim.events.violate(
+          Invariant.NEEDLESS_SKIP,
+          tx.value(),
+          "the coordinator skipped it although it was running or readable: " + cause);
     }
   }
 
@@ -45,7 +48,10 @@ final class ReplicaChecker {
         && !skipped.contains(tx)
         && sim.workload.isReadable(tx, replica)
         && !sim.workload.wasParked(tx)) {
-      sim.events.violate(Invariant.FALSE_PARKED, tx.value(), "it was never parked, but was reported as " + outcome);
+      sim.events.violate(
+          Invariant.FALSE_PARKED,
+          tx.value(),
+          "it was never parked, but was reported as " + outcome);
     }
   }
 
@@ -60,7 +66,9 @@ final class ReplicaChecker {
         && inFlight.stream()
             .anyMatch(call -> call.key().equals(ref.key()) && call.attempt() == ref.attempt())) {
       sim.events.violate(
-          Invariant.OVERLAPPING_CALLS, ref.tx().value(), ref.key() + " was called again while the same attempt was still in flight");
+          Invariant.OVERLAPPING_CALLS,
+          ref.tx().value(),
+          ref.key() + " was called again while the same attempt was still in flight");
     }
   }
 }

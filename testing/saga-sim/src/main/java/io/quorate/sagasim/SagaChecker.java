@@ -220,7 +220,10 @@ final class SagaChecker {
         .filter(finishes)
         .forEach(event -> open.remove(Release.baseName(event.step())));
     int bound = Release.parallelism(timeline.version());
-    require(open.size() <= bound, Invariant.PARALLELISM, open + " run concurrently, which exceeds the limit of " + bound);
+    require(
+        open.size() <= bound,
+        Invariant.PARALLELISM,
+        open + " run concurrently, which exceeds the limit of " + bound);
     countIf(open.size() == bound, atBound);
   }
 
@@ -261,7 +264,10 @@ final class SagaChecker {
     require(
         !database.isOwnedWith(tx, token) || (hasLostToken && database.isRewound()),
         Invariant.FENCING_TOKEN,
-        "its current owner was rejected: it has fencing token " + token + ", but a participant has seen " + newest);
+        "its current owner was rejected: it has fencing token "
+            + token
+            + ", but a participant has seen "
+            + newest);
   }
 
   void onFailover(SimDatabase.Loss loss) {
@@ -360,7 +366,8 @@ final class SagaChecker {
           .filter(signal -> signal.step().equals(Offer.STEP))
           .forEach(signal -> winners.add(signal.value()));
     }
-    require(winners.size() <= 1, Invariant.ONE_WINNER, "the choice has several winners: " + winners);
+    require(
+        winners.size() <= 1, Invariant.ONE_WINNER, "the choice has several winners: " + winners);
   }
 
   private void checkSignals() {
@@ -408,7 +415,10 @@ final class SagaChecker {
                 find(EventType.DONE, Release.baseName(branch)).findAny().isEmpty()
                     || effects.compensatedSteps.contains(Release.baseName(branch)));
       }
-      require(left.isEmpty(), Invariant.ATOMICITY, "it was rolled back, but the effects of " + left + " remain");
+      require(
+          left.isEmpty(),
+          Invariant.ATOMICITY,
+          "it was rolled back, but the effects of " + left + " remain");
     } else if (timeline.course() == State.DONE) {
       Set<String> present =
           SagaEffects.baseNames(hasLostRecords() ? effects.performed : effects.present);
@@ -474,7 +484,10 @@ final class SagaChecker {
           reported.stream().allMatch(outcome::equals),
           Invariant.STABLE_OUTCOME,
           "it is " + outcome + ", but was reported as " + reported);
-      require(timeline.state() != State.CONFLICT, Invariant.ATOMICITY, "it became a Hazard: a participant reported a conflict");
+      require(
+          timeline.state() != State.CONFLICT,
+          Invariant.ATOMICITY,
+          "it became a Hazard: a participant reported a conflict");
     }
     countIf(outcome == State.ABANDONED, Occurrence.ABANDONED);
     countIf(timeline.course() == State.DONE, Occurrence.DONE);

@@ -34,7 +34,8 @@ final class SagaEffects {
 
   void perform(String branch) {
     if (baseNames(performed).contains(Release.baseName(branch))) {
-      onRepeated.accept(branch + " took effect twice; the steps already performed are " + performed);
+      onRepeated.accept(
+          branch + " took effect twice; the steps already performed are " + performed);
     }
     performed.add(branch);
     present.add(branch);
@@ -42,7 +43,8 @@ final class SagaEffects {
 
   void undo(String branch) {
     if (!present.remove(branch)) {
-      onRepeated.accept(branch + " was compensated although it never ran or was already compensated");
+      onRepeated.accept(
+          branch + " was compensated although it never ran or was already compensated");
     }
   }
 

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
  * @param hasDeployments whether replicas are replaced, which can hide memory leaks
  * @param isGuarded whether calls need receipts
  * @param retention of the barrier's rows; shorter than many waits and outages
- * @param backlog the number of due sagas that no replica can run; at 64 or more, replicas
- *     have to read them page by page
+ * @param backlog the number of due sagas that no replica can run; at 64 or more, replicas have to
+ *     read them page by page
  * @param lossRate the probability of each network fault, for each statement or message
  * @param badReadRate the probability that the read of one transaction fails while the log works
  * @param signalTimeout how long a step waits for a signal; sometimes longer than the fault period,

@@ -84,7 +84,8 @@ final class Cluster implements AutoCloseable {
   /**
    * Starts the servers but no instance. All data and logs go into {@code directory}.
    *
-   * @param allShare whether earlier releases run as equal replicas ({@code SagaCoordinator.share}), as the current one always does
+   * @param allShare whether earlier releases run as equal replicas ({@code SagaCoordinator.share}),
+   *     as the current one always does
    * @param product the server to use instead of PostgreSQL
    */
   Cluster(Path directory, Duration lease, boolean allShare, MySql.@Nullable Product product)

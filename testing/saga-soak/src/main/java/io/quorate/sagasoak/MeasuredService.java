@@ -79,7 +79,9 @@ final class MeasuredService {
   private final SagaDefinition<String> blocking =
       SagaDefinition.named("blocking", 1, String.class)
           .then(
-              Step.on(String.class).retriable("block", this::blockInStartingProcess).timeout(Await.TIMEOUT))
+              Step.on(String.class)
+                  .retriable("block", this::blockInStartingProcess)
+                  .timeout(Await.TIMEOUT))
           .build();
   private final AtomicLong numbers = new AtomicLong();
   private final Set<TxId> called = ConcurrentHashMap.newKeySet();
@@ -138,7 +140,8 @@ final class MeasuredService {
     return count;
   }
 
-  private void blockInStartingProcess(StepContext context, String startingProcess) throws InterruptedException {
+  private void blockInStartingProcess(StepContext context, String startingProcess)
+      throws InterruptedException {
     called.add(context.tx());
     if (startingProcess.equals(process)) {
       Thread.sleep(Await.TIMEOUT);

@@ -93,8 +93,8 @@ final class Service {
   }
 
   /**
-   * In releases that predate {@code CoordinatorHost}, {@code close} can return while the standby thread
-   * is still draining. Closing the log then makes them report running sagas as parked.
+   * In releases that predate {@code CoordinatorHost}, {@code close} can return while the standby
+   * thread is still draining. Closing the log then makes them report running sagas as parked.
    */
   private static void awaitBackgroundClose() throws InterruptedException {
     if (Service.class.getResource("/io/quorate/core/internal/tx/host/CoordinatorHost.class")

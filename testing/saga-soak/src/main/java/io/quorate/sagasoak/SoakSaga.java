@@ -154,7 +154,9 @@ public final class SoakSaga {
       System.out.println(
           "no released jars found: running without a rolling upgrade; see --released");
     } else if (sharing.isEmpty()) {
-      System.out.println("no earlier release supports replicas: testing only the upgrade from active/standby mode");
+      System.out.println(
+          "no earlier release supports replicas: testing only the upgrade from active/standby"
+              + " mode");
     } else if (rounds.size() == 1) {
       System.out.printf(
           "testing one upgrade; to upgrade from both replica and standby mode, use --seconds %d%n",

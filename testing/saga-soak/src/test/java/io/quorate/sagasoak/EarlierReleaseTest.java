@@ -78,7 +78,8 @@ class EarlierReleaseTest {
   }
 
   /** Replaces each instance while it has an open saga; all must serve callers after each step. */
-  private static void rollingDeploy(Cluster cluster, Client client, Release release) throws Exception {
+  private static void rollingDeploy(Cluster cluster, Client client, Release release)
+      throws Exception {
     for (String name : Cluster.NAMES) {
       begin(client, name, Order.Kind.HELD);
       cluster.replace(name, release);

@@ -78,7 +78,9 @@ final class RedisFields {
 
   private static Optional<String> sentinel(YamlFields fields, boolean isCluster) {
     if (fields.has("sentinel") && isCluster) {
-      throw fields.required("sentinel").error("cannot be combined with cluster: true; remove one of them");
+      throw fields
+          .required("sentinel")
+          .error("cannot be combined with cluster: true; remove one of them");
     }
     if (fields.has("sentinelPassword") && !fields.has("sentinel")) {
       throw fields

@@ -169,7 +169,8 @@ final class JsonOutput {
 
   private void grow(long needed) {
     if (needed > bytesMax) {
-      throw new InvalidResponseException("the JSON output is too large", "at most " + bytesMax + " bytes");
+      throw new InvalidResponseException(
+          "the JSON output is too large", "at most " + bytesMax + " bytes");
     }
     bytes = Arrays.copyOf(bytes, (int) Math.min(Math.max(needed, 2L * size), bytesMax));
   }

@@ -143,7 +143,10 @@ final class TimeText {
         || seconds > DURATION_SECONDS_MAX
         || Math.abs(nanos) > NANOS_MAX
         || Long.signum(seconds) * Long.signum(nanos) < 0) {
-      throw outOfRange(seconds, nanos, "a duration of at most 10,000 years, whose seconds and nanos have the same sign");
+      throw outOfRange(
+          seconds,
+          nanos,
+          "a duration of at most 10,000 years, whose seconds and nanos have the same sign");
     }
     out.ascii(seconds < 0 || nanos < 0 ? "\"-" : "\"").integer(Math.abs(seconds));
     writeNanos(Math.abs(nanos), out);

@@ -172,7 +172,8 @@ final class WireInput {
   private int tag() {
     long tag = varint();
     if (tag >>> 32 != 0 || tag >>> 3 == 0) {
-      throw malformed(tag >>> 3 == 0 ? "a field number greater than 0" : "a field tag that fits in 32 bits");
+      throw malformed(
+          tag >>> 3 == 0 ? "a field number greater than 0" : "a field tag that fits in 32 bits");
     }
     return (int) tag;
   }

@@ -291,7 +291,8 @@ final class WireToJson {
             ? Double.longBitsToDouble(last(type, kind.index, first))
             : 0;
     if (!Double.isFinite(number)) {
-      throw new InvalidResponseException(Double.toString(number), "a finite number in a google.protobuf.Value");
+      throw new InvalidResponseException(
+          Double.toString(number), "a finite number in a google.protobuf.Value");
     }
     field(kind, first, in.top);
   }

@@ -56,7 +56,8 @@ final class Oracle {
    */
   private static final Pattern STRICTER_WIRE =
       Pattern.compile(
-          "expected: (UTF-8|a field tag that fits in 32 bits|a varint of at most ten|\\d{10,} more bytes)");
+          "expected: (UTF-8|a field tag that fits in 32 bits|a varint of at most ten|\\d{10,} more"
+              + " bytes)");
 
   static final Parser<DynamicMessage> DYNAMIC =
       DynamicMessage.getDefaultInstance(Sample.getDescriptor()).getParserForType();

@@ -144,7 +144,9 @@ public final class SoakEtcd {
         String key = each.getKv().getKey().toStringUtf8();
         written.add(key + "=" + each.getKv().getValue().toStringUtf8());
         if (key.equals(LeaseKeepAlive.KEY) && each.getType() == EventType.DELETE) {
-          violations.add("the lease expired despite keep-alives, at revision " + each.getKv().getModRevision());
+          violations.add(
+              "the lease expired despite keep-alives, at revision "
+                  + each.getKv().getModRevision());
         }
       }
       for (Writer writer : writers) {

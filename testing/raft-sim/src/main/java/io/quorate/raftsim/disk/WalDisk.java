@@ -63,6 +63,7 @@ public final class WalDisk implements NodeDisk {
 
   /** The approximate maximum number of disk operations that a tool performs. */
   private static final int TOOL_OPERATIONS = 60;
+
   private static final long IDLE_NANOS = 20_000_000;
 
   private final World world;

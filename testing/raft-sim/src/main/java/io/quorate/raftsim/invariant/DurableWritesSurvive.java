@@ -22,7 +22,10 @@ final class DurableWritesSurvive implements Invariant {
     HardState after = node.status().hardState();
     if (after.term() < before.term()
         || (after.term() == before.term() && before.vote() != 0 && after.vote() != before.vote())) {
-      group.violate(name(), "node %d restarts with the term and vote %s, although it had durably stored %s".formatted(node.id(), after, before));
+      group.violate(
+          name(),
+          "node %d restarts with the term and vote %s, although it had durably stored %s"
+              .formatted(node.id(), after, before));
     }
     // Missing entries are not a violation if the node has itself detected possible data loss.
     if (node.status().inDoubt()) {

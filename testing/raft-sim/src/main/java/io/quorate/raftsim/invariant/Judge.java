@@ -141,7 +141,9 @@ public final class Judge implements GroupView {
     while (index < after.commitIndex()) {
       EntryBatch batch = log.batchOf(index + 1);
       if (batch == null) {
-        violate("agreement", "node %d commits entry %d, which is not in its log".formatted(node.id(), index + 1));
+        violate(
+            "agreement",
+            "node %d commits entry %d, which is not in its log".formatted(node.id(), index + 1));
         return;
       }
       index = batch.lastIndex();
@@ -154,7 +156,10 @@ public final class Judge implements GroupView {
                   .formatted(node.id(), index, batch.term(), committedLog.term(index)));
         }
       } else if (batch.firstIndex() != committedLog.lastIndex() + 1) {
-        violate("agreement", "node %d commits a batch ending at index %d that does not start right after the committed log".formatted(node.id(), index));
+        violate(
+            "agreement",
+            "node %d commits a batch ending at index %d that does not start right after the committed log"
+                .formatted(node.id(), index));
       } else {
         committedLog.append(batch);
         for (Invariant each : invariants) {

@@ -33,21 +33,32 @@ final class MonotonicIndexes implements Invariant {
     requireNoDecrease(group, node, "term", before.hardState().term(), after.hardState().term());
     requireNoDecrease(group, node, "commitIndex", before.commitIndex(), after.commitIndex());
     requireNoDecrease(group, node, "applyIndex", before.applyIndex(), after.applyIndex());
-    requireNoDecrease(group, node, "snapshot index", before.snapshot().index(), after.snapshot().index());
+    requireNoDecrease(
+        group, node, "snapshot index", before.snapshot().index(), after.snapshot().index());
     requireNoDecrease(group, node, "last compacted index", before.baseIndex(), after.baseIndex());
-    requireAtMost(group, node, "applyIndex", after.applyIndex(), "commitIndex", after.commitIndex());
+    requireAtMost(
+        group, node, "applyIndex", after.applyIndex(), "commitIndex", after.commitIndex());
     requireAtMost(group, node, "commitIndex", after.commitIndex(), "lastIndex", after.lastIndex());
-    requireAtMost(group, node, "last compacted index", after.baseIndex(), "snapshot index", after.snapshot().index());
+    requireAtMost(
+        group,
+        node,
+        "last compacted index",
+        after.baseIndex(),
+        "snapshot index",
+        after.snapshot().index());
     long lastWritten = node.written().lastIndex();
-    requireAtMost(group, node, "last written index", lastWritten, "reported lastIndex", after.lastIndex());
-    requireAtMost(group, node, "reported lastIndex", after.lastIndex(), "last written index", lastWritten);
+    requireAtMost(
+        group, node, "last written index", lastWritten, "reported lastIndex", after.lastIndex());
+    requireAtMost(
+        group, node, "reported lastIndex", after.lastIndex(), "last written index", lastWritten);
   }
 
   private void requireAtMost(
       GroupView group, NodeView node, String what, long value, String limitName, long limit) {
     if (value > limit) {
       group.violate(
-          name(), "node %d: %s %d exceeds %s %d".formatted(node.id(), what, value, limitName, limit));
+          name(),
+          "node %d: %s %d exceeds %s %d".formatted(node.id(), what, value, limitName, limit));
     }
   }
 

@@ -39,7 +39,9 @@ final class OneChangeAtATime implements Invariant {
                         <= 1;
     if (!overlap) {
       group.violate(
-          name(), "node %d changes the membership from %s to %s, whose quorums may not overlap".formatted(node.id(), before, after));
+          name(),
+          "node %d changes the membership from %s to %s, whose quorums may not overlap"
+              .formatted(node.id(), before, after));
     }
     long commitIndex = node.now().commitIndex();
     if (node.written().term(commitIndex) != batch.term()) {

@@ -35,13 +35,16 @@ final class StateMachineSafety implements Invariant {
     Long before = last.put(node.id(), index);
     if (before != null && before >= index) {
       group.violate(
-          name(), "node %d applies entry %d out of order, after entry %d".formatted(node.id(), index, before));
+          name(),
+          "node %d applies entry %d out of order, after entry %d"
+              .formatted(node.id(), index, before));
     }
     Long other = applied.putIfAbsent(index, hash);
     if (other != null && other != hash) {
       group.violate(
           name(),
-          "node %d applies a different command at index %d than another node".formatted(node.id(), index));
+          "node %d applies a different command at index %d than another node"
+              .formatted(node.id(), index));
     }
   }
 

@@ -108,7 +108,9 @@ public final class SimNetwork {
 
   void send(long from, long to, StartMessage message, long stamp) {
     StartMessage received =
-        isEncoding ? checkRoundTrip(message, StartCodec.decode(StartCodec.encode(message))) : message;
+        isEncoding
+            ? checkRoundTrip(message, StartCodec.decode(StartCodec.encode(message)))
+            : message;
     send(from, to, message.term(), target -> target.deliver(from, received, stamp));
   }
 

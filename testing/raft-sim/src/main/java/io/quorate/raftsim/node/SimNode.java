@@ -142,7 +142,9 @@ public final class SimNode implements NodeView, Endpoint {
         return false;
       }
       beforeEffect();
-      requireIdentity(snapshotStore.hasStored(replica.stamp()), "sends a message with a cluster ID that it has not durably stored");
+      requireIdentity(
+          snapshotStore.hasStored(replica.stamp()),
+          "sends a message with a cluster ID that it has not durably stored");
       if (message instanceof Message raftMessage) {
         invariantChecker.sends(SimNode.this, to, raftMessage);
       }
@@ -159,7 +161,8 @@ public final class SimNode implements NodeView, Endpoint {
     @Override
     public void applying(long index, long hash) {
       requireIdentity(
-          snapshotStore.hasFinalIdentity(), "applies a command before it has durably stored the final cluster ID");
+          snapshotStore.hasFinalIdentity(),
+          "applies a command before it has durably stored the final cluster ID");
       invariantChecker.applied(SimNode.this, index, hash);
     }
 
@@ -250,7 +253,15 @@ public final class SimNode implements NodeView, Endpoint {
       Supplier<StateMachine> machines,
       NodeHabits settings) {
     this(
-        world, network, invariantChecker, counts, config, disk, beginning, member -> machines.get(), settings);
+        world,
+        network,
+        invariantChecker,
+        counts,
+        config,
+        disk,
+        beginning,
+        member -> machines.get(),
+        settings);
   }
 
   /** Creates and starts a node. Each start gets a new state machine from {@code machines}. */
@@ -322,7 +333,8 @@ public final class SimNode implements NodeView, Endpoint {
         world.note("no room to start", id(), 0, 0);
         return;
       }
-      invariantChecker.violate("starts-again", "node %d fails to start: %s".formatted(id(), Causes.text(e)));
+      invariantChecker.violate(
+          "starts-again", "node %d fails to start: %s".formatted(id(), Causes.text(e)));
     }
   }
 
@@ -354,7 +366,8 @@ public final class SimNode implements NodeView, Endpoint {
       world.note("disk failed", id(), 0, 0);
       world.after(0, () -> fail(incarnation));
     } else {
-      invariantChecker.violate("stays-up", "node %d stops unexpectedly: %s".formatted(id(), Causes.text(cause)));
+      invariantChecker.violate(
+          "stays-up", "node %d stops unexpectedly: %s".formatted(id(), Causes.text(cause)));
     }
   }
 
@@ -380,7 +393,8 @@ public final class SimNode implements NodeView, Endpoint {
         fail(incarnation);
         return;
       }
-      invariantChecker.violate("no-exception", "node %d throws on its event loop: %s".formatted(id(), Causes.text(e)));
+      invariantChecker.violate(
+          "no-exception", "node %d throws on its event loop: %s".formatted(id(), Causes.text(e)));
       return;
     }
     if (running == incarnation) {

@@ -72,7 +72,8 @@ public final class RegisterWorkload implements Workload {
   public void next(SimClient client) {
     boolean read = client.random().nextInt(3) == 0;
     // Read the register of the last write often: a stale read is detected there.
-    int key = read && client.random().nextBoolean() ? lastWrittenKey : client.random().nextInt(KEYS);
+    int key =
+        read && client.random().nextBoolean() ? lastWrittenKey : client.random().nextInt(KEYS);
     long before = latestVersions[key];
     if (read) {
       Call call = call(client, key, Register.GET, null, null);

@@ -117,7 +117,9 @@ final class WalDiskTest {
           .doesNotContain(secondBootNumber);
       disk.crash();
       disk.wipe();
-      assertThat(disk.open(BEGINNING).restored().starts().own()).hasSize(1).doesNotContain(firstBootNumber);
+      assertThat(disk.open(BEGINNING).restored().starts().own())
+          .hasSize(1)
+          .doesNotContain(firstBootNumber);
     }
   }
 }

@@ -76,7 +76,8 @@ final class LoadTest {
     }
   }
 
-  private static void serve(ServerSocketChannel node, String response, CountDownLatch responsesSent) {
+  private static void serve(
+      ServerSocketChannel node, String response, CountDownLatch responsesSent) {
     while (node.isOpen()) {
       try (SocketChannel client = node.accept()) {
         BufferedReader in =

@@ -34,7 +34,8 @@ final class WriteCheckerTest {
     writeChecker.wrote(1, 1, 12);
     assertThat(findings.all())
         .containsExactly(
-            "k1: two acknowledged writes made version 1", "k1: version 1 has two values, 11 and 12");
+            "k1: two acknowledged writes made version 1",
+            "k1: version 1 has two values, 11 and 12");
   }
 
   @Test

@@ -55,7 +55,8 @@ public abstract class BarrierFailures extends BarrierScenarios {
   protected abstract boolean deadlockRollsBackTransaction();
 
   /**
-   * {@code competingPhase} is an optional call to the same branch that commits just after the deadlock.
+   * {@code competingPhase} is an optional call to the same branch that commits just after the
+   * deadlock.
    */
   @ParameterizedTest
   @CsvSource({

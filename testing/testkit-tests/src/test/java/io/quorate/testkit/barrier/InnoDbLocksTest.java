@@ -86,7 +86,8 @@ final class InnoDbLocksTest {
 
   @ParameterizedTest
   @EnumSource(Phase.class)
-  void an_uncommitted_call_without_a_barrier_row_blocks_no_other_order(Phase phase) throws Exception {
+  void an_uncommitted_call_without_a_barrier_row_blocks_no_other_order(Phase phase)
+      throws Exception {
     try (Connection open = uncommitted(5, phase)) {
       assertThat(List.of(call(4, Phase.TRY), call(6, Phase.TRY)))
           .hasOnlyElementsOfType(Verdict.Ok.class);
@@ -100,7 +101,8 @@ final class InnoDbLocksTest {
    */
   @ParameterizedTest
   @EnumSource(Phase.class)
-  void the_index_of_held_branches_does_not_make_orders_block_each_other(Phase phase) throws Exception {
+  void the_index_of_held_branches_does_not_make_orders_block_each_other(Phase phase)
+      throws Exception {
     try (Connection connection = pool.getConnection()) {
       SqlScript.of(Barrier.class, "mysql-held.sql", Map.of("table", "tx_barrier")).run(connection);
     }
@@ -140,7 +142,8 @@ final class InnoDbLocksTest {
         "values (2, 5), (3, 5) | Unknown",
         "select 2, 5 union select 3, 5 | Unknown"
       })
-  void an_upsert_counts_as_one_changed_row_only_if_it_lists_a_single_row(String rows, String verdict) {
+  void an_upsert_counts_as_one_changed_row_only_if_it_lists_a_single_row(
+      String rows, String verdict) {
     SqlChanges work =
         SqlChanges.change("insert into account values (1, 0)")
             .then("insert into account " + rows + " on duplicate key update cents = cents + 5");

@@ -113,7 +113,8 @@ final class CrashPointsTest {
               return calls[0] % 7 == 0 ? new Verdict.No("in a bad mood") : new Verdict.Ok(INPUT);
             });
     assertThatExceptionOfType(NotDeterministicException.class)
-        .isThrownBy(() -> CrashPoints.of(nondeterministic, INPUT).performing(() -> {}, () -> {}).exhaust())
+        .isThrownBy(
+            () -> CrashPoints.of(nondeterministic, INPUT).performing(() -> {}, () -> {}).exhaust())
         .withMessageContaining("not a pure function");
   }
 

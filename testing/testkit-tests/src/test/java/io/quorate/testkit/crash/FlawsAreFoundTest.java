@@ -81,7 +81,9 @@ final class FlawsAreFoundTest {
   private static void expect(
       Map<Flaw, Case> cases, Flaw flaw, String invariant, ToyProtocol protocol) {
     CrashPoints points =
-        CrashPoints.of(protocol.with(flaw), INPUT).twoPhase(protocol.twoPhase()).forgettingRefusals();
+        CrashPoints.of(protocol.with(flaw), INPUT)
+            .twoPhase(protocol.twoPhase())
+            .forgettingRefusals();
     cases.put(flaw, new Case(points, invariant));
   }
 
@@ -96,7 +98,8 @@ final class FlawsAreFoundTest {
   }
 
   /** Returns a test whose participants use a barrier with the given defect. */
-  private static CrashPoints participants(ToyProtocol protocol, UnaryOperator<ParticipantRule> flaw) {
+  private static CrashPoints participants(
+      ToyProtocol protocol, UnaryOperator<ParticipantRule> flaw) {
     CrashPoints points = CrashPoints.of(protocol, INPUT).twoPhase(protocol.twoPhase());
     Supplier<ParticipantRule> rules = () -> flaw.apply(new OneRowBarrier(false));
     return points.with(points.settings().participants(rules));

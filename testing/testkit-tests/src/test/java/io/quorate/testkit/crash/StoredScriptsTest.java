@@ -23,7 +23,8 @@ final class StoredScriptsTest {
   void a_tcc_script_replays_with_the_recorded_trace() {
     CrashPoints points = Commitments.of(2, Duration.ofSeconds(5), Registration.FORCED);
     assertTraceHash(points, "v1:3=1,4=8,5=4,6=13,7=1,10=1,12=1,16=1", "03e8d9551153d3c8");
-    assertTraceHash(points, "v1:3=1,4=5,7=6,13=4,15=4,16=1,24=14,25=11,26=1,30=9", "6b492bcae9854c81");
+    assertTraceHash(
+        points, "v1:3=1,4=5,7=6,13=4,15=4,16=1,24=14,25=11,26=1,30=9", "6b492bcae9854c81");
   }
 
   @Test
@@ -32,8 +33,10 @@ final class StoredScriptsTest {
         Commitments.of(2, null, Registration.LAZY),
         "v1:3=1,4=8,5=4,6=13,7=1,10=1,12=1,16=1",
         "7f6f04b612a25901");
-    assertTraceHash(Commitments.staged(2), "v1:6=7,16=13,18=1,23=5,29=1,30=9,34=4", "b223f2773c623da0");
-    assertTraceHash(Commitments.staged(2), "v1:3=13,4=1,5=1,7=1,12=1,16=1,21=9", "919e5315e8d4bcb8");
+    assertTraceHash(
+        Commitments.staged(2), "v1:6=7,16=13,18=1,23=5,29=1,30=9,34=4", "b223f2773c623da0");
+    assertTraceHash(
+        Commitments.staged(2), "v1:3=13,4=1,5=1,7=1,12=1,16=1,21=9", "919e5315e8d4bcb8");
   }
 
   @Test

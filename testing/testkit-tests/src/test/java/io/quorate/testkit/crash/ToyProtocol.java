@@ -140,7 +140,8 @@ record ToyProtocol(
       for (String fact : UTF_8.decode(body).toString().split(";", -1)) {
         state =
             state == null
-                ? ToyState.begun(first.tx(), recovery.epoch(), Instant.parse(fact.substring("begun ".length())))
+                ? ToyState.begun(
+                    first.tx(), recovery.epoch(), Instant.parse(fact.substring("begun ".length())))
                 : state.apply(fact);
       }
     }
@@ -193,8 +194,10 @@ record ToyProtocol(
         }
         transition.decide(false);
       }
-      case Input.Request request -> throw new UnsupportedOperationException("requests are not supported");
-      case Input.Resolve resolve -> throw new UnsupportedOperationException("manual resolution is not supported");
+      case Input.Request request ->
+          throw new UnsupportedOperationException("requests are not supported");
+      case Input.Resolve resolve ->
+          throw new UnsupportedOperationException("manual resolution is not supported");
     }
     return plan.advance();
   }

@@ -153,7 +153,8 @@ final class HistoryFormatTest {
     bytes[bytes.length - GOOD.length() + GOOD.indexOf('x')] = (byte) 0xFF;
     assertThatThrownBy(() -> read(bytes))
         .isInstanceOf(HistoryFormatException.class)
-        .hasMessage("line 3: line: contains an invalid byte sequence (expected: a file encoded in UTF-8)");
+        .hasMessage(
+            "line 3: line: contains an invalid byte sequence (expected: a file encoded in UTF-8)");
   }
 
   @Test

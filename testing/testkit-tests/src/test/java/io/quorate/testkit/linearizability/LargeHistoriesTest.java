@@ -52,7 +52,8 @@ final class LargeHistoriesTest {
    */
   private static List<Operation> singleKeyHistory(int distinctValues) {
     List<Operation> history =
-        new Executions(new SeededRandom(11), CLIENTS, distinctValues, 0.03).run(5_000, List.of("x"));
+        new Executions(new SeededRandom(11), CLIENTS, distinctValues, 0.03)
+            .run(5_000, List.of("x"));
     history.sort(Comparator.comparingLong(Operation::startNanos));
     return history;
   }
@@ -61,7 +62,8 @@ final class LargeHistoriesTest {
   void a_stale_read_after_many_writes_of_unknown_outcome_yields_a_small_counterexample() {
     List<Operation> history = new ArrayList<>(singleKeyHistory(2));
     int readIndex = 4_000;
-    while (!history.get(readIndex).op().equals("get") || history.get(readIndex).outcome() != Outcome.OK) {
+    while (!history.get(readIndex).op().equals("get")
+        || history.get(readIndex).outcome() != Outcome.OK) {
       readIndex++;
     }
     Operation read = history.get(readIndex);

@@ -101,7 +101,8 @@ class FileLogFailureTest {
   }
 
   @Test
-  void the_clock_stays_monotonic_after_a_crash_even_if_its_last_reading_was_not_stored() throws Exception {
+  void the_clock_stays_monotonic_after_a_crash_even_if_its_last_reading_was_not_stored()
+      throws Exception {
     FileLogWorld world = opened();
     world.checkClock();
     int changes = world.disk.changes();

@@ -59,7 +59,8 @@ class FileLogUnusableTest {
   void a_system_directory_is_rejected_with_advice() {
     Path unwritable = Path.of("/sys/kernel");
     assumeTrue(
-        Files.isDirectory(unwritable), "only Linux has a directory that root cannot write to either");
+        Files.isDirectory(unwritable),
+        "only Linux has a directory that root cannot write to either");
     for (Path path : List.of(unwritable, unwritable.resolve("quorate"))) {
       assertThatThrownBy(() -> FileTransactionLog.open(path, CONFIG))
           .isInstanceOf(WalUnavailableException.class)

@@ -156,7 +156,8 @@ final class JdbcLogFaultsTest {
       unreliable.refuse(true);
       assertThatThrownBy(() -> unpooledLog.append(ownEpoch, List.of(begin(duringOutage))))
           .isInstanceOf(LogUnavailableException.class);
-      assertThatThrownBy(() -> unpooledLog.read(tx("t"))).isInstanceOf(LogUnavailableException.class);
+      assertThatThrownBy(() -> unpooledLog.read(tx("t")))
+          .isInstanceOf(LogUnavailableException.class);
       unreliable.refuse(false);
       unpooledLog.append(ownEpoch, List.of(begin(afterOutage)));
       assertThat(unpooledLog.read(tx("t"))).containsExactly(begin(tx("t")), lazy(step(tx("t"), 1)));
@@ -251,7 +252,8 @@ final class JdbcLogFaultsTest {
     smallQueueLog.append(ownEpoch, List.of(begin(tx("full"))));
     CountDownLatch commitReached = new CountDownLatch(1);
     CountDownLatch resume = new CountDownLatch(1);
-    ownHome.faults(smallQueueLog)
+    ownHome
+        .faults(smallQueueLog)
         .onCommit(
             (connection, commit) -> {
               commitReached.countDown();
@@ -276,8 +278,11 @@ final class JdbcLogFaultsTest {
     for (Thread thread : threads) {
       await().until(() -> isInMethod(thread, "awaitUninterruptibly") || isInMethod(thread, "join"));
     }
-    long waitingForSpace = threads.stream().filter(t -> isInMethod(t, "awaitUninterruptibly")).count();
-    assertThat(waitingForSpace).as("only two of the four 30 kB appends fit into the 64 KiB queue").isEqualTo(2);
+    long waitingForSpace =
+        threads.stream().filter(t -> isInMethod(t, "awaitUninterruptibly")).count();
+    assertThat(waitingForSpace)
+        .as("only two of the four 30 kB appends fit into the 64 KiB queue")
+        .isEqualTo(2);
     resume.countDown();
     first.get(30, SECONDS);
     for (FutureTask<Void> append : waiting) {
@@ -289,14 +294,16 @@ final class JdbcLogFaultsTest {
 
   @Test
   void close_reports_the_lazy_appends_that_a_failed_writer_lost() throws Exception {
-    JdbcHome ownHome = new JdbcHome(JdbcHome.postgres(), b -> b.lazyFlushAfter(Duration.ofMinutes(1)));
+    JdbcHome ownHome =
+        new JdbcHome(JdbcHome.postgres(), b -> b.lazyFlushAfter(Duration.ofMinutes(1)));
     JdbcTransactionLog failingLog = ownHome.open();
     Epoch ownEpoch = failingLog.acquire("node-1", LEASE);
     failingLog.append(ownEpoch, List.of(begin(tx("a"))));
     failingLog.append(ownEpoch, List.of(begin(tx("b"))));
     CountDownLatch commitReached = new CountDownLatch(1);
     CountDownLatch resume = new CountDownLatch(1);
-    ownHome.faults(failingLog)
+    ownHome
+        .faults(failingLog)
         .onCommit(
             (connection, commit) -> {
               commitReached.countDown();

@@ -148,7 +148,8 @@ final class JdbcLogPostgresTest {
 
   @Test
   @Tag("repeat")
-  void a_platform_thread_writes_directly_if_the_writer_is_idle_and_survives_an_interrupt() throws Exception {
+  void a_platform_thread_writes_directly_if_the_writer_is_idle_and_survives_an_interrupt()
+      throws Exception {
     try (JdbcHome home = new JdbcHome(JdbcHome.postgres());
         JdbcTransactionLog log = home.open()) {
       Epoch epoch = log.acquire("node-1", LEASE);

@@ -88,7 +88,8 @@ final class JdbcLogRaceTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void an_acquire_waits_for_an_in_flight_commit_of_an_older_epoch(boolean isReplica) throws Exception {
+  void an_acquire_waits_for_an_in_flight_commit_of_an_older_epoch(boolean isReplica)
+      throws Exception {
     Epoch older = isReplica ? join(first).epoch() : first.acquire("first", LEASE);
     Postgres.shared().execute("update " + prefix + "epoch set expires = 0");
     Future<?> zombie;

@@ -205,7 +205,8 @@ class LogCostTest {
   }
 
   @Test
-  void a_poll_finds_transactions_left_by_a_short_lived_replica_of_an_earlier_release() throws Exception {
+  void a_poll_finds_transactions_left_by_a_short_lived_replica_of_an_earlier_release()
+      throws Exception {
     Membership poller = join();
     assertThat(poller.poll(ALL).due()).isEmpty();
     Epoch shortLived = join().epoch();
@@ -303,7 +304,8 @@ class LogCostTest {
             .startedFrom(Instant.ofEpochSecond(7L * waiting))
             .startedBefore(Instant.ofEpochSecond(7L * waiting + 100));
     assertThat(
-            database.cost("narrow period", () -> assertThat(search.find(shortPeriod, 50)).hasSize(20)))
+            database.cost(
+                "narrow period", () -> assertThat(search.find(shortPeriod, 50)).hasSize(20)))
         .isLessThan(1_000);
     assertThat(
             database.cost(

@@ -205,8 +205,8 @@ final class StalledStandbyTest {
   /** A write within a query makes the branch read its transaction ID before it prepares. */
   @ParameterizedTest
   @ValueSource(strings = {INSERT, "with added as (" + INSERT + ") select 1"})
-  void a_prepare_whose_wait_was_cancelled_does_not_count_as_a_yes_vote(String write, @TempDir Path directory)
-      throws Exception {
+  void a_prepare_whose_wait_was_cancelled_does_not_count_as_a_yes_vote(
+      String write, @TempDir Path directory) throws Exception {
     var stalled = Participant.postgres("stalled", database);
     var healthy = Participant.postgres("healthy", Postgres.shared().newDatabase());
     try (var log = FileTransactionLog.open(directory);

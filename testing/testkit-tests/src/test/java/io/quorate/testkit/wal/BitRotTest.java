@@ -86,7 +86,8 @@ class BitRotTest {
   private static boolean isInsidePayload(WalWorld world, String segment, int at) {
     long position = Long.parseLong(segment.substring(0, 16), 16) + at - SEGMENT_HEADER_BYTES;
     return world.appended.stream()
-        .anyMatch(each -> position >= each.start() + RECORD_HEADER_BYTES && position < each.end() - 9);
+        .anyMatch(
+            each -> position >= each.start() + RECORD_HEADER_BYTES && position < each.end() - 9);
   }
 
   @Tag("long")

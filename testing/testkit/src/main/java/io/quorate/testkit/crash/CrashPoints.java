@@ -117,8 +117,8 @@ public final class CrashPoints {
 
   /**
    * Sets whether TRY only reserves and CONFIRM makes the reservation final, which determines
-   * whether {@code INV-tx-A} (atomicity) or {@code INV-tx-H} (saga order) applies. The default is true for
-   * the protocol families {@code tcc} and {@code twopc}, and false otherwise.
+   * whether {@code INV-tx-A} (atomicity) or {@code INV-tx-H} (saga order) applies. The default is
+   * true for the protocol families {@code tcc} and {@code twopc}, and false otherwise.
    */
   public CrashPoints twoPhase(boolean twoPhase) {
     return with(settings.twoPhase(twoPhase));

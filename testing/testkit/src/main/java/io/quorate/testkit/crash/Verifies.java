@@ -8,8 +8,8 @@ import java.lang.annotation.Target;
 
 /**
  * Declares the invariants that a test verifies, or whose violation it shows to be detected, for
- * example {@code @Verifies("INV-tx-C")}. The documentation uses it to list the tests of
- * each invariant.
+ * example {@code @Verifies("INV-tx-C")}. The documentation uses it to list the tests of each
+ * invariant.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

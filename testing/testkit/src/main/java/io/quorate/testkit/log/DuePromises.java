@@ -117,7 +117,9 @@ interface DuePromises extends LogPromises {
     assertThat(log().due(next, 10)).isEmpty();
 
     log().append(next, List.of(due(record(parked, 2, Kind.RESOLVE), past)));
-    assertThat(dueIds(next, 10)).as("a RESOLVE record reopens the transaction").containsExactly("parked");
+    assertThat(dueIds(next, 10))
+        .as("a RESOLVE record reopens the transaction")
+        .containsExactly("parked");
   }
 
   @Test

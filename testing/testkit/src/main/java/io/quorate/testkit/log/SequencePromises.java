@@ -69,7 +69,10 @@ interface SequencePromises extends LogPromises {
     new Random(7).nextBytes(large);
     TxId tx = tx("bodies");
     List<LogRecord> all =
-        List.of(body(begin(tx), new byte[0]), body(step(tx, 1), allByteValues), body(step(tx, 2), large));
+        List.of(
+            body(begin(tx), new byte[0]),
+            body(step(tx, 1), allByteValues),
+            body(step(tx, 2), large));
     log().append(epoch, all);
     assertThat(log().read(tx)).isEqualTo(all);
     assertThat(crashAndReopen().read(tx)).isEqualTo(all);

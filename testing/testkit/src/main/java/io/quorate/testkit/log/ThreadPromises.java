@@ -138,7 +138,9 @@ interface ThreadPromises extends LogPromises {
       for (int i = 0; i < transactionsPerThread; i++) {
         TxId tx = tx("many-" + thread + "-" + i);
         List<LogRecord> read = log().read(tx);
-        assertThat(read).hasSizeBetween(4, 5).allMatch(r -> r.equals(withDurabilityOf(r, withUniqueBody(r))));
+        assertThat(read)
+            .hasSizeBetween(4, 5)
+            .allMatch(r -> r.equals(withDurabilityOf(r, withUniqueBody(r))));
       }
     }
   }

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
  *   }
  * </pre>
  *
- * <p>The tests are grouped by the part of the contract they check: sequence, fencing, locks, due times,
- * durability and time, threads.
+ * <p>The tests are grouped by the part of the contract they check: sequence, fencing, locks, due
+ * times, durability and time, threads.
  */
 public abstract class TransactionLogContract
     implements SequencePromises,

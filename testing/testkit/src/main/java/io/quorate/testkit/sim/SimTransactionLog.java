@@ -106,7 +106,8 @@ public final class SimTransactionLog implements TransactionLog {
     int volatileAppends = disk.pending(this);
     if (appends < 0 || appends > volatileAppends) {
       throw new IllegalArgumentException(
-          "appends: %d (expected: 0..%d, the number of appends that are not yet durable)".formatted(appends, volatileAppends));
+          "appends: %d (expected: 0..%d, the number of appends that are not yet durable)"
+              .formatted(appends, volatileAppends));
     }
   }
 
@@ -220,7 +221,8 @@ public final class SimTransactionLog implements TransactionLog {
                 .formatted(record, first));
       }
       if (record.kind() == LogRecord.Kind.END && i < records.size() - 1) {
-        throw new IllegalArgumentException("records: no record may follow the END record " + record);
+        throw new IllegalArgumentException(
+            "records: no record may follow the END record " + record);
       }
     }
   }
