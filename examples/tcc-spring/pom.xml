@@ -8,7 +8,7 @@
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <groups>!load</groups>
+    <groups>!long</groups>
   </properties>
 
   <dependencyManagement>
@@ -98,7 +98,7 @@
       <!-- ./mvnw -q -Pload makes 200 bookings at once. Their timeout needs an idle machine. -->
       <id>load</id>
       <properties>
-        <groups>load</groups>
+        <groups>long</groups>
       </properties>
     </profile>
   </profiles>

@@ -51,7 +51,7 @@ class BookingTest {
   }
 
   @Test
-  @Tag("load")
+  @Tag("long")
   void two_hundred_concurrent_bookings_finish_on_ten_connections_with_open_in_view()
       throws InterruptedException {
     assertThat(orders.getBeansOfType(OpenEntityManagerInViewInterceptor.class)).hasSize(1);

@@ -45,6 +45,10 @@ record Allowance(String rule, String where, String reason) {
               "a framework's HTTP client and proxies have no parameter to pass the running step"),
           new Allowance(
               "thread-locals",
+              "io.quorate.core.internal.tx.call.HeldCalls",
+              "the starter reaches the test runtime only through the coordinator's public API"),
+          new Allowance(
+              "thread-locals",
               "io.quorate.spring.internal.client.ServiceCall",
               "Spring's request factories have no parameter to pass the running step"),
           new Allowance(

@@ -86,11 +86,13 @@ public final class Migration<I> {
   public Migration<I> rename(String old, String now) {
     if (names.containsKey(old) || retired.containsKey(old)) {
       throw new InvalidSagaException(
-          "migration from version %d: old step \"%s\" twice".formatted(from, old));
+          "migration from version %d declares the old step \"%s\" twice; remove one declaration"
+              .formatted(from, old));
     }
     if (names.containsValue(now) || added.contains(now)) {
       throw new InvalidSagaException(
-          "migration from version %d: new step \"%s\" twice".formatted(from, now));
+          "migration from version %d declares the new step \"%s\" twice; remove one declaration"
+              .formatted(from, now));
     }
     Map<String, String> more = new LinkedHashMap<>(names);
     more.put(requireNonNull(old, "old"), requireNonNull(now, "now"));
@@ -103,7 +105,8 @@ public final class Migration<I> {
     for (String step : steps) {
       if (names.containsValue(step) || !more.add(step)) {
         throw new InvalidSagaException(
-            "migration from version %d: new step \"%s\" twice".formatted(from, step));
+            "migration from version %d declares the new step \"%s\" twice; remove one declaration"
+                .formatted(from, step));
       }
     }
     return new Migration<>(from, input, names, more, retired);
@@ -116,7 +119,8 @@ public final class Migration<I> {
   public Migration<I> retire(Step<I, ?> step) {
     if (names.containsKey(step.name()) || retired.containsKey(step.name())) {
       throw new InvalidSagaException(
-          "migration from version %d: old step \"%s\" twice".formatted(from, step.name()));
+          "migration from version %d declares the old step \"%s\" twice; remove one declaration"
+              .formatted(from, step.name()));
     }
     Map<String, Step<I, ?>> more = new LinkedHashMap<>(retired);
     more.put(step.name(), step);

@@ -314,7 +314,7 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
     }
     if (!unknown.isEmpty()) {
       throw new UnreadableHistoryException(
-          "saga %s has run steps %s, which %s does not have %s: raise the version when steps change"
+          "saga %s has run steps %s, which %s does not have (its steps are %s); raise the version when steps change"
               .formatted(tx, unknown, definition.id(), definition.shape().names()));
     }
   }

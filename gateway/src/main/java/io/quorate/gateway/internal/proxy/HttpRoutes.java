@@ -145,8 +145,8 @@ public final class HttpRoutes {
             || find(host, other, path, true) != binding) {
           throw new IllegalArgumentException(
               name
-                  + ": cannot override the method with one that has different rules; send the"
-                  + " request with that method");
+                  + ": cannot override the method with one that is invalid or has other access"
+                  + " rules; send the request with that method");
         }
       }
     }

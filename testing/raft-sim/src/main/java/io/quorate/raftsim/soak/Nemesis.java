@@ -187,8 +187,9 @@ final class Nemesis {
     long since = ticker.nanos();
     while (!load.hasSucceededSince(since)) {
       if (ticker.nanos() - since > RECOVERY_MAX.toNanos()) {
-        // No client operation succeeded in time, although the group should be available.
-        findings.add("nothing was done for %s with all healed".formatted(RECOVERY_MAX));
+        findings.add(
+            "nothing was done for %s with all healed: no client operation succeeded, although the group should be available"
+                .formatted(RECOVERY_MAX));
         return false;
       }
       waitMillis(POLL_MILLIS);
@@ -207,8 +208,9 @@ final class Nemesis {
     long since = ticker.nanos();
     while (!targets.isLeaving(node) && !members.hasCompleteLog(node)) {
       if (ticker.nanos() - since > RECOVERY_MAX.toNanos()) {
-        // The leader did not replicate the missing log entries to this node in time.
-        findings.add("node %d was not filled up in %s".formatted(node, RECOVERY_MAX));
+        findings.add(
+            "node %d was not filled up in %s: it has not received its missing log entries"
+                .formatted(node, RECOVERY_MAX));
         return;
       }
       waitMillis(POLL_MILLIS);

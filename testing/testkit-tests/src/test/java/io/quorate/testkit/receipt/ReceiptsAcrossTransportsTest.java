@@ -195,8 +195,8 @@ final class ReceiptsAcrossTransportsTest {
 
   @ParameterizedTest
   @EnumSource
-  void without_keys_only_a_single_retry_repeats_a_request_that_may_have_arrived(Protocol protocol)
-      throws Exception {
+  void without_keys_a_request_in_doubt_is_resent_only_if_an_operator_retries_it_individually(
+      Protocol protocol) throws Exception {
     var api = new Check.External(ExternalApi.defaults().withOwnClient(true));
     Function<BranchRef, Verdict> lost =
         ref -> {
