@@ -10,6 +10,7 @@ import io.quorate.core.tx.runtime.RuntimePort;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
@@ -101,7 +102,7 @@ final class ManualPort implements RuntimePort {
 
   /** Makes the held calls of some sagas, on a thread that is outside the caller's transaction. */
   void release(Predicate<TxId> sagas) {
-    for (Held each : held) {
+    for (Held each : List.copyOf(held)) {
       if (sagas.test(each.tx) && held.remove(each)) {
         calls.add(each.call);
         CompletableFuture.runAsync(this::runCalls, Thread::startVirtualThread).join();

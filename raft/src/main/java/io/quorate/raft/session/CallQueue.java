@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The calls that wait for room in a session's window, oldest first. Thread-safe. */
+@SuppressWarnings("UndefinedEquals") // A call is identified by the identity of its future.
 final class CallQueue {
   static final int CALLS_MAX = 10_000;
   static final int BYTES_MAX = 64 << 20;
