@@ -60,7 +60,7 @@ final class CallQueue {
       result.completeExceptionally(
           new IllegalStateException(
               ("the session's queue is full, with %d of %d calls and %d of %d bytes. This command"
-                   + " of %d bytes was not sent; submit it again later")
+                      + " of %d bytes was not sent; submit it again later")
                   .formatted(waiting.size(), CALLS_MAX, waitingBytes, BYTES_MAX, command.length)));
       return;
     }

@@ -129,7 +129,7 @@ final class SteppedStore implements ReplicaStore {
     Entries entries = store.range(firstIndex, lastIndex);
     boolean isCached = random.nextDouble() >= disk.settings().cacheMiss();
     return new Entries() {
-      /** Returns whether the entries are cached in memory. */
+      // Returns whether the entries are cached in memory.
       @Override
       public boolean isAtHand() {
         return isCached && entries.isAtHand();
