@@ -228,7 +228,8 @@ final class JsonReader {
     String name = string("a member's name in quotes");
     if (!seen.add(name)) {
       throw path.error(
-          "the JSON object has a duplicate key \"%s\"".formatted(JsonPath.abbreviated(name)));
+          "the JSON object has a duplicate key \"%s\" (expected: unique keys)"
+              .formatted(JsonPath.abbreviated(name)));
     }
     skipWhitespace();
     if (at >= text.length() || text.charAt(at) != ':') {
