@@ -369,7 +369,7 @@ class AccessControlTest {
         "'proxies: {addresses: 10.0.0.0/33, header: forwarded}' | '' | proxies.addresses:"
             + " \"10.0.0.0/33\"",
         "'proxies: {addresses: 10.0.0.1, header: via}' | '' | proxies.header: \"via\" (expected:"
-            + " the one",
+            + " the header that the proxies set",
         "'limits: {headers: 1GiB}' | '' | limits.headers: \"1GiB\" (expected: a size",
         "'limits: {streams: 0}' | '' | limits.streams: \"0\" (expected: 1 to",
         "'limits: {idle: 0s}' | '' | limits.idle: \"0s\" (expected: a duration",
