@@ -1081,6 +1081,7 @@
         <module>tools/error-prone</module>
         <module>tools/format</module>
         <module>tools/lint-examples</module>
+        <module>tools/lint-spring-examples</module>
       </modules>
       <build>
         <!-- Its classes do not replace those of the ordinary build. -->

@@ -86,34 +86,6 @@
       <artifactId>rocksdbjni</artifactId>
       <version>11.8.1</version>
     </dependency>
-    <dependency>
-      <groupId>io.quorate</groupId>
-      <artifactId>quorate-spring-boot-starter</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-context</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-web</artifactId>
-      <version>${spring.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-tx</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>jakarta.persistence</groupId>
-      <artifactId>jakarta.persistence-api</artifactId>
-      <version>3.2.0</version>
-    </dependency>
-    <dependency>
-      <groupId>com.stripe</groupId>
-      <artifactId>stripe-java</artifactId>
-      <version>31.1.0</version>
-    </dependency>
   </dependencies>
 
   <build>
@@ -136,7 +108,6 @@
             <configuration>
               <compileSourceRoots>
                 <root>${examples}/canary-operator/src/main/java</root>
-                <root>${examples}/card-payment/src/main/java</root>
                 <root>${examples}/failover/src/main/java</root>
                 <root>${examples}/labs/src/main/java</root>
                 <root>${examples}/raft-kv/src/main/java</root>

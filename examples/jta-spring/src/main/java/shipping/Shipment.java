@@ -8,7 +8,7 @@ import java.util.UUID;
 @Entity
 class Shipment {
   @Id private UUID id = UUID.randomUUID();
-  private String purchase = "";
+  String purchase = "";
 
   protected Shipment() {}
 

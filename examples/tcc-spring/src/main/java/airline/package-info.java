@@ -1,0 +1,5 @@
+/** The airline service, whose controller holds, sells and releases seats. */
+@NullMarked
+package airline;
+
+import org.jspecify.annotations.NullMarked;
