@@ -83,7 +83,7 @@ public final class Database implements AutoCloseable {
     this.config = config;
     this.tables = tables;
     this.timeouts = timeouts;
-    this.pool = new PoolWait(config);
+    this.pool = new PoolWait(config, LOG);
   }
 
   /** Runs statements in autocommit mode. The data that they have read is durable on return. */

@@ -4,9 +4,9 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.HikariPoolMXBean;
 import io.quorate.core.internal.DataSources;
-import io.quorate.core.internal.jdbc.sql.JdbcLoggers;
 import io.quorate.core.internal.tx.database.HikariCopies;
 import io.quorate.core.time.BoundedWait;
+import io.quorate.core.time.Ticker;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * A small private copy of the application's HikariCP pool, for the times when that is exhausted. It
@@ -28,17 +29,25 @@ final class OverflowPool implements AutoCloseable {
   /** The shortest that HikariCP accepts. */
   private static final long IDLE_TIMEOUT_MILLIS = 10_000;
 
+  private static final long WARNING_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
+
   /** Makes the names unique, as JMX and metric registries require. */
   private static final AtomicInteger COPIES = new AtomicInteger();
 
   private final HikariDataSource original;
+  private final Ticker ticker;
+  private final Logger logger;
   private final ReentrantLock lock = new ReentrantLock();
   private volatile @Nullable HikariDataSource copy;
   private boolean isClosed;
+  private long nextWarningNanos;
 
   /** The pool must pass {@link HikariCopies#canCopy}. */
-  OverflowPool(DataSource original) {
+  OverflowPool(DataSource original, Ticker ticker, Logger logger) {
     this.original = (HikariDataSource) original;
+    this.ticker = ticker;
+    this.logger = logger;
+    this.nextWarningNanos = ticker.nanos();
   }
 
   /** Returns whether all connections of the application's pool are in use. */
@@ -67,6 +76,7 @@ final class OverflowPool implements AutoCloseable {
       if (isClosed) {
         throw new SQLException("the log is closed");
       }
+      warnIfDue();
       HikariDataSource current = copy == null ? create() : copy;
       copy = current;
       // The application may have rotated them.
@@ -78,17 +88,27 @@ final class OverflowPool implements AutoCloseable {
     }
   }
 
+  /**
+   * Warns at most once a minute. This needs no timer: although the writer keeps its connection,
+   * every poll and lease renewal borrows one, and comes here while the pool is exhausted.
+   */
+  private void warnIfDue() {
+    long now = ticker.nanos();
+    if (now - nextWarningNanos >= 0) {
+      nextWarningNanos = now + WARNING_INTERVAL_NANOS;
+      logger.warn(
+          "pool exhausted pool={}: the log opens up to {} connections of its own",
+          original.getPoolName(),
+          SIZE);
+    }
+  }
+
   private HikariDataSource create() {
     HikariConfig settings = new HikariConfig();
     HikariCopies.configure(
         original, settings, "quorate-overflow-" + COPIES.incrementAndGet(), SIZE, 0);
     settings.setIdleTimeout(IDLE_TIMEOUT_MILLIS);
     settings.setInitializationFailTimeout(-1); // Connects in the background.
-    JdbcLoggers.log()
-        .warn(
-            "pool exhausted pool={}: the log opens up to {} connections of its own",
-            original.getPoolName(),
-            SIZE);
     return new HikariDataSource(settings);
   }
 

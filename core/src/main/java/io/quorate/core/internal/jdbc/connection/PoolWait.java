@@ -2,7 +2,6 @@ package io.quorate.core.internal.jdbc.connection;
 
 import io.quorate.core.internal.DataSources;
 import io.quorate.core.internal.DetachedThreads;
-import io.quorate.core.internal.jdbc.sql.JdbcLoggers;
 import io.quorate.core.internal.tx.database.HikariCopies;
 import io.quorate.core.time.Timers;
 import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
@@ -16,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.locks.ReentrantLock;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Borrows connections from a pool that the application's threads may have exhausted while they wait
@@ -40,17 +40,19 @@ public final class PoolWait implements AutoCloseable {
   private final DataSource pool;
   private final Duration timeout;
   private final Timers timers;
+  private final Logger logger;
   private final @Nullable OverflowPool overflow;
   private final ExecutorService threads =
       Executors.newCachedThreadPool(
           DetachedThreads.of(Thread.ofPlatform().daemon().name("quorate-jdbc-overflow-", 0)));
 
-  PoolWait(JdbcLogConfig config) {
+  PoolWait(JdbcLogConfig config, Logger logger) {
+    this.logger = logger;
     pool = config.dataSource();
     Duration half = config.unavailableAfter().dividedBy(2);
     timeout = half.compareTo(TIMEOUT_MIN) < 0 ? TIMEOUT_MIN : half;
     timers = Timers.system("quorate-jdbc-pool-" + config.shard());
-    overflow = HikariCopies.canCopy(pool) ? new OverflowPool(pool) : null;
+    overflow = HikariCopies.canCopy(pool) ? new OverflowPool(pool, config.ticker(), logger) : null;
   }
 
   /**
@@ -135,7 +137,7 @@ public final class PoolWait implements AutoCloseable {
           giveBack(connection);
         }
       } catch (SQLException | RuntimeException failed) {
-        JdbcLoggers.log().debug("no overflow connection", failed);
+        logger.debug("no overflow connection", failed);
       } finally {
         asker.end();
       }
