@@ -43,7 +43,7 @@ record ExternalCalls<I>(
       settle();
       return;
     }
-    String expiry = useKey(phase);
+    String expiry = builder.state().isQueued(step.name()) ? null : useKey(phase);
     if (expiry == null) {
       builder.call(step.name(), phase, step.timeout());
     } else {

@@ -90,6 +90,8 @@ final class LedgerBuilder {
           put(step, flow(step).with(flow(step).evidence().withDue(phase, at)));
       case SagaFact.Applied(String step) -> note(step, StepEvidence.Action.APPLIED);
       case SagaFact.Locked(String step) -> put(step, step(step).withLock());
+      case SagaFact.Tried t when QueuedMark.includes(t) ->
+          note(t.step(), StepEvidence.Action.QUEUED);
       case SagaFact.Tried t ->
           settle(t.step(), step(t.step()).tried(t.attempt(), t.retryAt(), t.cause()));
       case SagaFact.Done(String step, byte[] result) -> settle(step, step(step).done(result));
@@ -105,7 +107,10 @@ final class LedgerBuilder {
       case SagaFact.Conflicted(String step, Phase phase, String what) ->
           settle(step, step(step).to(Status.CONFLICT, phase + ": " + what));
       case SagaFact.Resolved resolved -> resolve(resolved.resolution());
-      case SagaFact.Migrated migrated -> continueFrom(build().migrate(migrated));
+      case SagaFact.Migrated migrated -> {
+        List.copyOf(flows.keySet()).forEach(this::endQueuedMark);
+        continueFrom(build().migrate(migrated));
+      }
       case SagaFact.Traced traced -> {}
       case SagaFact.Flow flow -> applyFlow(flow.step(), flow);
       case SagaFact.Resumed() -> resumed = true;
@@ -160,8 +165,10 @@ final class LedgerBuilder {
                   began.durability(),
                   list.outline(),
                   began.namespace());
-      case SagaFact.KeyUsed key ->
-          put(name, flow.with(flow.evidence().withKey(key.phase(), key.at())));
+      case SagaFact.KeyUsed key -> {
+        put(name, flow.with(flow.evidence().withKey(key.phase(), key.at())));
+        endQueuedMark(name);
+      }
       case SagaFact.Replied reply -> {}
     }
   }
@@ -172,6 +179,12 @@ final class LedgerBuilder {
     }
   }
 
+  private void endQueuedMark(String name) {
+    if (flow(name).evidence().action() == StepEvidence.Action.QUEUED) {
+      note(name, StepEvidence.Action.NOTHING_UNUSUAL);
+    }
+  }
+
   private void waitUntil(String name, Instant until) {
     put(name, flow(name).waitingUntil(until));
     put(name, step(name).waiting(until));
@@ -179,6 +192,7 @@ final class LedgerBuilder {
 
   /** Sets the state of a step, and ends its wait if it has one. */
   private void settle(String step, StepState state) {
+    endQueuedMark(step);
     put(step, state);
     if (flow(step).until() != null) {
       put(step, flow(step).waitingUntil(null));
@@ -192,6 +206,7 @@ final class LedgerBuilder {
       }
     }
     for (String name : decided.doubtful()) {
+      endQueuedMark(name);
       put(name, step(name).to(Status.DOUBTFUL, "no answer when undoing began"));
     }
     for (String name : List.copyOf(flows.keySet())) {

@@ -154,19 +154,22 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
         }
       }
     }
+    if (state.ledger().isEnding()) {
+      seen.put(Step.ON_END, seen.step(Step.ON_END).inDoubt(false));
+    }
     state
         .ledger()
         .flows()
         .forEach(
             (name, flow) -> {
               Phase due = state.ledger().forward(name) ? Phase.TRY : Phase.CANCEL;
-              if (flow.evidence().keyPhase() == due && flow.evidence().keyUsedSince() != null) {
+              if (state.isQueued(name)) {
+                seen.put(name, state.step(name)); // The log shows that it was not called.
+              } else if (flow.evidence().keyPhase() == due
+                  && flow.evidence().keyUsedSince() != null) {
                 seen.put(name, seen.step(name).with(Deferral.SENT, seen.step(name).detail()));
               }
             });
-    if (state.ledger().isEnding()) {
-      seen.put(Step.ON_END, seen.step(Step.ON_END).inDoubt(false));
-    }
     return state.with(seen.build());
   }
 

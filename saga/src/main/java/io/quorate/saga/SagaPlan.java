@@ -77,7 +77,8 @@ final class SagaPlan<I> {
     return builder.finish(stuck ? null : wakeAt, stuck);
   }
 
-  private void checkDeadline() {
+  /** Starts the rollback if the deadline has passed. */
+  void checkDeadline() {
     SagaState<I> state = builder.state();
     Instant deadline = state.ledger().began().deadline();
     if (deadline != null && !builder.now().isBefore(deadline) && canRollBack()) {
@@ -389,7 +390,9 @@ final class SagaPlan<I> {
         .forEach(
             (name, step) -> {
               boolean isNext =
-                  state.ledger().forward(name) ? state.mayRun(name) : isNextToUndo(state, name);
+                  state.ledger().forward(name)
+                      ? state.mayRun(name) || state.isQueued(name)
+                      : isNextToUndo(state, name);
               if (isNext || step.retryAt() != null) {
                 steps.add(name);
               }

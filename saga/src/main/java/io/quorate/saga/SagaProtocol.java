@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElseGet;
 import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.internal.tx.call.CallRules;
 import io.quorate.core.internal.tx.call.Check;
+import io.quorate.core.internal.tx.call.CountedLimit;
 import io.quorate.core.internal.tx.call.DescribedChecks;
 import io.quorate.core.internal.tx.call.DueTimes;
 import io.quorate.core.internal.tx.call.ExpiringCalls;
@@ -462,7 +463,12 @@ final class SagaProtocol<I>
 
   @Override
   public Optional<CallLimit> slots(SagaState<I> state, Call call) {
-    return state.definitionOf(call.ref().branch()).slots();
+    return state.definitionOf(call.ref().branch()).slots().map(CountedLimit::limit);
+  }
+
+  @Override
+  public @Nullable CountedLimit atMost(SagaState<I> state, Call call) {
+    return state.definitionOf(call.ref().branch()).slots().orElse(null);
   }
 
   @Override
@@ -477,6 +483,35 @@ final class SagaProtocol<I>
     Instant saga = step.kind() == StepKind.RETRIABLE ? null : state.ledger().began().deadline();
     Instant key = ExternalCalls.keyExpiry(state, step);
     return key == null ? saga : SagaPlan.earlier(saga, key);
+  }
+
+  @Override
+  public boolean mayMarkQueued(SagaState<I> state, Call call) {
+    return QueuedMark.isAllowed(state, call.ref().branch());
+  }
+
+  @Override
+  public boolean isMarkedQueued(SagaState<I> state, Call call) {
+    return state.isQueued(call.ref().branch());
+  }
+
+  @Override
+  public Transition<SagaState<I>> markQueued(
+      SagaState<I> state, Call call, Instant now, Map<String, TxId> busyLocks) {
+    SagaTransitionBuilder<I> builder = new SagaTransitionBuilder<>(state, now);
+    SagaPlan<I> plan = plan(builder, busyLocks);
+    QueuedMark.begin(builder, call.ref().branch());
+    return plan.advance();
+  }
+
+  @Override
+  public Transition<SagaState<I>> markSent(
+      SagaState<I> state, Call call, Instant now, Map<String, TxId> busyLocks) {
+    SagaTransitionBuilder<I> builder = new SagaTransitionBuilder<>(state, now);
+    SagaPlan<I> plan = plan(builder, busyLocks);
+    plan.checkDeadline(); // Its timer may not have fired yet.
+    QueuedMark.end(builder, call.ref().branch());
+    return plan.advance();
   }
 
   @Override
@@ -501,6 +536,10 @@ final class SagaProtocol<I>
   @Override
   public Verdict perform(SagaState<I> state, Call call, Consumer<Throwable> failed) {
     Step<I, ?> step = state.definitionOf(call.ref().branch());
+    if (state.isQueued(step.name())) {
+      throw new IllegalStateException(
+          "step %s was not called, because the log shows it as queued".formatted(step.name()));
+    }
     BranchRef ref = state.forParticipant(call.ref());
     if (ref.phase() == Phase.CANCEL) {
       for (String name : state.ledger().flow(step.name()).names().perhapsCalledAs()) {

@@ -118,7 +118,7 @@ final class SagaReply<I> {
       applyToCompensation(call, step, verdict);
     } else if (builder.state().ledger().forward(step.name())) {
       applyToAction(call, step, verdict);
-    } else {
+    } else if (!builder.state().isQueued(step.name())) {
       applyDuringRollback(call, step, verdict);
     }
   }

@@ -74,11 +74,13 @@ final class SagaStanding {
   private static Standing.Branch branch(
       SagaState<?> state, String step, StepKind kind, Set<String> after) {
     StepState known = state.step(step);
+    boolean isQueued =
+        state.isQueued(step) && state.ledger().forward(step) && state.ledger().ended() == null;
     return new Standing.Branch(
         step,
         after,
         kind == StepKind.COMPENSATABLE,
-        standing(known, state.inFlight().get(step)),
+        isQueued ? Standing.State.RUNNING : standing(known, state.inFlight().get(step)),
         known.attempts(),
         known.detail());
   }

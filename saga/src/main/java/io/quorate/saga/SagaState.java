@@ -83,17 +83,25 @@ record SagaState<I>(
 
   /** Returns the context for a call, whose reference may have a former name of the step. */
   StepContext contextOf(Step<I, ?> step, BranchRef ref) {
-    StepState known = step(step.name());
-    // Recovery marks neither the items of a lost list, nor a step that a migration has postponed.
-    boolean isMigrated = !ledger.flow(step.name()).names().former().isEmpty();
-    boolean isRepeat =
-        ref.phase() == Phase.CANCEL
-            || ledger.resumed()
-            || (isMigrated && known.mayHaveRun())
-            || known.attempts() > 0
-            || known.wasCalled()
-            || known.deferral().wasSent();
+    boolean isRepeat = ref.phase() == Phase.CANCEL || mayHaveBeenSent(step.name());
     return new SagaContext(this, ref, check(step), isRepeat);
+  }
+
+  /** Returns whether an earlier call of the step's action may have reached its participant. */
+  boolean mayHaveBeenSent(String name) {
+    StepState known = step(name);
+    // Recovery marks neither the items of a lost list, nor a step that a migration has postponed.
+    boolean isMigrated = !ledger.flow(name).names().former().isEmpty();
+    return ledger.resumed()
+        || (isMigrated && known.mayHaveRun())
+        || known.attempts() > 0
+        || known.wasCalled()
+        || known.deferral().wasSent();
+  }
+
+  /** Returns whether the step has a {@link QueuedMark}. */
+  boolean isQueued(String name) {
+    return ledger.flow(name).evidence().action() == StepEvidence.Action.QUEUED;
   }
 
   I requireInput() {
@@ -225,6 +233,9 @@ record SagaState<I>(
   boolean mayRun(String name) {
     StepState state = step(name);
     if (!state.is(StepState.Status.IDLE) || isGated(name)) {
+      return false;
+    }
+    if (isQueued(name) && definitionOf(name).kind() == StepKind.COMPENSATABLE) {
       return false;
     }
     if (inFlight.containsKey(name) || name.equals(Step.ON_END)) {

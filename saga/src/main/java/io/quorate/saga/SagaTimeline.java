@@ -90,6 +90,7 @@ public final class SagaTimeline implements TimelineReader {
               .payload(began.input());
       case SagaFact.Traced traced -> null;
       case SagaFact.Locked(String step) -> TimelineEvent.of(EventType.LOCKED, step);
+      case SagaFact.Tried tried when QueuedMark.includes(tried) -> null;
       case SagaFact.Tried(String step, Phase phase, int attempt, Instant next, String cause) ->
           TimelineEvent.tried(step, phase, attempt, next, cause);
       case SagaFact.Done(String step, byte[] result) -> done(step, result, ledger);

@@ -127,7 +127,7 @@ final class SagaTransitionBuilder<I> {
   /** Calls the step, unless its {@link CrashCount} delays or parks it. */
   void call(String step, Phase phase, Duration timeout) {
     CrashCount crashes = state.step(step).crashes();
-    switch (crashes.next(isSuspect)) {
+    switch (crashes.next(isSuspect && !state.isQueued(step))) {
       case CALL -> start(step, phase, timeout);
       case RECORD_AND_CALL -> {
         noteWithoutAttempt(step, phase, now, CrashCount.CALLING);

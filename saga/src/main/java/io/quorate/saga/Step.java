@@ -3,10 +3,10 @@ package io.quorate.saga;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.tx.call.Check;
+import io.quorate.core.internal.tx.call.CountedLimit;
 import io.quorate.core.internal.tx.protocol.Deferral;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.BranchRef;
-import io.quorate.core.tx.CallLimit;
 import io.quorate.core.tx.ExternalApi;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.codec.Codec;
@@ -331,7 +331,7 @@ public final class Step<I, R> {
    */
   public Step<I, R> atMost(int calls) {
 
-    return with(copy -> copy.slots = Optional.of(new CallLimit(calls)));
+    return with(copy -> copy.slots = Optional.of(new CountedLimit(calls)));
   }
 
   /**
@@ -461,7 +461,7 @@ public final class Step<I, R> {
     return policy.isItem ? ForEach.listOf(this) : name;
   }
 
-  Optional<CallLimit> slots() {
+  Optional<CountedLimit> slots() {
     return policy.slots;
   }
 

@@ -28,6 +28,8 @@ record StepEvidence(
 
   enum Action {
     NOTHING_UNUSUAL,
+    /** It has not been sent; see {@link QueuedMark}. */
+    QUEUED,
     /** It has taken effect at a barrier. */
     APPLIED,
     /** It seemed to succeed, but may have bypassed the barrier. */

@@ -1,9 +1,9 @@
 package io.quorate.saga;
 
 import io.quorate.core.internal.tx.call.Check;
+import io.quorate.core.internal.tx.call.CountedLimit;
 import io.quorate.core.internal.tx.protocol.Deferral;
 import io.quorate.core.retry.Retry;
-import io.quorate.core.tx.CallLimit;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -28,7 +28,7 @@ final class StepPolicy<I> {
   @Nullable Function<I, String> lock;
   Duration lockWait = Duration.ofSeconds(5);
   Set<Class<? extends Throwable>> refusals = Set.of();
-  Optional<CallLimit> slots = Optional.empty();
+  Optional<CountedLimit> slots = Optional.empty();
 
   /** Whether results come from the step's own codec, and not as bytes from a participant. */
   boolean encodesResult;

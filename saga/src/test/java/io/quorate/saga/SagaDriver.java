@@ -107,6 +107,18 @@ final class SagaDriver<I> {
     return this;
   }
 
+  /** Lets a call in flight wait for a limit. */
+  SagaDriver<I> queue(String name) {
+    apply(protocol.markQueued(state, call(name), now, busy));
+    return this;
+  }
+
+  /** Ends the wait of a queued call. */
+  SagaDriver<I> admit(String name) {
+    apply(protocol.markSent(state, call(name), now, busy));
+    return this;
+  }
+
   SagaDriver<I> cancel() {
     return process(new Input.Cancel("changed my mind", now));
   }

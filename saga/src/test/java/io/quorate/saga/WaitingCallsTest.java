@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("repeat")
 final class WaitingCallsTest extends Running {
   private static final int FLOOD = 40;
+  private static final int FRESH_PLACES = 8;
   private static final Duration TIMEOUT = Duration.ofHours(1);
   private static final ExternalApi API =
       ExternalApi.defaults().withOwnClient(true).withKeyLifetime(Duration.ofHours(25));
@@ -70,6 +71,7 @@ final class WaitingCallsTest extends Running {
           .timeout(TIMEOUT);
   private SagaDefinition<String> saga;
   private SagaCoordinator sagas;
+  private Duration closeWait = Duration.ZERO;
 
   /** Blocks at the gate that its input names. Inputs that begin with "lost" fail once. */
   private void act(StepContext call, String input) throws Exception {
@@ -113,7 +115,10 @@ final class WaitingCallsTest extends Running {
     saga = definition;
     sagas =
         opened(
-            SagaCoordinator.open(failing, platform.configure(QUICK.withObserver(telemetry)), saga));
+            SagaCoordinator.open(
+                failing,
+                platform.configure(QUICK.withCloseWait(closeWait).withObserver(telemetry)),
+                saga));
   }
 
   private void startOthers(int count, String input) {
@@ -129,6 +134,15 @@ final class WaitingCallsTest extends Running {
       await().until(() -> calls.size() == 8 && sent("busy") + waiting() == FLOOD);
       return waiting();
     }
+    overload();
+    int free = FRESH_PLACES - (int) sent("lost order");
+    startOthers(free, "busy");
+    await().until(() -> sent("busy") == free);
+    return waiting();
+  }
+
+  /** Fills the limit of a slow start with retries, and returns how many others wait. */
+  private long overload() throws Exception {
     startOthers(1, "slow");
     startOthers(FLOOD, "lost");
     await().until(() -> sent("slow") == 1 && sent("lost") == FLOOD);
@@ -155,7 +169,7 @@ final class WaitingCallsTest extends Running {
     var outcome = sagas.runAsync(saga, ID, "lost order");
     await().until(() -> sent("lost order") == 1);
     exhaust(limit);
-    int expected = limit == Limit.AT_MOST ? FLOOD + 2 : 2 * FLOOD + 3;
+    int expected = limit == Limit.AT_MOST ? FLOOD + 2 : 2 * FLOOD + FRESH_PLACES + 2;
     gate("lost order").countDown();
     await().until(() -> calls.size() + waiting() == expected);
     return outcome;
@@ -194,7 +208,7 @@ final class WaitingCallsTest extends Running {
       assertThat(timers.values())
           .as("only calls that were sent have a timeout")
           .filteredOn(TIMEOUT::equals)
-          .hasSize((int) sent("lost") - FLOOD);
+          .hasSize((int) sent("lost") - FLOOD + FRESH_PLACES);
       finishOthers();
     } finally {
       System.setErr(before);
@@ -205,6 +219,31 @@ final class WaitingCallsTest extends Running {
         .containsOnlyOnce("participant overloaded")
         .containsOnlyOnce("atMost")
         .containsOnlyOnce("call limit ended");
+  }
+
+  @Test
+  void a_first_call_passes_the_waiting_retries() throws Exception {
+    open(Limit.SLOW_START, charge);
+    overload();
+
+    assertThat(sagas.run(saga, ID, "new")).isInstanceOf(Outcome.Done.class);
+  }
+
+  @Test
+  void a_retry_after_a_quick_failure_is_fresh_until_its_saga_is_reloaded() throws Exception {
+    open(Limit.SLOW_START, charge);
+    long before = overload();
+    gate("lost quickly").countDown();
+    var unused = sagas.runAsync(saga, ID, "lost quickly");
+    await().until(() -> sent("lost quickly") == 2);
+
+    failsNextAppend.set(true);
+    assertThatThrownBy(() -> sagas.cancel(ID, "not recorded").get())
+        .hasCauseInstanceOf(LogUnavailableException.class);
+    others.add(sagas.runAsync(saga, ID, "lost quickly"));
+
+    await().until(() -> waiting() == before + 1);
+    assertThat(sent("lost quickly")).isEqualTo(2);
   }
 
   @Test
@@ -253,12 +292,7 @@ final class WaitingCallsTest extends Running {
   private void assertSentAfterTwelveHours() throws Exception {
     var outcome = waitingFirstCall(Limit.SLOW_START);
 
-    timers.forEach(
-        (task, delay) -> {
-          if (delay.minusHours(12).abs().toMinutes() < 10) {
-            task.run();
-          }
-        });
+    fireTimers(Duration.ofHours(12));
 
     assertThat(outcome.get()).isInstanceOf(Outcome.Done.class);
   }
@@ -343,6 +377,48 @@ final class WaitingCallsTest extends Running {
     assertThat(calls).doesNotContain("new");
     var next = opened(SagaCoordinator.open(log, QUICK, saga));
     assertThat(next.run(saga, ID, "new")).isInstanceOf(Outcome.Done.class);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void a_cancelled_first_call_to_an_external_api_is_not_settled(Limit limit) throws Exception {
+    open(limit, charge.external(API.withSettling(true)));
+    var outcome = waitingFirstCall(limit);
+
+    sagas.cancel(ID, "by the customer").get();
+
+    assertThat(outcome.get()).isInstanceOf(Outcome.Undone.class);
+    finishOthers();
+    assertThat(calls).doesNotContain("new", "undo new");
+  }
+
+  @Test
+  void a_call_that_becomes_due_while_draining_is_left_unsent() throws Exception {
+    var mail = steps.pivot("mail", (call, input) -> calls.add("mail"));
+    closeWait = TIMEOUT.multipliedBy(4);
+    openWith(saga(1, charge, mail.external(ExternalApi.defaults().withOwnClient(true))));
+    var unused = sagas.runAsync(saga, ID, "slow");
+    await().until(() -> sent("slow") == 1);
+
+    Thread closing = Thread.startVirtualThread(sagas::close);
+    await().until(() -> timers.containsValue(closeWait.dividedBy(2)));
+    fireTimers(closeWait.dividedBy(2));
+    gate("slow").countDown();
+    closing.join();
+
+    assertThat(calls).containsExactly("slow");
+    var next = opened(SagaCoordinator.open(log, QUICK, saga));
+    assertThat(next.run(saga, ID, "slow")).isInstanceOf(Outcome.Done.class);
+    assertThat(calls).containsExactly("slow", "mail");
+  }
+
+  private void fireTimers(Duration about) {
+    timers.forEach(
+        (task, delay) -> {
+          if (delay.minus(about).abs().toMinutes() < 10) {
+            task.run();
+          }
+        });
   }
 
   private final class RecordedTimers implements Timers {

@@ -55,6 +55,8 @@ public final class Causes {
     BACKING_OFF("the process stopped during the call"),
     /** Such a call has returned. */
     RETURNED("the call returned after a restart"),
+    /** An external action waits for a limit, and was not sent. It follows another mark. */
+    QUEUED(" (no: it is queued)"),
     /** A step may have run under several names. An operator's retry allows the call. */
     AMBIGUOUS_NAME("an earlier release renamed this step while it was unfinished"),
     /** An external API may not recognize the key. An operator's retry allows the call. */

@@ -6,12 +6,10 @@ import io.quorate.core.internal.concurrent.InFlightCounter;
 import io.quorate.core.internal.tx.PooledCalls;
 import io.quorate.core.internal.tx.call.ExpiringCalls;
 import io.quorate.core.internal.tx.call.Failure;
-import io.quorate.core.internal.tx.call.QueuedCalls;
 import io.quorate.core.internal.tx.call.ReceiptMismatch;
 import io.quorate.core.internal.tx.overload.StepQueues;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.time.Timers;
-import io.quorate.core.tx.CallLimit;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.machine.Call;
 import io.quorate.core.tx.machine.ProtocolId;
@@ -19,7 +17,6 @@ import io.quorate.core.tx.machine.TransactionProtocol;
 import io.quorate.core.tx.runtime.CallScope;
 import io.quorate.core.tx.runtime.RuntimePort;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,20 +31,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A call that times out is interrupted and then given a grace period to return. A call that
  * responds to the interrupt therefore does not overlap with the next attempt.
  *
- * <p>Before its timeout begins, a call may wait for a concurrency limit: its own {@code atMost}, or
- * else that of the {@link StepQueues}.
+ * <p>Before its timeout begins, a call may wait for a concurrency limit; see {@link CallWait}.
  */
 final class CallRunner {
-  /** A handler that also shows what has happened to its transaction while the call waited. */
-  interface Requester extends RuntimePort.ReplyHandler {
-    /** Returns whether the transaction has left memory, so that it needs no verdict. */
-    boolean isEvicted();
-
-    /** Returns the time on the log's clock. */
-    Instant now();
-  }
-
   private static final Timers.Timer NONE = () -> {};
+  private static final String INTERRUPTED = "interrupted while waiting for a slot";
+  private static final Verdict UNSENT = Verdict.Unknown.notSent(INTERRUPTED);
 
   private final Timers timers;
   private final Ticker ticker;
@@ -57,6 +46,7 @@ final class CallRunner {
   private final InFlightCounter inFlight = new InFlightCounter();
   private final FailureLog failures = new FailureLog(Loggers.runtime());
   private final Map<ProtocolId, StepQueues> queues = new ConcurrentHashMap<>();
+  private final CallWait.Collaborators waits;
   // Shutdown has two stages, and stopped implies isDraining: first no new call is sent, and then
   // the running calls are interrupted. Neither flag is ever cleared.
 
@@ -68,6 +58,11 @@ final class CallRunner {
     this.timers = timers;
     this.grace = grace;
     this.observers = observers;
+    waits = new CallWait.Collaborators(observers, this::queuesOf, this::after);
+  }
+
+  private StepQueues queuesOf(ProtocolId definition) {
+    return queues.computeIfAbsent(definition, id -> new StepQueues(id, ticker, Loggers.runtime()));
   }
 
   /**
@@ -89,6 +84,7 @@ final class CallRunner {
     // Checked after the call is registered. stop() sets the flag before it interrupts the
     // registered calls, so a concurrent start is either discarded here or interrupted there.
     if (isDraining) {
+      run.wait.markQueued();
       run.discard();
     } else {
       threads.execute(run);
@@ -156,15 +152,12 @@ final class CallRunner {
     running.forEach(RunningCall::interrupt);
   }
 
-  private interface Wait {
-    void run() throws InterruptedException;
-  }
-
   private final class RunningCall<S> implements Runnable {
     private final S state;
     private final TransactionProtocol<S> protocol;
     private final Call call;
     private final RuntimePort.ReplyHandler handler;
+    private final CallWait<S> wait;
 
     /**
      * Serializes completion with timeouts and cancellation, so that an interrupt never reaches the
@@ -185,10 +178,8 @@ final class CallRunner {
     private volatile boolean cancelled;
     private volatile @Nullable Throwable thrown;
 
-    /** Held until the verdict, so an abandoned call frees it, unlike a slot of {@code atMost}. */
-    private volatile StepQueues.@Nullable Place place;
-
     private volatile boolean wasSent;
+    private volatile long sentNanos;
 
     RunningCall(
         TransactionProtocol<S> protocol, S state, Call call, RuntimePort.ReplyHandler handler) {
@@ -196,6 +187,9 @@ final class CallRunner {
       this.call = call;
       this.handler = handler;
       this.state = state;
+      @SuppressWarnings("unchecked") // A transaction passes its own protocol and handler.
+      Requester<S> requester = handler instanceof Requester<?> own ? (Requester<S>) own : null;
+      wait = new CallWait<>(waits, protocol, state, call, requester);
     }
 
     @Override
@@ -219,70 +213,21 @@ final class CallRunner {
     @Nullable Verdict perform(Runnable onStart) {
       CallScope.Scope scope = observers.around(call.ref());
       try {
-        CallLimit slots = protocol.slots(state, call).orElse(null);
-        if (slots == null) {
-          return awaitTurn() ? sendAfterWait(onStart) : send(onStart);
-        }
-        countWhile(slots::acquire);
-        try {
-          return sendAfterWait(onStart);
-        } finally {
-          slots.release();
-        }
+        return wait.await() ? sendAfterWait(onStart) : send(onStart);
       } catch (InterruptedException waiting) {
         Thread.currentThread().interrupt();
-        return new Verdict.Unknown("interrupted while waiting for a slot");
+        return wait.isMarked() ? UNSENT : new Verdict.Unknown(INTERRUPTED);
       } catch (Throwable failure) {
         thrown = failure;
         return Verdict.Unknown.of(failure);
       } finally {
+        wait.releaseSlot();
         scope.close();
       }
     }
 
-    /** Takes a place in the step's queue, if it has one, and returns whether the call waited. */
-    private boolean awaitTurn() throws InterruptedException {
-      if (!(protocol instanceof QueuedCalls<S> calls && handler instanceof Requester requester)) {
-        return false;
-      }
-      String step = calls.queue(state, call);
-      if (step == null) {
-        return false;
-      }
-      StepQueues.Place entered =
-          queues
-              .computeIfAbsent(protocol.id(), id -> new StepQueues(id, ticker, Loggers.runtime()))
-              .enter(step, call.timeout());
-      place = entered;
-      if (!entered.mustWait()) {
-        return false;
-      }
-      Instant deadline = calls.deadline(state, call);
-      Timers.Timer waitMax = NONE;
-      if (deadline != null) {
-        // The other half is left for retries and later steps.
-        Duration spare = Duration.between(requester.now(), deadline).minus(call.timeout());
-        waitMax = after(spare.dividedBy(2), entered::stopWaiting);
-      }
-      try {
-        countWhile(entered::await);
-      } finally {
-        waitMax.cancel();
-      }
-      return true;
-    }
-
-    private void countWhile(Wait wait) throws InterruptedException {
-      observers.onWaitingCalls(protocol.id(), call.ref(), 1);
-      try {
-        wait.run();
-      } finally {
-        observers.onWaitingCalls(protocol.id(), call.ref(), -1);
-      }
-    }
-
     private @Nullable Verdict sendAfterWait(Runnable onStart) {
-      if (handler instanceof Requester requester) {
+      if (handler instanceof Requester<?> requester) {
         if (requester.isEvicted()) {
           return null; // Once reloaded, the transaction may already have compensated this call.
         }
@@ -296,12 +241,25 @@ final class CallRunner {
 
     private @Nullable Verdict send(Runnable onStart) {
       if (isDraining) {
+        wait.markDropped();
         return null;
       }
+      S current = state;
+      if (wait.isMarked()) {
+        current = wait.markSent();
+        if (current == null || stopped) {
+          return null;
+        }
+        if (cancelled || !protocol.isWanted(current, call)) {
+          cancel();
+          return UNSENT;
+        }
+      }
+      sentNanos = ticker.nanos();
       wasSent = true;
       onStart.run();
       return requireNonNull(
-          protocol.perform(state, call, failure -> thrown = failure), "no verdict");
+          protocol.perform(current, call, failure -> thrown = failure), "no verdict");
     }
 
     private void interruptThread() {
@@ -371,10 +329,7 @@ final class CallRunner {
         completionLock.unlock();
       }
       try {
-        StepQueues.Place held = place;
-        if (held != null) {
-          held.leave(wasSent && !cancelled && !stopped ? verdict : null);
-        }
+        wait.leave(wasSent && !cancelled && !stopped ? verdict : null, ticker.nanos() - sentNanos);
         if (verdict == null) {
           return;
         }

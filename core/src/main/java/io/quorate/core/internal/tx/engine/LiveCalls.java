@@ -1,5 +1,6 @@
 package io.quorate.core.internal.tx.engine;
 
+import io.quorate.core.internal.tx.call.QueuedCalls;
 import io.quorate.core.internal.tx.call.UnstorableResultException;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Verdict;
@@ -15,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +30,8 @@ final class LiveCalls<S> {
   /** The caller on whose thread the calls run, and the calls that it has yet to make. */
   private record Inline(OutcomeFuture caller, ArrayDeque<Call> queued) {}
 
-  private record Reply(LiveTransaction<?> live, Call call) implements CallRunner.Requester {
+  private record Reply<S>(LiveTransaction<S> live, Call call, boolean isFresh)
+      implements Requester<S> {
     @Override
     public void accept(Verdict verdict, boolean hasReturned) {
       live.onReply(call, verdict, hasReturned);
@@ -43,6 +46,21 @@ final class LiveCalls<S> {
     public Instant now() {
       return live.now();
     }
+
+    @Override
+    public void onLoss() {
+      live.calls().hasLostCall = true;
+    }
+
+    @Override
+    public CompletableFuture<@Nullable S> markQueued(QueuedCalls<S> protocol) {
+      return live.submit(busy -> protocol.markQueued(live.state(), call, now(), busy));
+    }
+
+    @Override
+    public CompletableFuture<@Nullable S> markSent(QueuedCalls<S> protocol) {
+      return live.submit(busy -> protocol.markSent(live.state(), call, now(), busy));
+    }
   }
 
   private final RuntimePort port;
@@ -50,6 +68,10 @@ final class LiveCalls<S> {
   private final LiveTransaction<S> live;
   private final List<InFlight> inFlight = new ArrayList<>(0);
   private @Nullable Inline inline;
+  private boolean hasVerdict;
+
+  /** See {@link Requester#isFresh}. Also set by the threads of calls. */
+  private volatile boolean hasLostCall;
 
   /** Whether calls inherit the thread-locals of the caller that began the transaction. */
   private final Context context;
@@ -118,15 +140,28 @@ final class LiveCalls<S> {
       inline.queued().add(call);
       return;
     }
-    Context chosen = call.ref().attempt() == 1 && live.isPoolable() ? Context.POOLED : context;
-    Runnable cancel = port.call(live.protocol(), live.state(), call, chosen, new Reply(live, call));
+    boolean isRetry = call.ref().attempt() > 1;
+    if (isRetry && !hasVerdict) {
+      hasLostCall = true; // The log does not show how long the earlier attempt took.
+    }
+    var reply = new Reply<>(live, call, !isRetry || !hasLostCall);
+    Context chosen = !isRetry && live.isPoolable() ? Context.POOLED : context;
+    Runnable cancel = port.call(live.protocol(), live.state(), call, chosen, reply);
     inFlight.add(new InFlight(call, cancel));
   }
 
-  /** Interrupts the calls that the protocol needed in state {@code before} but no longer needs. */
-  void cancelUnwanted(S before) {
+  /**
+   * Interrupts the calls that the protocol needed in state {@code before} but no longer needs.
+   *
+   * @param includesSent false to interrupt only those that are marked as queued
+   */
+  void cancelUnwanted(S before, boolean includesSent) {
     for (InFlight each : inFlight) {
-      if (live.protocol().isWanted(before, each.call)
+      boolean isQueued =
+          live.protocol() instanceof QueuedCalls<S> calls
+              && calls.isMarkedQueued(before, each.call);
+      if ((includesSent || isQueued)
+          && live.protocol().isWanted(before, each.call)
           && !live.protocol().isWanted(live.state(), each.call)) {
         each.cancel.run();
       }
@@ -147,6 +182,7 @@ final class LiveCalls<S> {
 
   private void applyReply(Call call, Verdict verdict)
       throws TransactionLogException, UnreadableHistoryException {
+    hasVerdict = true;
     try {
       live.step(new Input.Reply(call, verdict, live.now()));
     } catch (LogWriter.RejectedException rejected) {

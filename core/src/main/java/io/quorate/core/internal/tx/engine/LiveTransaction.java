@@ -250,6 +250,29 @@ public final class LiveTransaction<S> {
     }
   }
 
+  /**
+   * Applies a transition in the background, to this instance only: a reloaded one has other calls.
+   * The result is the next state, or {@code null} if this instance is evicted.
+   */
+  CompletableFuture<@Nullable S> submit(LogWriter.TransitionFactory<S> transition) {
+    CompletableFuture<@Nullable S> next = new CompletableFuture<>();
+    Job job =
+        any -> {
+          try {
+            if (!evicted) {
+              commit(transition, /* cancelsSentCalls= */ true);
+              next.complete(state);
+            }
+          } catch (SequenceConflictException conflict) {
+            reload();
+          } finally {
+            next.complete(null);
+          }
+        };
+    with.table().submit(tx, job);
+    return next;
+  }
+
   private void submitTick(boolean isTimer) {
     with.table()
         .submit(
@@ -295,9 +318,7 @@ public final class LiveTransaction<S> {
       // Nothing was written, so a request that is too large for the log concerns only its sender.
       throw new RequestRefusedException("transaction %s: %s".formatted(tx, rejected.getMessage()));
     } catch (SequenceConflictException conflict) {
-      evict();
-      calls.leaveInlineMode();
-      with.loader().get().reload(entry);
+      reload();
       LiveTransaction<?> reloaded = entry.running;
       if (reloaded != null) {
         reloaded.commit(input);
@@ -306,13 +327,26 @@ public final class LiveTransaction<S> {
     }
   }
 
+  private void reload() throws TransactionLogException, UnreadableHistoryException {
+    evict();
+    calls.leaveInlineMode();
+    with.loader().get().reload(entry);
+  }
+
   private void commit(Input input) throws TransactionLogException, UnreadableHistoryException {
+    commit(
+        busy -> protocol.step(state, input, busy),
+        input instanceof Input.Cancel || input instanceof Input.Tick);
+  }
+
+  private void commit(LogWriter.TransitionFactory<S> transition, boolean cancelsSentCalls)
+      throws TransactionLogException, UnreadableHistoryException {
     S before = state;
-    Transition<S> next = with.writer().write(tx, epoch, busy -> protocol.step(before, input, busy));
+    Transition<S> next = with.writer().write(tx, epoch, transition);
     publish(next);
     perform(next);
-    if (!evicted && (input instanceof Input.Cancel || input instanceof Input.Tick)) {
-      calls.cancelUnwanted(before);
+    if (!evicted) {
+      calls.cancelUnwanted(before, cancelsSentCalls);
     }
   }
 

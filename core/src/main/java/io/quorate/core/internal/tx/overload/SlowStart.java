@@ -1,46 +1,99 @@
 package io.quorate.core.internal.tx.overload;
 
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the concurrent calls of one saga step after they have overloaded its participant. Without
  * a limit, retries queue behind abandoned requests and time out too (congestion collapse).
  *
- * <ol>
+ * <p><b>Detecting an overload.</b> A step starts without a limit, and counts two kinds of result.
+ *
+ * <ul>
  *   <li>An <i>answer</i> is a known verdict after more than 5 ms. A quicker call may not have
  *       reached the participant.
  *   <li>A <i>loss</i> is an unknown verdict after at least 1 s, if a recent answer took over half
  *       as long, or {@linkplain #projected predicts} that much. That is evidence of a queue, which
  *       a participant that hangs does not give.
- *   <li>Both counts decay by {@code exp(-elapsed / timeout)}. When losses exceed answers by 32, the
- *       step <i>falls back</i> to a limit of 8, and further calls wait in order of arrival.
- *   <li>An answer raises the limit by one if it lies in the first quarter of the span from the
- *       {@link Baseline} since the fallback to the loss that caused it.
+ * </ul>
+ *
+ * <p>Both counts decay by {@code exp(-elapsed / timeout)}. When losses exceed answers by 32, the
+ * step <i>falls back</i> to a limit of 8, and further calls wait.
+ *
+ * <p><b>Adjusting the limit.</b> An answer is <i>quick</i> if {@code duration - baseline <= (loss -
+ * baseline) / 4}, and otherwise <i>slow</i>. The {@link Baseline} is measured since the fallback,
+ * and {@code loss} is the duration of the call that caused the fallback.
+ *
+ * <ul>
+ *   <li>A quick answer raises the limit by one.
+ *   <li>After 8 slow answers in a row, each further one lowers it by one. At the minimum of 8, it
+ *       resets the baseline instead, because the participant is then slow even without a queue.
  *   <li>The limit ends at a known verdict that leaves fewer calls than it allows.
- * </ol>
+ * </ul>
+ *
+ * <p><b>Admitting calls.</b> A call is <i>fresh</i> unless it is a retry of a saga that may already
+ * have timed out; see {@link StepQueues#enter}. A step can have several destinations, such as
+ * tenants, and the retries for one that hangs must not block the calls to the others.
+ *
+ * <ul>
+ *   <li>Fresh calls are admitted before the others, and each kind in order of arrival.
+ *   <li>While fewer than 8 fresh calls are in flight, one is admitted even above the limit. It
+ *       counts as in flight, but its verdict is ignored: a healthy destination would otherwise
+ *       raise the limit for the overloaded one.
+ * </ul>
  *
  * <p>Pure, and not thread-safe. Times are nanoseconds, and {@code now} must not be negative or
  * decrease.
  *
- * @param <C> a call
+ * @param <C> a call, which must not equal another call that is waiting or in flight
  */
 final class SlowStart<C> {
+  /** The limit after a fallback, which is also the minimum. */
   static final int FIRST_LIMIT = 8;
 
-  private static final int UNLIMITED = Integer.MAX_VALUE;
-  private static final int EXCESS_LOSSES = 32;
-  private static final long ANSWER_NANOS_MIN = 5_000_000;
-  private static final long LOSS_NANOS_MIN = 1_000_000_000;
+  /** A call that fails sooner, as on a refused connection, has not timed out in a queue. */
+  static final long LOSS_NANOS_MIN = 1_000_000_000;
 
-  /** A duration that indicates a queue, and fades by a quarter of the elapsed time. */
+  private static final int UNLIMITED = Integer.MAX_VALUE;
+  private static final long ANSWER_NANOS_MIN = 5_000_000;
+
+  /** The margin of losses over answers, so that a few timeouts cause no fallback. */
+  private static final int EXCESS_LOSSES = 32;
+
+  /** The fresh calls that may always be in flight. Bounded, because a new batch is fresh too. */
+  private static final int FRESH_PLACES = 8;
+
+  /** The slow answers in a row that leave the limit unchanged, because they may be outliers. */
+  private static final int SLOW_ANSWERS_TOLERATED = 8;
+
+  /** The answers in one round of the {@link Baseline}. */
+  private static final int BASELINE_ROUND_SIZE = 8;
+
+  /** A quick answer uses at most a quarter of the time that a call can queue before it is lost. */
+  private static final int QUICK_DELAY_DIVISOR = 4;
+
+  /** A queue explains a loss only if the evidence exceeds half of the loss's duration. */
+  private static final int LOSS_EVIDENCE_DIVISOR = 2;
+
+  /** Evidence fades by a quarter of the elapsed time, so it lasts until queued calls time out. */
+  private static final int EVIDENCE_FADE_DIVISOR = 4;
+
+  /** An answer has a weight of a quarter in {@link #recentDelay}, which damps an outlier. */
+  private static final int DELAY_SMOOTHING = 4;
+
+  /** A quicker answer has a weight of an eighth in {@link #slowest}, so one does not refute it. */
+  private static final int SLOWEST_SMOOTHING = 8;
+
+  /** A duration that indicates a queue, and fades over time. */
   static final class Evidence {
     private long duration;
     private long answeredAt;
 
     private long at(long now) {
-      return duration - (now - answeredAt) / 4;
+      return duration - (now - answeredAt) / EVIDENCE_FADE_DIVISOR;
     }
 
     private void set(long answer, long now) {
@@ -67,7 +120,7 @@ final class SlowStart<C> {
      */
     long add(long answer) {
       sum += answer;
-      if (++count == FIRST_LIMIT) {
+      if (++count == BASELINE_ROUND_SIZE) {
         lowest = Math.min(lowest, sum / count);
         sum = 0;
         count = 0;
@@ -93,10 +146,18 @@ final class SlowStart<C> {
   private final Evidence projected = new Evidence();
 
   private final long timeout;
-  private final SequencedSet<C> waiting = new LinkedHashSet<>();
+  private final SequencedSet<C> waitingFresh = new LinkedHashSet<>();
+  private final SequencedSet<C> waitingRetries = new LinkedHashSet<>();
+
+  /** The fresh calls in flight, including those that were sent before the fallback. */
+  private final Set<C> freshInFlight = new HashSet<>();
+
+  /** The subset of {@link #freshInFlight} that was admitted above the limit. */
+  private final Set<C> aboveLimit = new HashSet<>();
+
   private int limit = UNLIMITED;
 
-  /** Can exceed the limit, after a fallback and through {@link #stopWaiting}. */
+  /** Can exceed the limit: after it falls, through fresh calls and through {@link #stopWaiting}. */
   private int inFlight;
 
   private double answers;
@@ -104,6 +165,7 @@ final class SlowStart<C> {
   private long decayedAt;
   private Baseline baseline = new Baseline();
   private long fallbackLoss;
+  private int slowAnswersInARow;
 
   /** The moving average of the time by which answers exceed the baseline. */
   private long recentDelay;
@@ -118,43 +180,69 @@ final class SlowStart<C> {
   }
 
   /** Counts a call as in flight and returns true, or else queues it for {@link #admitNext}. */
-  boolean admit(C call) {
-    if (inFlight >= limit) {
-      waiting.add(call);
+  boolean admit(C call, boolean isFresh) {
+    if (!hasPlace(isFresh)) {
+      (isFresh ? waitingFresh : waitingRetries).add(call);
       return false;
     }
-    inFlight++;
+    start(call, isFresh);
     return true;
   }
 
-  /** Admits the oldest waiting call if it fits. After each ended call, repeat this until null. */
+  /** Admits the next waiting call if it fits. After each ended call, repeat this until null. */
   @Nullable C admitNext() {
-    if (waiting.isEmpty() || inFlight >= limit) {
+    boolean isFresh = !waitingFresh.isEmpty();
+    SequencedSet<C> waiting = isFresh ? waitingFresh : waitingRetries;
+    if (waiting.isEmpty() || !hasPlace(isFresh)) {
       return null;
     }
-    inFlight++;
-    return waiting.removeFirst();
+    C call = waiting.removeFirst();
+    start(call, isFresh);
+    return call;
   }
 
-  /** Admits a call regardless of the limit, if it is still waiting. */
+  /** Admits a call regardless of the limit, if it is still waiting. It takes no fresh place. */
   void stopWaiting(C call) {
-    if (waiting.remove(call)) {
+    if (waitingFresh.remove(call) || waitingRetries.remove(call)) {
       inFlight++;
     }
   }
 
-  /** Ends an admitted call that was cancelled or never sent, and so is no evidence. */
-  void onDropped() {
+  private boolean hasPlace(boolean isFresh) {
+    return inFlight < limit || (isFresh && freshInFlight.size() < FRESH_PLACES);
+  }
+
+  private void start(C call, boolean isFresh) {
+    if (isFresh) {
+      freshInFlight.add(call);
+      if (inFlight >= limit) {
+        aboveLimit.add(call);
+      }
+    }
+    inFlight++;
+  }
+
+  /** Frees the place of a call, and returns whether its verdict counts. */
+  private boolean end(C call) {
     inFlight--;
+    freshInFlight.remove(call);
+    return !aboveLimit.remove(call);
+  }
+
+  /** Ends an admitted call that was cancelled or never sent, and so is no evidence. */
+  void onDropped(C call) {
+    end(call);
   }
 
   /** Ends an admitted call that has any verdict but {@code Unknown}. */
-  void onKnown(long duration, long now) {
-    inFlight--;
+  void onKnown(C call, long duration, long now) {
+    if (!end(call)) {
+      return;
+    }
     if (duration > ANSWER_NANOS_MIN) {
       onAnswer(duration, now);
     }
-    if (inFlight + waiting.size() < limit) {
+    if (inFlight + waitingFresh.size() + waitingRetries.size() < limit) {
       limit = UNLIMITED;
     }
   }
@@ -164,23 +252,40 @@ final class SlowStart<C> {
     answers++;
     long unqueued = baseline.add(duration);
     long delay = duration - unqueued;
-    recentDelay += (delay - recentDelay) / 4;
-    slowest.set(Math.max(duration, (7 * slowest.at(now) + duration) / 8), now);
+    recentDelay += (delay - recentDelay) / DELAY_SMOOTHING;
+    long smoothed = ((SLOWEST_SMOOTHING - 1) * slowest.at(now) + duration) / SLOWEST_SMOOTHING;
+    slowest.set(Math.max(duration, smoothed), now);
     shared.raise(recentDelay, now);
     double drain = delay > LOSS_NANOS_MIN ? (double) duration * inFlight / answers : 0;
     projected.set(Math.min(timeout, (long) drain), now);
-    if (isLimited() && delay <= (fallbackLoss - unqueued) / 4) {
+    if (isLimited()) {
+      adjustLimit(delay <= (fallbackLoss - unqueued) / QUICK_DELAY_DIVISOR);
+    }
+  }
+
+  private void adjustLimit(boolean isQuick) {
+    if (isQuick) {
       limit++;
+      slowAnswersInARow = 0;
+    } else if (slowAnswersInARow < SLOW_ANSWERS_TOLERATED) {
+      slowAnswersInARow++;
+    } else if (limit > FIRST_LIMIT) {
+      limit--;
+    } else {
+      baseline = new Baseline();
     }
   }
 
   /** Ends an admitted call whose verdict is {@code Unknown}. */
-  void onUnknown(long duration, long now) {
-    inFlight--;
+  void onUnknown(C call, long duration, long now) {
+    if (!end(call)) {
+      return;
+    }
     // A call that ignores its interrupt ends only after a grace period.
     long loss = Math.min(duration, timeout);
     long own = Math.max(slowest.at(now), projected.at(now));
-    if (duration < LOSS_NANOS_MIN || Math.max(own, shared.at(now)) <= loss / 2) {
+    if (duration < LOSS_NANOS_MIN
+        || Math.max(own, shared.at(now)) <= loss / LOSS_EVIDENCE_DIVISOR) {
       return;
     }
     decay(now);

@@ -13,6 +13,9 @@ import org.slf4j.Logger;
 
 /** Applies {@link SlowStart} to the threads that call the steps of one definition. Thread-safe. */
 public final class StepQueues {
+  /** The minimum duration of a call whose unknown verdict may be a timeout in a queue: 1 s. */
+  public static final long LOSS_NANOS_MIN = SlowStart.LOSS_NANOS_MIN;
+
   private final ProtocolId definition;
   private final Ticker ticker;
   private final Logger logger;
@@ -31,14 +34,19 @@ public final class StepQueues {
     originNanos = ticker.nanos();
   }
 
-  /** Returns the place of a new call, which must {@linkplain Place#leave leave} it exactly once. */
-  public Place enter(String step, Duration timeout) {
+  /**
+   * Returns the place of a new call, which must {@linkplain Place#leave leave} it exactly once.
+   *
+   * @param isFresh whether the call has priority; false only for a retry whose saga has had an
+   *     unknown verdict after at least {@link #LOSS_NANOS_MIN}, or was loaded with a retry due
+   */
+  public Place enter(String step, Duration timeout, boolean isFresh) {
     lock.lock();
     try {
       SlowStart<Place> rule =
           steps.computeIfAbsent(step, name -> new SlowStart<>(shared, timeout.toNanos()));
       Place place = new Place(step, rule);
-      if (!rule.admit(place)) {
+      if (!rule.admit(place, isFresh)) {
         place.turn = new CountDownLatch(1);
       }
       return place;
@@ -55,8 +63,6 @@ public final class StepQueues {
     /** Null if the call was admitted immediately. */
     private @Nullable CountDownLatch turn;
 
-    private volatile long sentNanos = ticker.nanos();
-
     private Place(String step, SlowStart<Place> rule) {
       this.step = step;
       this.rule = rule;
@@ -71,7 +77,6 @@ public final class StepQueues {
     public void await() throws InterruptedException {
       if (turn != null) {
         turn.await();
-        sentNanos = ticker.nanos();
       }
     }
 
@@ -92,8 +97,9 @@ public final class StepQueues {
      * Frees the place for the next calls.
      *
      * @param verdict {@code null} if the call was cancelled or not sent
+     * @param durationNanos the time since the call was sent
      */
-    public void leave(@Nullable Verdict verdict) {
+    public void leave(@Nullable Verdict verdict, long durationNanos) {
       boolean wasLimited;
       boolean isLimited;
       lock.lock();
@@ -102,7 +108,7 @@ public final class StepQueues {
           rule.stopWaiting(this);
         }
         wasLimited = rule.isLimited();
-        count(verdict, ticker.nanos());
+        count(verdict, durationNanos, ticker.nanos() - originNanos);
         isLimited = rule.isLimited();
         for (Place next = rule.admitNext(); next != null; next = rule.admitNext()) {
           next.stopWaiting();
@@ -122,13 +128,13 @@ public final class StepQueues {
       }
     }
 
-    private void count(@Nullable Verdict verdict, long nanos) {
+    private void count(@Nullable Verdict verdict, long duration, long now) {
       if (verdict == null) {
-        rule.onDropped();
+        rule.onDropped(this);
       } else if (verdict instanceof Verdict.Unknown) {
-        rule.onUnknown(nanos - sentNanos, nanos - originNanos);
+        rule.onUnknown(this, duration, now);
       } else {
-        rule.onKnown(nanos - sentNanos, nanos - originNanos);
+        rule.onKnown(this, duration, now);
       }
     }
   }

@@ -1,9 +1,13 @@
 package io.quorate.core.internal.tx.overload;
 
-import static io.quorate.core.internal.tx.overload.SimulatedBatch.HANGS;
-import static io.quorate.core.internal.tx.overload.SimulatedBatch.nanos;
+import static io.quorate.core.internal.tx.overload.Simulation.HANGS;
+import static io.quorate.core.internal.tx.overload.Simulation.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.quorate.core.internal.tx.overload.SimulatedServer.Service;
+import io.quorate.core.retry.Retry;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -12,6 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,16 +28,40 @@ class SlowStartTest {
 
   private static void answer(SlowStart<Integer> rule, int calls, double duration, double at) {
     for (int i = 0; i < calls; i++) {
-      assertThat(rule.admit(i)).isTrue();
-      rule.onKnown(nanos(duration), nanos(at));
+      assertThat(rule.admit(i, false)).isTrue();
+      rule.onKnown(i, nanos(duration), nanos(at));
     }
   }
 
   private void lose(int calls, double duration, double at) {
     for (int i = 0; i < calls; i++) {
-      assertThat(step.admit(i)).isTrue();
-      step.onUnknown(nanos(duration), nanos(at));
+      assertThat(step.admit(i, false)).isTrue();
+      step.onUnknown(i, nanos(duration), nanos(at));
     }
+  }
+
+  private void fallBack() {
+    answer(step, 1, 29, 30);
+    lose(33, 30, 30);
+  }
+
+  /** Offers a range of retries, and returns those that need not wait. */
+  private List<Integer> offerRetries(int from, int to) {
+    return IntStream.range(from, to).filter(call -> step.admit(call, false)).boxed().toList();
+  }
+
+  private List<Integer> offerFresh(int from, int to) {
+    return IntStream.range(from, to).filter(call -> step.admit(call, true)).boxed().toList();
+  }
+
+  /** Answers a range of calls, and returns how many waiting calls they admit in total. */
+  private int admittedByAnswers(int from, int to, double duration) {
+    int count = 0;
+    for (int call = from; call < to; call++) {
+      step.onKnown(call, nanos(duration), nanos(60));
+      count += admitted().size();
+    }
+    return count;
   }
 
   private List<Integer> admitted() {
@@ -64,21 +93,20 @@ class SlowStartTest {
 
   @Test
   void quick_answers_raise_the_limit_until_it_ends() {
-    answer(step, 1, 29, 30);
-    lose(33, 30, 30);
-    assertThat(IntStream.range(0, 14).filter(step::admit)).containsExactly(0, 1, 2, 3, 4, 5, 6, 7);
+    fallBack();
+    assertThat(offerRetries(0, 14)).containsExactly(0, 1, 2, 3, 4, 5, 6, 7);
 
-    step.onKnown(nanos(2), nanos(32));
+    step.onKnown(0, nanos(2), nanos(32));
     assertThat(admitted()).containsExactly(8, 9);
-    step.onKnown(nanos(9), nanos(39));
+    step.onKnown(1, nanos(9), nanos(39));
     assertThat(admitted()).containsExactly(10, 11);
-    step.onKnown(nanos(20), nanos(50));
+    step.onKnown(2, nanos(20), nanos(50));
     assertThat(admitted()).containsExactly(12);
-    step.onKnown(nanos(20), nanos(50));
+    step.onKnown(3, nanos(20), nanos(50));
     assertThat(admitted()).containsExactly(13);
-    step.onUnknown(nanos(30), nanos(60));
+    step.onUnknown(4, nanos(30), nanos(60));
     assertThat(step.isLimited()).isTrue();
-    step.onKnown(nanos(20), nanos(60));
+    step.onKnown(5, nanos(20), nanos(60));
     assertThat(step.isLimited()).isFalse();
   }
 
@@ -105,18 +133,109 @@ class SlowStartTest {
 
   @Test
   void a_cache_hit_does_not_keep_the_limit_low() {
-    answer(step, 1, 29, 30);
-    lose(33, 30, 30);
-    IntStream.range(0, 1_000).forEach(step::admit);
+    fallBack();
+    offerRetries(0, 1_000);
 
     for (int i = 0; i < 300; i++) {
-      step.onKnown(nanos(i % 100 == 0 ? 0.02 : 10), nanos(40));
+      step.onKnown(i, nanos(i % 100 == 0 ? 0.02 : 10), nanos(40));
       assertThat(admitted()).hasSize(2);
     }
   }
 
-  record Workload(
-      String name, int sagas, SimulatedBatch.Service service, Consumer<SimulatedBatch> setUp) {
+  @Test
+  void fresh_calls_have_eight_places_even_above_the_limit() {
+    fallBack();
+    offerRetries(0, 20);
+
+    assertThat(offerFresh(100, 110)).hasSize(8);
+    step.onDropped(0);
+    assertThat(admitted()).isEmpty();
+    step.onDropped(100);
+    assertThat(admitted()).containsExactly(108);
+  }
+
+  @Test
+  void fresh_calls_from_before_the_fallback_occupy_places() {
+    offerFresh(100, 105);
+    fallBack();
+    offerRetries(0, 20);
+
+    assertThat(offerFresh(105, 110)).containsExactly(105, 106, 107);
+  }
+
+  @Test
+  void fresh_calls_are_admitted_before_older_retries() {
+    fallBack();
+    offerFresh(100, 108);
+    offerRetries(0, 20);
+    offerFresh(108, 111);
+
+    step.onKnown(100, nanos(1), nanos(31));
+    assertThat(admitted()).containsExactly(108, 109);
+    step.onKnown(101, nanos(1), nanos(31));
+    assertThat(admitted()).containsExactly(110, 0);
+  }
+
+  @Test
+  void a_fresh_call_that_stops_waiting_is_not_admitted_again() {
+    fallBack();
+    offerFresh(100, 110);
+
+    step.stopWaiting(108);
+    step.onDropped(108);
+    assertThat(admitted()).isEmpty();
+    step.onDropped(100);
+    assertThat(admitted()).containsExactly(109);
+  }
+
+  @Test
+  void answers_from_above_the_limit_do_not_raise_it() {
+    fallBack();
+    offerRetries(0, 20);
+    offerFresh(100, 108);
+
+    assertThat(admittedByAnswers(100, 108, 1)).isZero();
+  }
+
+  @Test
+  void losses_from_above_the_limit_cause_no_further_fallback() {
+    fallBack();
+    offerRetries(0, 20);
+    admittedByAnswers(0, 2, 29);
+
+    for (int call = 100; call < 200; call++) {
+      assertThat(step.admit(call, true)).isTrue();
+      step.onUnknown(call, nanos(30), nanos(60));
+    }
+    step.onDropped(2);
+    assertThat(admitted()).containsExactly(12);
+  }
+
+  @Test
+  void the_limit_falls_only_after_eight_slow_answers_in_a_row() {
+    fallBack();
+    offerRetries(0, 100);
+    admittedByAnswers(0, 8, 1);
+
+    assertThat(admittedByAnswers(8, 16, 20)).isEqualTo(8);
+    assertThat(admittedByAnswers(16, 17, 1)).as("a quick answer ends the run").isEqualTo(2);
+    assertThat(admittedByAnswers(17, 25, 20)).isEqualTo(8);
+    assertThat(admittedByAnswers(25, 28, 20)).isZero();
+  }
+
+  @Test
+  void at_the_minimum_limit_a_slow_answer_resets_the_baseline() {
+    fallBack();
+    offerRetries(0, 100);
+    admittedByAnswers(0, 8, 1);
+    admittedByAnswers(8, 16, 20);
+
+    assertThat(admittedByAnswers(16, 24, 20)).as("the limit falls from 16 to 8").isZero();
+    assertThat(admittedByAnswers(24, 25, 20)).as("it stays at 8").isOne();
+    assertThat(admittedByAnswers(25, 26, 20)).as("20 s is now quick").isEqualTo(2);
+  }
+
+  record Workload(String name, int sagas, Service service, Consumer<SimulatedBatch> setUp) {
     SimulatedBatch run(boolean hasRule) {
       var batch = new SimulatedBatch(sagas, service);
       setUp.accept(batch);
@@ -124,7 +243,7 @@ class SlowStartTest {
       System.out.printf(
           Locale.ROOT,
           "seed %d, %s, slow start %b: %d undone in %.0f s%n",
-          SimulatedBatch.SEED,
+          Simulation.SEED,
           name,
           hasRule,
           batch.undone,
@@ -138,17 +257,17 @@ class SlowStartTest {
     }
   }
 
-  private static SimulatedBatch.Service takes(double seconds) {
+  private static Service takes(double seconds) {
     return (request, now, random) -> seconds;
   }
 
-  private static SimulatedBatch.Service upTo(double seconds) {
+  private static Service upTo(double seconds) {
     return (request, now, random) -> random.nextDouble(seconds);
   }
 
   static Stream<Workload> limited() {
     Consumer<SimulatedBatch> twenty = batch -> batch.workers = 20;
-    SimulatedBatch.Service pauses = (request, now, random) -> request / 20 == 50 ? 12 : 0.4;
+    Service pauses = (request, now, random) -> request / 20 == 50 ? 12 : 0.4;
     return Stream.of(
         new Workload("50/s", 10_000, takes(0.4), twenty),
         new Workload("3 replicas", 10_000, takes(0.4), twenty.andThen(b -> b.replicas = 3)),
@@ -187,13 +306,41 @@ class SlowStartTest {
     assertThat(batch.seconds).isLessThan(2.3 * 200);
   }
 
+  /**
+   * Batches that collapse without a limit. Each comes with the number of sagas that were undone in
+   * this simulation with one FIFO queue and a limit that only rises.
+   */
+  static Stream<Arguments> floods() {
+    Consumer<SimulatedBatch> two = batch -> batch.workers = 2;
+    Consumer<SimulatedBatch> twenty = batch -> batch.workers = 20;
+    Retry late = Retry.exponential(Duration.ofSeconds(5), Duration.ofSeconds(5)).attempts(3);
+    var backoff = two.andThen(b -> b.retry = late);
+    var noKeys = two.andThen(b -> b.rate = 8).andThen(b -> b.retry = Retry.never());
+    var outbox = twenty.andThen(b -> b.rate = 500).andThen(b -> b.clientTimeout = 10);
+    var callers = twenty.andThen(b -> b.replicas = 3).andThen(b -> b.burst = 200 / 3);
+    return Stream.of(
+        arguments(new Workload("a backoff of 5 s", 600, takes(0.4), backoff), 0),
+        arguments(new Workload("an API without keys", 2_000, takes(0.4), noKeys), 392),
+        arguments(new Workload("an outbox, client timeout", 10_000, takes(0.4), outbox), 0),
+        arguments(new Workload("200 callers on 3 replicas", 10_000, takes(0.4), callers), 0));
+  }
+
+  @ParameterizedTest
+  @MethodSource("floods")
+  void priority_for_fresh_calls_costs_at_most_one_percent_of_a_batch(
+      Workload workload, int undoneWithFifo) {
+    int undoneMax = undoneWithFifo + workload.sagas() / 100;
+
+    assertThat(workload.run(false).undone).isGreaterThan(undoneMax);
+    assertThat(workload.run(true).undone).isLessThanOrEqualTo(undoneMax);
+  }
+
   static Stream<Workload> unlimited() {
-    SimulatedBatch.Service slowDies = (request, now, random) -> request < 50 ? 5 : HANGS;
-    SimulatedBatch.Service tailDies =
-        (request, now, random) -> now > 40 ? HANGS : request % 20 == 0 ? 10 : 0.1;
-    SimulatedBatch.Service slows = (request, now, random) -> now < 20 ? 0.1 : 18;
-    SimulatedBatch.Service outage = (request, now, random) -> request / 400 == 3 ? HANGS : 20;
-    SimulatedBatch.Service dies = (request, now, random) -> request < 50 ? 0.4 : HANGS;
+    Service slowDies = (request, now, random) -> request < 50 ? 5 : HANGS;
+    Service tailDies = (request, now, random) -> now > 40 ? HANGS : request % 20 == 0 ? 10 : 0.1;
+    Service slows = (request, now, random) -> now < 20 ? 0.1 : 18;
+    Service outage = (request, now, random) -> request / 400 == 3 ? HANGS : 20;
+    Service dies = (request, now, random) -> request < 50 ? 0.4 : HANGS;
     return Stream.of(
         new Workload("20 s", 5_000, takes(20), b -> {}),
         new Workload("0 to 20 s", 5_000, upTo(20), b -> {}),

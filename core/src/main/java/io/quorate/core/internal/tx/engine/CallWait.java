@@ -1,0 +1,168 @@
+package io.quorate.core.internal.tx.engine;
+
+import io.quorate.core.internal.tx.call.CountedLimit;
+import io.quorate.core.internal.tx.call.QueuedCalls;
+import io.quorate.core.internal.tx.overload.StepQueues;
+import io.quorate.core.time.Timers;
+import io.quorate.core.tx.CallLimit;
+import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.machine.Call;
+import io.quorate.core.tx.machine.ProtocolId;
+import io.quorate.core.tx.machine.TransactionProtocol;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The wait of one call for its concurrency limit: its own {@code atMost}, or else that of the
+ * {@link StepQueues}. If the protocol allows it, the log shows the call as unsent meanwhile. Only
+ * {@link #leave} may be called from another thread than the call's.
+ */
+final class CallWait<S> {
+  /** The parts of a {@link CallRunner} that all waits use. */
+  record Collaborators(
+      Observers observers,
+      Function<ProtocolId, StepQueues> queues,
+      BiFunction<Duration, Runnable, Timers.Timer> after) {}
+
+  private interface Wait {
+    void run() throws InterruptedException;
+  }
+
+  private final Collaborators with;
+  private final TransactionProtocol<S> protocol;
+  private final S state;
+  private final Call call;
+  private final @Nullable Requester<S> requester;
+
+  private Runnable releaseSlot = () -> {};
+  private @Nullable CompletableFuture<?> mark;
+
+  /** Held until the verdict, so an abandoned call frees it, unlike a slot of {@code atMost}. */
+  private volatile StepQueues.@Nullable Place place;
+
+  CallWait(
+      Collaborators with,
+      TransactionProtocol<S> protocol,
+      S state,
+      Call call,
+      @Nullable Requester<S> requester) {
+    this.with = with;
+    this.protocol = protocol;
+    this.state = state;
+    this.call = call;
+    this.requester = requester;
+  }
+
+  /** Blocks until the limit admits the call, and returns whether it may have waited. */
+  boolean await() throws InterruptedException {
+    if (protocol instanceof QueuedCalls<S> calls) {
+      CountedLimit atMost = calls.atMost(state, call);
+      if (atMost == null) {
+        return awaitTurn(calls);
+      }
+      countWhile(() -> atMost.acquire(this::markQueued));
+      releaseSlot = atMost::release;
+      return true;
+    }
+    CallLimit slots = protocol.slots(state, call).orElse(null);
+    if (slots != null) {
+      countWhile(slots::acquire);
+      releaseSlot = slots::release;
+    }
+    return slots != null;
+  }
+
+  private boolean awaitTurn(QueuedCalls<S> calls) throws InterruptedException {
+    String step = calls.queue(state, call);
+    if (step == null || requester == null) {
+      return false;
+    }
+    StepQueues.Place entered =
+        with.queues().apply(protocol.id()).enter(step, call.timeout(), requester.isFresh());
+    place = entered;
+    if (!entered.mustWait()) {
+      return false;
+    }
+    markQueued();
+    Instant deadline = calls.deadline(state, call);
+    Timers.Timer waitMax = () -> {};
+    if (deadline != null) {
+      // The other half is left for retries and later steps.
+      Duration spare = Duration.between(requester.now(), deadline).minus(call.timeout());
+      waitMax = with.after().apply(spare.dividedBy(2), entered::stopWaiting);
+    }
+    try {
+      countWhile(entered::await);
+    } finally {
+      waitMax.cancel();
+    }
+    return true;
+  }
+
+  private void countWhile(Wait wait) throws InterruptedException {
+    with.observers().onWaitingCalls(protocol.id(), call.ref(), 1);
+    try {
+      wait.run();
+    } finally {
+      with.observers().onWaitingCalls(protocol.id(), call.ref(), -1);
+    }
+  }
+
+  /** Has the call recorded as unsent, at most once. Does not block. */
+  void markQueued() {
+    if (mark == null
+        && requester != null
+        && protocol instanceof QueuedCalls<S> calls
+        && calls.mayMarkQueued(state, call)) {
+      mark = requester.markQueued(calls);
+    }
+  }
+
+  /** Works like {@link #markQueued}, but blocks, so that a shutdown waits for the record. */
+  void markDropped() {
+    markQueued();
+    if (mark != null) {
+      mark.join();
+    }
+  }
+
+  /** Returns whether the log may show the call as unsent, so that it needs {@link #markSent}. */
+  boolean isMarked() {
+    return mark != null
+        || (protocol instanceof QueuedCalls<S> calls && calls.isMarkedQueued(state, call));
+  }
+
+  /** Blocks for the result of {@link Requester#markSent}. */
+  @Nullable S markSent() {
+    return requester != null && protocol instanceof QueuedCalls<S> calls
+        ? requester.markSent(calls).join()
+        : state;
+  }
+
+  /** Frees the slot of {@code atMost}, if the call holds one. */
+  void releaseSlot() {
+    releaseSlot.run();
+  }
+
+  /**
+   * Frees the place in the step's queue, if the call holds one.
+   *
+   * @param verdict {@code null} if the call was cancelled or not sent
+   * @param durationNanos the time since the call was sent
+   */
+  void leave(@Nullable Verdict verdict, long durationNanos) {
+    if (requester != null
+        && verdict instanceof Verdict.Unknown
+        && durationNanos >= StepQueues.LOSS_NANOS_MIN) {
+      requester.onLoss();
+    }
+    StepQueues.Place held = place;
+    if (held != null) {
+      held.leave(verdict, durationNanos);
+    }
+  }
+}
