@@ -70,8 +70,7 @@ final class QueuedBatchTest extends Running {
     return DurableStartTest.observed(
         log,
         (method, arguments) -> {
-          if (method.equals("append")
-              && ((LogRecord) ((List<?>) arguments[1]).getFirst()).seq() > lastSeq.get()) {
+          if (method.equals("append") && first(arguments).seq() > lastSeq.get()) {
             lastSeq.set(-1);
             throw new LogUnavailableException("killed");
           }
@@ -188,17 +187,43 @@ final class QueuedBatchTest extends Running {
     }
   }
 
+  @Test
+  void a_call_whose_mark_cannot_be_written_still_waits_for_its_turn() throws Exception {
+    var saga = saga(1, pivot);
+    var lostMarks = new AtomicInteger();
+    var sagas =
+        open(
+            DurableStartTest.observed(
+                log,
+                (method, arguments) -> {
+                  if (method.equals("append") && first(arguments).kind() == LogRecord.Kind.STEP) {
+                    lostMarks.incrementAndGet();
+                    throw new LogUnavailableException("connection lost");
+                  }
+                }),
+            saga);
+    start(sagas, saga, 0, BILLS);
+    await().until(() -> lostMarks.get() == BILLS - SLOTS);
+
+    assertParksFirst(0, finish(sagas, saga));
+  }
+
+  private static LogRecord first(Object[] appendArguments) {
+    return (LogRecord) ((List<?>) appendArguments[1]).getFirst();
+  }
+
   /** The records are the start, the mark, the end of the mark, and the result. */
   @ParameterizedTest
-  @CsvSource({"0, 0, Parked", "1, 1, Done", "2, 1, Parked", "3, 1, Done"})
+  @CsvSource({"0, 1, Parked", "1, 1, Done", "2, 1, Parked", "3, 1, Done"})
   void a_crash_after_any_append_never_repeats_a_keyless_call(int lastSeq, int sent, String expected)
       throws Exception {
     var saga = saga(1, pivot);
     start(open(new MemoryLog(Instant::now), saga), saga, 0, SLOTS); // The slots belong to the step.
     await().until(() -> charged.size() == SLOTS);
-    var killed = open(dyingAfter(new AtomicInteger(lastSeq)), saga);
+    var written = new AtomicInteger(lastSeq);
+    var killed = open(dyingAfter(written), saga);
     var first = killed.runAsync(saga, ID, "last");
-    await().until(() -> first.isDone() || log.read(ID).size() == 2);
+    await().until(() -> written.get() < 0 || log.read(ID).size() == 2);
     responses.release(2 * SLOTS);
     first.get();
     killed.close();

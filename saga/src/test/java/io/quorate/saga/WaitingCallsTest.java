@@ -71,6 +71,7 @@ final class WaitingCallsTest extends Running {
           .timeout(TIMEOUT);
   private SagaDefinition<String> saga;
   private SagaCoordinator sagas;
+  private volatile Duration recordedFrom = TIMEOUT;
   private Duration closeWait = Duration.ZERO;
 
   /** Blocks at the gate that its input names. Inputs that begin with "lost" fail once. */
@@ -412,6 +413,24 @@ final class WaitingCallsTest extends Running {
     assertThat(calls).containsExactly("slow", "mail");
   }
 
+  @Test
+  void cancelling_a_batch_oldest_first_sends_no_waiting_call() throws Exception {
+    openWith(saga(1, charge.external(API).atMost(1)));
+    startOthers(1, "busy");
+    await().until(() -> sent("busy") == 1);
+    startOthers(1, "new");
+    await().until(() -> log.read(new TxId("other/1")).size() == 2);
+    recordedFrom = Duration.ofSeconds(1);
+
+    sagas.cancel(new TxId("other/0"), "wrong price").get();
+    await().until(() -> waiting() == 2 || calls.contains("new"));
+    sagas.cancel(new TxId("other/1"), "wrong price").get();
+    fireTimers(recordedFrom);
+
+    finishOthers();
+    assertThat(calls).containsExactly("busy", "undo busy");
+  }
+
   private void fireTimers(Duration about) {
     timers.forEach(
         (task, delay) -> {
@@ -426,7 +445,7 @@ final class WaitingCallsTest extends Running {
 
     @Override
     public Timer after(Duration delay, Runnable task) {
-      if (delay.compareTo(TIMEOUT) < 0) {
+      if (delay.compareTo(recordedFrom) < 0) {
         return real.after(delay, task);
       }
       timers.put(task, delay);

@@ -51,6 +51,11 @@ public final class CountedLimit {
     }
   }
 
+  /** Returns whether any call waits for a slot. */
+  public boolean hasWaiting() {
+    return demand.get() > slots;
+  }
+
   /** Releases a slot that was obtained with {@link #acquire}. */
   public void release() {
     limit.release();

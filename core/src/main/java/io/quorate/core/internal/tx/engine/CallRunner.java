@@ -38,6 +38,12 @@ final class CallRunner {
   private static final String INTERRUPTED = "interrupted while waiting for a slot";
   private static final Verdict UNSENT = Verdict.Unknown.notSent(INTERRUPTED);
 
+  /**
+   * How long a cancelled external call keeps its place. If a batch is cancelled oldest first, each
+   * cancellation would otherwise send a queued call just before that one is cancelled too.
+   */
+  private static final Duration COOL_DOWN = Duration.ofSeconds(1);
+
   private final Timers timers;
   private final Ticker ticker;
   private final Duration grace;
@@ -47,6 +53,7 @@ final class CallRunner {
   private final FailureLog failures = new FailureLog(Loggers.runtime());
   private final Map<ProtocolId, StepQueues> queues = new ConcurrentHashMap<>();
   private final CallWait.Collaborators waits;
+  private final Set<Runnable> delayedReleases = ConcurrentHashMap.newKeySet();
   // Shutdown has two stages, and stopped implies isDraining: first no new call is sent, and then
   // the running calls are interrupted. Neither flag is ever cleared.
 
@@ -150,6 +157,13 @@ final class CallRunner {
     drain();
     stopped = true;
     running.forEach(RunningCall::interrupt);
+    delayedReleases.forEach(this::releaseOnce); // The slots of a step outlive this engine's timers.
+  }
+
+  private void releaseOnce(Runnable release) {
+    if (delayedReleases.remove(release)) {
+      release.run();
+    }
   }
 
   private final class RunningCall<S> implements Runnable {
@@ -221,7 +235,7 @@ final class CallRunner {
         thrown = failure;
         return Verdict.Unknown.of(failure);
       } finally {
-        wait.releaseSlot();
+        release(wait::releaseSlot);
         scope.close();
       }
     }
@@ -260,6 +274,19 @@ final class CallRunner {
       onStart.run();
       return requireNonNull(
           protocol.perform(current, call, failure -> thrown = failure), "no verdict");
+    }
+
+    /** Frees a place of this call, immediately or after the {@link #COOL_DOWN}. */
+    private void release(Runnable release) {
+      if (!(cancelled && wasSent && wait.mayPrecedeQueuedCalls())) {
+        release.run();
+        return;
+      }
+      delayedReleases.add(release);
+      after(COOL_DOWN, () -> releaseOnce(release));
+      if (stopped) {
+        releaseOnce(release);
+      }
     }
 
     private void interruptThread() {
@@ -329,7 +356,8 @@ final class CallRunner {
         completionLock.unlock();
       }
       try {
-        wait.leave(wasSent && !cancelled && !stopped ? verdict : null, ticker.nanos() - sentNanos);
+        Verdict counted = wasSent && !cancelled && !stopped ? verdict : null;
+        release(() -> wait.leave(counted, ticker.nanos() - sentNanos));
         if (verdict == null) {
           return;
         }

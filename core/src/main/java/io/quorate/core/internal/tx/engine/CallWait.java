@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The wait of one call for its concurrency limit: its own {@code atMost}, or else that of the
  * {@link StepQueues}. If the protocol allows it, the log shows the call as unsent meanwhile. Only
- * {@link #leave} may be called from another thread than the call's.
+ * the call's own thread waits and marks; any thread may free its place.
  */
 final class CallWait<S> {
   /** The parts of a {@link CallRunner} that all waits use. */
@@ -39,7 +39,7 @@ final class CallWait<S> {
   private final @Nullable Requester<S> requester;
 
   private Runnable releaseSlot = () -> {};
-  private @Nullable CompletableFuture<?> mark;
+  private volatile @Nullable CompletableFuture<?> mark;
 
   /** Held until the verdict, so an abandoned call frees it, unlike a slot of {@code atMost}. */
   private volatile StepQueues.@Nullable Place place;
@@ -141,6 +141,16 @@ final class CallWait<S> {
     return requester != null && protocol instanceof QueuedCalls<S> calls
         ? requester.markSent(calls).join()
         : state;
+  }
+
+  /** Returns whether this call could be marked, and its end may let a queued one be sent. */
+  boolean mayPrecedeQueuedCalls() {
+    if (!(protocol instanceof QueuedCalls<S> calls)) {
+      return false;
+    }
+    CountedLimit atMost = calls.atMost(state, call);
+    return (isMarked() || calls.mayMarkQueued(state, call))
+        && (atMost == null || atMost.hasWaiting());
   }
 
   /** Frees the slot of {@code atMost}, if the call holds one. */

@@ -54,12 +54,15 @@ final class LiveCalls<S> {
 
     @Override
     public CompletableFuture<@Nullable S> markQueued(QueuedCalls<S> protocol) {
-      return live.submit(busy -> protocol.markQueued(live.state(), call, now(), busy));
+      // If a failure evicted the transaction, it would be reloaded with this call in doubt.
+      return live.submit(
+          busy -> protocol.markQueued(live.state(), call, now(), busy), /* isOptional= */ true);
     }
 
     @Override
     public CompletableFuture<@Nullable S> markSent(QueuedCalls<S> protocol) {
-      return live.submit(busy -> protocol.markSent(live.state(), call, now(), busy));
+      return live.submit(
+          busy -> protocol.markSent(live.state(), call, now(), busy), /* isOptional= */ false);
     }
   }
 

@@ -7,7 +7,9 @@ import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.log.LogFullException;
 import io.quorate.core.tx.log.LogRecord;
+import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.log.SequenceConflictException;
 import io.quorate.core.tx.log.TransactionLogException;
 import io.quorate.core.tx.machine.Call;
@@ -253,8 +255,11 @@ public final class LiveTransaction<S> {
   /**
    * Applies a transition in the background, to this instance only: a reloaded one has other calls.
    * The result is the next state, or {@code null} if this instance is evicted.
+   *
+   * @param isOptional whether to continue without the transition if the log cannot write it
    */
-  CompletableFuture<@Nullable S> submit(LogWriter.TransitionFactory<S> transition) {
+  CompletableFuture<@Nullable S> submit(
+      LogWriter.TransitionFactory<S> transition, boolean isOptional) {
     CompletableFuture<@Nullable S> next = new CompletableFuture<>();
     Job job =
         any -> {
@@ -265,6 +270,11 @@ public final class LiveTransaction<S> {
             }
           } catch (SequenceConflictException conflict) {
             reload();
+          } catch (LogUnavailableException | LogFullException notWritten) {
+            if (!isOptional) {
+              throw notWritten;
+            }
+            next.complete(state);
           } finally {
             next.complete(null);
           }
