@@ -23,6 +23,7 @@ final class SagaDueTimes<I> {
 
   private final SagaTransitionBuilder<I> builder;
   private final SagaState<I> before;
+  private final boolean isOld;
   private final boolean isNeeded;
 
   /** Observes a transition from its beginning, for a saga that is at least {@code ageMin} old. */
@@ -30,10 +31,19 @@ final class SagaDueTimes<I> {
     this.builder = builder;
     before = builder.state();
     SagaFact.Began began = before.ledger().began();
+    isOld = !builder.now().isBefore(began.startedAt().plus(ageMin));
     // Other sagas cannot wait, and after a crash their history may not show which calls were sent.
-    isNeeded =
-        began.durability() == Durability.EVERY_STEP
-            && !builder.now().isBefore(began.startedAt().plus(ageMin));
+    isNeeded = began.durability() == Durability.EVERY_STEP && isOld;
+  }
+
+  /**
+   * Reports that the saga ends. The end of an old one is always forced: if a crash lost it, a
+   * barrier could reject the repeated steps as too old, and park a saga that was reported as done.
+   */
+  void onEnd() {
+    if (isOld) {
+      builder.force();
+    }
   }
 
   /** Reports that a step's action is about to be called. */

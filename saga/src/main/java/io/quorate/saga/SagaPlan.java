@@ -202,6 +202,7 @@ final class SagaPlan<I> {
     if (onEnd == null || builder.state().step(Step.ON_END).is(StepState.Status.DONE)) {
       boolean isDone = builder.state().ledger().forward();
       builder.note(new SagaFact.Ended(isDone));
+      dueTimes.onEnd();
       builder.emit(new TxEvent.Ended(builder.tx(), isDone));
       builder.answer(SagaStanding.outcome(builder.state()));
       return;

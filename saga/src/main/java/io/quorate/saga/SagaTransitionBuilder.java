@@ -33,6 +33,7 @@ final class SagaTransitionBuilder<I> {
   private SagaState<I> state;
   private boolean isFirstStart;
   private boolean isSuspect;
+  private boolean isAlwaysForced;
 
   SagaTransitionBuilder(SagaState<I> state, Instant now) {
     this(state, now, FactCodec.NO_PREFIX);
@@ -68,6 +69,11 @@ final class SagaTransitionBuilder<I> {
    */
   void markFirstStart() {
     isFirstStart = true;
+  }
+
+  /** Makes the record {@code FORCED}, whatever its facts are. */
+  void force() {
+    isAlwaysForced = true;
   }
 
   /** Makes this transition record each call before it is made; see {@link CrashCount}. */
@@ -260,7 +266,7 @@ final class SagaTransitionBuilder<I> {
     LogRecord.Kind kind = kind(seq, stuck);
     boolean waits =
         state.inFlight().isEmpty() && kind != LogRecord.Kind.END && kind != LogRecord.Kind.PARK;
-    boolean isForced = isFirstStart;
+    boolean isForced = isFirstStart || isAlwaysForced;
     for (SagaFact fact : facts) {
       isForced = isForced || forced(fact);
     }

@@ -76,6 +76,12 @@ final class SagaSimulationTest {
     assertThat(Simulation.run(Kind.SAGA, 26296997, SimTrace.hashed()).violation()).isNull();
   }
 
+  @Test
+  @Tag("integration")
+  void an_old_saga_that_was_reported_as_done_is_not_replayed_after_a_takeover() {
+    assertThat(Simulation.run(Kind.SAGA, 12862657386837L, SimTrace.hashed()).violation()).isNull();
+  }
+
   @ParameterizedTest
   @CsvSource({"TCC, 920003527", "SAGA, 920001781", "SAGA, 920000028"})
   @Tag("integration")
