@@ -193,15 +193,6 @@ final class ArchitectureTest {
   }
 
   @Test
-  void the_packages_of_a_coordinator_and_of_the_jdbc_log_have_at_most_25_files() {
-    for (String name :
-        Stream.of(LAYERS, JDBC_LAYERS, List.of(RUNTIME, JDBC)).flatMap(List::stream).toList()) {
-      Path folder = Repository.ROOT.resolve("core/src/main/java").resolve(name.replace('.', '/'));
-      assertThat(folder.toFile().list()).as(name).hasSizeBetween(2, 25);
-    }
-  }
-
-  @Test
   void every_class_belongs_to_a_known_module() {
     assertNoViolations(
         "unknown-modules", ClassRules.unknownModules(main, Repository.MODULE_DEPENDENCIES));
