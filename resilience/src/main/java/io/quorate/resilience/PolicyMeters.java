@@ -9,6 +9,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.quorate.core.internal.Minimum;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -18,7 +20,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +36,12 @@ import org.slf4j.LoggerFactory;
 public final class PolicyMeters {
   private static final Logger log = LoggerFactory.getLogger(PolicyMeters.class);
 
+  private static final Map<String, ToDoubleFunction<PolicySettings>> GAUGES =
+      Map.of(
+          name("in_flight"), now -> now.gate().inFlight(),
+          name("limit"), now -> now.gate().limit(),
+          name("breaker.open"), now -> now.breaker().isClosed() ? 0 : 1);
+
   private PolicyMeters() {}
 
   /**
@@ -43,7 +53,56 @@ public final class PolicyMeters {
   public static void report(Policy policy, MeterRegistry registry) {
     Minimum.require(PolicyMeters.class, Minimum.MICROMETER);
     PolicyRuntime runtime = requireNonNull(policy, "policy").runtime();
-    runtime.report(new Reports(requireNonNull(registry, "registry"), runtime));
+    requireNonNull(registry, "registry");
+    List<Meter> gauges = new ArrayList<>();
+    GAUGES.forEach(
+        (name, value) -> {
+          var gauge = Gauge.builder(name, runtime, each -> value.applyAsDouble(each.settings()));
+          gauges.add(replace(name, runtime.context().policy(), gauge, registry));
+        });
+    runtime.report(new Reports(registry, runtime, gauges));
+  }
+
+  /**
+   * Works like {@link #report} for several policies. Those with the same name share their counters
+   * and timers, and their gauges show the maximum. The gauges keep these policies in memory until
+   * that name is reported again, or they are removed from the registry.
+   *
+   * @throws IllegalStateException if Micrometer is older than the oldest supported version
+   */
+  public static void reportAll(Collection<Policy> policies, MeterRegistry registry) {
+    Minimum.require(PolicyMeters.class, Minimum.MICROMETER);
+    requireNonNull(registry, "registry");
+    requireNonNull(policies, "policies").stream()
+        .collect(Collectors.groupingBy(each -> each.runtime().context().policy()))
+        .forEach((name, group) -> reportGroup(name, group, registry));
+  }
+
+  private static void reportGroup(String policy, List<Policy> group, MeterRegistry registry) {
+    List<PolicyRuntime> runtimes = group.stream().map(Policy::runtime).toList();
+    runtimes.forEach(each -> each.report(new Reports(registry, each, List.of())));
+    GAUGES.forEach(
+        (name, value) -> {
+          Supplier<Number> max =
+              () ->
+                  runtimes.stream()
+                      .map(PolicyRuntime::settings)
+                      .mapToDouble(value)
+                      .max()
+                      .orElseThrow();
+          replace(name, policy, Gauge.builder(name, max), registry);
+        });
+  }
+
+  /** Removes any existing gauge with this name first, which the registry would otherwise keep. */
+  private static Gauge replace(
+      String name, String policy, Gauge.Builder<?> gauge, MeterRegistry registry) {
+    registry.find(name).tags(tags(policy)).gauges().forEach(registry::remove);
+    return gauge.tags(tags(policy)).register(registry);
+  }
+
+  private static Tags tags(String policy) {
+    return Tags.of("quorate.resilience.policy", policy);
   }
 
   private static String name(String metric) {
@@ -61,23 +120,12 @@ public final class PolicyMeters {
 
     private final AtomicBoolean hasFailed = new AtomicBoolean();
 
-    Reports(MeterRegistry registry, PolicyRuntime runtime) {
+    /** Creates a recipient that removes {@code gauges} when it is replaced. */
+    Reports(MeterRegistry registry, PolicyRuntime runtime, List<Meter> gauges) {
       this.registry = registry;
       this.runtime = runtime;
-      tags = Tags.of("quorate.resilience.policy", runtime.context().policy());
-      gauges =
-          List.of(
-              gauge("in_flight", now -> now.gate().inFlight()),
-              gauge("limit", now -> now.gate().limit()),
-              gauge("breaker.open", now -> now.breaker().isClosed() ? 0 : 1));
-    }
-
-    private Gauge gauge(String name, ToDoubleFunction<PolicySettings> value) {
-      // Remove any existing gauge with this name, which the registry would otherwise keep.
-      registry.find(name(name)).tags(tags).gauges().forEach(registry::remove);
-      return Gauge.builder(name(name), runtime, policy -> value.applyAsDouble(policy.settings()))
-          .tags(tags)
-          .register(registry);
+      this.gauges = gauges;
+      tags = tags(runtime.context().policy());
     }
 
     @Override

@@ -13,8 +13,8 @@ public enum Durability {
   EVERY_STEP,
   /**
    * Fsyncs only the start, at a cost of one forced write per saga. A crash may repeat every step,
-   * so each participant must return its stored response for a repeated key, as the barrier does.
-   * A saga that has run for an hour also fsyncs its end.
+   * so each participant must return its stored response for a repeated key, as the barrier does. A
+   * saga that has run for an hour also fsyncs its end.
    *
    * <p>A saga that is recovered after a crash only moves forward, because its caller may already
    * have received a successful outcome: its deadline and cancellation requests no longer apply, and

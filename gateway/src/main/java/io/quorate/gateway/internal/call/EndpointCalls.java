@@ -24,6 +24,7 @@ import io.quorate.resilience.PolicyInterceptor;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
@@ -54,6 +55,11 @@ public final class EndpointCalls implements ClientInterceptor {
   public EndpointCalls(String target, @Nullable Policy policy) {
     this.group = new EndpointHealth.Group(target, Ticker.system());
     this.policy = policy;
+  }
+
+  /** Returns the policy of the calls, if they have one. */
+  public Optional<Policy> policy() {
+    return Optional.ofNullable(policy);
   }
 
   @Override

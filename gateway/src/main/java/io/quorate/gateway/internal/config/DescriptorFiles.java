@@ -51,8 +51,8 @@ final class DescriptorFiles {
   private final Map<String, FileDescriptorProto> files = new LinkedHashMap<>();
   private final Map<String, FileDescriptor> built = new HashMap<>();
 
-  /** The files whose build has started. One that is not built has failed, or imports itself. */
-  private final Set<String> attempted = new HashSet<>();
+  /** The files whose imports are being built, to detect a file that imports itself. */
+  private final Set<String> building = new HashSet<>();
 
   /** Parses the output of {@code protoc --descriptor_set_out}. */
   static DescriptorFiles ofSet(byte[] set) {
@@ -64,6 +64,11 @@ final class DescriptorFiles {
           "is not a descriptor set; create one with protoc --descriptor_set_out", e);
     }
     return files;
+  }
+
+  /** Returns whether both sets have equal files, in any order. */
+  boolean hasSameFiles(DescriptorFiles other) {
+    return files.equals(other.files);
   }
 
   /** Adds a single file, as server reflection returns it. */
@@ -123,19 +128,21 @@ final class DescriptorFiles {
       return known;
     }
     FileDescriptorProto file = files.get(name);
-    if (file == null || !attempted.add(name)) {
+    if (file == null || !building.add(name)) {
       throw new IllegalArgumentException(
           "lacks " + name + "; generate the set with protoc --include_imports");
     }
-    FileDescriptor[] imports =
-        file.getDependencyList().stream().map(this::file).toArray(FileDescriptor[]::new);
     try {
+      FileDescriptor[] imports =
+          file.getDependencyList().stream().map(this::file).toArray(FileDescriptor[]::new);
       FileDescriptor descriptor = FileDescriptor.buildFrom(file, imports);
       built.put(name, descriptor);
       return descriptor;
     } catch (DescriptorValidationException e) {
       throw new IllegalArgumentException(
           "contains an invalid file descriptor: " + e.getMessage(), e);
+    } finally {
+      building.remove(name);
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +30,9 @@ final class Descriptors {
   private static final Logger LOG = LoggerFactory.getLogger(Descriptors.class);
 
   private final Upstreams upstreams;
-  private final Map<String, DescriptorFiles.Service> known = new HashMap<>();
+
+  /** The last usable set of each {@link #source}. Equal sets are the same object. */
+  private final Map<String, DescriptorFiles> known = new HashMap<>();
 
   /** The sources whose last lookup failed, so that each outage is logged once. */
   private final Set<String> failing = new HashSet<>();
@@ -75,21 +78,23 @@ final class Descriptors {
     String place = route.descriptors().orElse(route.target());
     if (route.descriptors().isPresent() && !place.startsWith(GatewayFile.REGISTRY)) {
       try {
-        return read(route.name(), Path.of(place));
+        return read(route, Path.of(place));
       } catch (IllegalArgumentException invalid) {
         throw Passwords.mask(invalid, place);
       }
     }
-    String key = route.name() + " " + place;
+    String key = source(route);
     try {
-      DescriptorFiles.Service now =
-          route.descriptors().isPresent()
-              ? DescriptorFiles.ofSet(upstreams.configured(etcd, place)).service(route.name())
-              : ReflectionClient.service(backend.channel(), route.name());
+      DescriptorFiles now =
+          shared(
+              route.descriptors().isPresent()
+                  ? DescriptorFiles.ofSet(upstreams.configured(etcd, place))
+                  : ReflectionClient.filesOf(backend.channel(), route.name()));
       // Validate the descriptor before accepting it: its annotations may be invalid, or it may
       // have dropped a method or field that the route's rules use.
       List<HttpRule> rules = known.containsKey(key) ? route.rules() : List.of();
-      new RouteTable.Builder(JsonSettings.defaults()).add(now.descriptor(), backend, rules);
+      new RouteTable.Builder(JsonSettings.defaults())
+          .add(now.service(route.name()).descriptor(), backend, rules);
       known.put(key, now);
       failing.remove(key);
     } catch (IOException | StatusException | IllegalArgumentException e) {
@@ -101,7 +106,25 @@ final class Descriptors {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    return known.get(key);
+    DescriptorFiles last = known.get(key);
+    return last == null ? null : last.service(route.name());
+  }
+
+  private static String source(ServiceRoute route) {
+    return route.name() + " " + route.descriptors().orElse(route.target());
+  }
+
+  /** Prefers an equal set that is already built, because each open stream keeps its set alive. */
+  private DescriptorFiles shared(DescriptorFiles loaded) {
+    return known.values().stream().filter(loaded::hasSameFiles).findAny().orElse(loaded);
+  }
+
+  /** Forgets the sources that none of these routes uses. */
+  void keep(List<ServiceRoute> routes) {
+    Set<String> sources = routes.stream().map(Descriptors::source).collect(Collectors.toSet());
+    known.keySet().retainAll(sources);
+    failing.retainAll(sources);
+    skipped.keySet().retainAll(routes.stream().map(ServiceRoute::name).collect(Collectors.toSet()));
   }
 
   /** Describes a failure, including the cause, which holds the address of a failed connection. */
@@ -111,9 +134,12 @@ final class Descriptors {
         : String.valueOf(e.getMessage());
   }
 
-  private static DescriptorFiles.Service read(String service, Path file) {
+  private DescriptorFiles.Service read(ServiceRoute route, Path file) {
     try {
-      return DescriptorFiles.ofSet(Files.readAllBytes(file)).service(service);
+      DescriptorFiles set = shared(DescriptorFiles.ofSet(Files.readAllBytes(file)));
+      DescriptorFiles.Service service = set.service(route.name());
+      known.put(source(route), set);
+      return service;
     } catch (IOException e) {
       throw new IllegalArgumentException(file + ": " + TextFile.why(e), e);
     } catch (IllegalArgumentException e) {

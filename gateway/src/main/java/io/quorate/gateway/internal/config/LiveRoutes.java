@@ -64,6 +64,9 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
   /** An immutable snapshot of the configuration. Each request uses exactly one. */
   record Revision(long number, Edge edge, RouteTable table, AccessControl docsGuard) {}
 
+  /** The gRPC part of a table that is being built, and the mapping for its types. */
+  private record Services(RouteTable.Builder routes, JsonSettings standardJson) {}
+
   private final List<ClientInterceptor> filters;
 
   /** The interval at which descriptors are polled for changes. */
@@ -80,9 +83,15 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
   private final Upstreams upstreams;
   private final Guards guards = new Guards();
   private final Descriptors descriptors;
-  private final HttpUpstreams httpUpstreams;
+  private final HttpUpstreams httpUpstreams = new HttpUpstreams();
+  private final TargetMeters targetMeters;
   private Set<ChannelKey> used = Set.of();
   private HttpRoutes httpRoutes = HttpRoutes.NONE;
+  private List<ServiceRoute> serviceRoutes = List.of();
+  private Optional<RegistryAccess> usedRegistry = Optional.empty();
+
+  /** Reused while the descriptors stay the same, because each open stream keeps it alive. */
+  private JsonSettings standardJson = JsonSettings.defaults();
 
   /** Counts configuration changes, so that a stale refresh cannot reinstall an earlier file. */
   private int generation;
@@ -101,8 +110,8 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
   }
 
   LiveRoutes(MeterRegistry meters, List<ClientInterceptor> filters, Duration refreshInterval) {
-    this.upstreams = new Upstreams(timers, meters, views);
-    this.httpUpstreams = new HttpUpstreams(meters);
+    this.upstreams = new Upstreams(timers, views);
+    this.targetMeters = new TargetMeters(meters);
     this.descriptors = new Descriptors(upstreams);
     this.filters =
         filters.isEmpty()
@@ -152,8 +161,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
       }
       build(file, 1, generation + 1);
     } catch (GatewayConfigException e) {
-      upstreams.keep(used);
-      httpUpstreams.keep(httpRoutes);
+      releaseUnused();
       throw e;
     } finally {
       lock.unlock();
@@ -167,7 +175,8 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
     var unused = isReady(); // The previous routes count, whether or not a load balancer has asked.
     guards.shareLimitsIn(checked("redis.tls", () -> file.redis().map(Supplier::get)));
     Set<ChannelKey> keys = new HashSet<>();
-    RouteTable.Builder routes = services(file, keys, number != generation);
+    Services services = services(file, keys, number != generation);
+    RouteTable.Builder routes = services.routes;
     HttpRoutes http =
         httpUpstreams.table(file.routes(), guards, () -> upstreams.registry(etcd.orElseThrow()));
     builtin.addTo(routes, file.builtin(), guards, this);
@@ -175,14 +184,16 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
     AccessControl docs = guards.of(file.edge().docsRules());
 
     views.follow(file, () -> upstreams.registry(etcd.orElseThrow()));
+    targetMeters.follow(Stream.concat(upstreams.policies(keys), httpUpstreams.policies(http)));
     revision = new Revision(revision == null ? 1 : revision().number + 1, file.edge(), table, docs);
     builtin.serve(file.services().stream().map(ServiceRoute::name).collect(Collectors.toSet()));
     generation = number;
     used = Set.copyOf(keys);
     httpRoutes = http;
-    httpUpstreams.keep(http);
-    upstreams.keep(used);
-    upstreams.keepRegistry(etcd);
+    serviceRoutes = file.services();
+    usedRegistry = etcd;
+    standardJson = services.standardJson;
+    releaseUnused();
     guards.keep(
         Stream.concat(
                 file.services().stream().flatMap(ServiceRoute::guards),
@@ -195,13 +206,21 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
     }
   }
 
+  /** Releases what only replaced or rejected configurations have used. */
+  private void releaseUnused() {
+    httpUpstreams.keep(httpRoutes);
+    upstreams.keep(used);
+    upstreams.keepRegistry(usedRegistry);
+    descriptors.keep(serviceRoutes);
+  }
+
   /**
    * Starts a table with the gRPC services.
    *
    * @param keys receives the channels that they use
    * @param isNew whether the file has just been loaded, rather than its descriptors refreshed
    */
-  private RouteTable.Builder services(GatewayFile file, Set<ChannelKey> keys, boolean isNew) {
+  private Services services(GatewayFile file, Set<ChannelKey> keys, boolean isNew) {
     var backends = new IdentityHashMap<ServiceRoute, Backend>();
     Map<String, String> unknown = new HashMap<>();
     var known = new IdentityHashMap<ServiceRoute, ServiceDescriptor>();
@@ -219,8 +238,9 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
             .ifPresent(descriptor -> known.put(route, descriptor));
       }
     }
-    RouteTable.Builder routes =
-        new RouteTable.Builder(file.json().apply(JsonSettings.ofFiles(types)));
+    JsonSettings json =
+        standardJson.types().isOf(types) ? standardJson : JsonSettings.ofFiles(types);
+    RouteTable.Builder routes = new RouteTable.Builder(file.json().apply(json));
     for (ServiceRoute route : file.services()) {
       Backend backend = requireNonNull(backends.get(route));
       ServiceDescriptor descriptor = known.get(route);
@@ -234,7 +254,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
       }
       route.methods().forEach(rule -> routes.describe(rule.line()));
     }
-    return routes;
+    return new Services(routes, json);
   }
 
   /**
@@ -319,6 +339,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
       }
     } catch (GatewayConfigException e) {
       LOG.error("gateway.routes.refused why={}", e.getMessage());
+      releaseUnused();
       scheduleRefresh(file, refreshInterval, attempt + 1);
     } finally {
       lock.unlock();

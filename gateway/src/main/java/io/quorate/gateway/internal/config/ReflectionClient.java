@@ -13,6 +13,7 @@ import io.grpc.stub.ClientCalls;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Fetches the descriptors of a service by gRPC server reflection. */
 final class ReflectionClient {
@@ -30,20 +31,20 @@ final class ReflectionClient {
    * @throws StatusException if the reflection call fails
    * @throws IllegalArgumentException if the server has no such service
    */
-  static DescriptorFiles.Service service(Channel channel, String name)
+  static DescriptorFiles filesOf(Channel channel, String name)
       throws StatusException, InterruptedException {
     var method = ServerReflectionGrpc.getServerReflectionInfoMethod();
     try {
-      return service(channel, method, name);
+      return filesOf(channel, method, name);
     } catch (StatusException e) {
       if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
         throw e;
       }
-      return service(channel, method.toBuilder().setFullMethodName(V1_ALPHA).build(), name);
+      return filesOf(channel, method.toBuilder().setFullMethodName(V1_ALPHA).build(), name);
     }
   }
 
-  private static DescriptorFiles.Service service(
+  private static DescriptorFiles filesOf(
       Channel channel,
       MethodDescriptor<ServerReflectionRequest, ServerReflectionResponse> method,
       String name)
@@ -60,7 +61,7 @@ final class ReflectionClient {
         Set<String> missing = files.missing();
         missing.removeAll(requested);
         if (missing.isEmpty()) {
-          return files.service(name);
+          return files;
         }
         for (String file : missing) {
           requested.add(file);
@@ -68,7 +69,22 @@ final class ReflectionClient {
         }
       }
     } finally {
-      call.cancel("answered", null);
+      close(call);
+    }
+  }
+
+  /**
+   * Cancels a call, and waits for its end. A blocking call runs its callbacks only while it is
+   * read, and until {@code onClose} its channel and its policy count it as in flight.
+   */
+  private static void close(BlockingClientCall<?, ?> call) throws InterruptedException {
+    call.cancel("answered", null);
+    try {
+      while (call.read(1, TimeUnit.SECONDS) != null) {
+        // Discards the responses that arrived before the cancellation.
+      }
+    } catch (StatusException | TimeoutException ended) {
+      // The lookup already has its result or its own failure.
     }
   }
 

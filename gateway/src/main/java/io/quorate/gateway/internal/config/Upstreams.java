@@ -9,7 +9,6 @@ import io.grpc.Metadata;
 import io.grpc.NameResolverRegistry;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
-import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -29,7 +28,6 @@ import io.quorate.registry.Registry;
 import io.quorate.registry.grpc.RegistryNameResolverProvider;
 import io.quorate.resilience.Policy;
 import io.quorate.resilience.PolicyConfig;
-import io.quorate.resilience.PolicyMeters;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Base64;
@@ -43,6 +41,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -115,24 +114,17 @@ final class Upstreams implements AutoCloseable {
   private final EventLoopGroup control = Sockets.loops(1);
 
   private final Timers timers;
-  private final MeterRegistry meters;
   private final RegistryViews views;
   private final Map<ChannelKey, LoopChannels> channels = new ConcurrentHashMap<>();
 
   /** Channels that no route uses any more, and that wait to be shut down. */
-  private final Set<LoopChannels> retired = ConcurrentHashMap.newKeySet();
+  private final Map<LoopChannels, ChannelKey> retired = new ConcurrentHashMap<>();
 
   private final Map<RegistryAccess, Registry> registries = new HashMap<>();
 
-  /**
-   * Creates an empty set of channels.
-   *
-   * @param meters receives the metrics of the routes' policies
-   */
-  Upstreams(Timers timers, MeterRegistry meters, RegistryViews views) {
+  Upstreams(Timers timers, RegistryViews views) {
     this.views = views;
     this.timers = timers;
-    this.meters = meters;
     reconnect();
   }
 
@@ -157,7 +149,6 @@ final class Upstreams implements AutoCloseable {
   private LoopChannels open(ChannelKey key) {
     String name = Passwords.maskUrl(key.target());
     Optional<Policy> policy = key.policy().map(config -> Policy.of(name, config));
-    policy.ifPresent(each -> PolicyMeters.report(each, meters));
     Registry registry = key.etcd().map(this::registry).orElse(null);
     EndpointCalls calls = new EndpointCalls(name, policy.orElse(null));
     return new LoopChannels(
@@ -269,6 +260,15 @@ final class Upstreams implements AutoCloseable {
     }
   }
 
+  /** Returns the policies of these open channels, with their names. */
+  Stream<Map.Entry<String, Policy>> policies(Set<ChannelKey> keys) {
+    return keys.stream()
+        .flatMap(
+            key ->
+                requireNonNull(channels.get(key)).calls().policy().stream()
+                    .map(policy -> Map.entry(Passwords.maskUrl(key.target()), policy)));
+  }
+
   /** Thread-safe. */
   long ejectedEndpoints() {
     return channels.values().stream().flatMap(each -> each.calls().ejected()).distinct().count();
@@ -286,32 +286,32 @@ final class Upstreams implements AutoCloseable {
             each -> {
               boolean isUnused = !used.contains(each.getKey());
               if (isUnused) {
-                retire(each.getValue());
+                retired.put(each.getValue(), each.getKey());
+                shutDownWhenIdle(each.getValue());
               }
               return isUnused;
             });
   }
 
-  /** Closes the other connections to registries, once no replaced channel can need them. */
+  /** Closes the other connections to registries, once no replaced channel needs them. */
   void keepRegistry(Optional<RegistryAccess> used) {
-    if (retired.isEmpty()) {
-      for (RegistryAccess each : List.copyOf(registries.keySet())) {
-        Optional<RegistryAccess> access = Optional.of(each);
-        if (!access.equals(used)
-            && channels.keySet().stream().map(ChannelKey::etcd).noneMatch(access::equals)) {
-          requireNonNull(registries.remove(each)).close();
-        }
+    for (RegistryAccess each : List.copyOf(registries.keySet())) {
+      Optional<RegistryAccess> access = Optional.of(each);
+      if (!access.equals(used)
+          && Stream.concat(channels.keySet().stream(), retired.values().stream())
+              .map(ChannelKey::etcd)
+              .noneMatch(access::equals)) {
+        requireNonNull(registries.remove(each)).close();
       }
     }
   }
 
-  private void retire(LoopChannels unused) {
-    retired.add(unused);
+  private void shutDownWhenIdle(LoopChannels unused) {
     timers.after(
         GRACE_PERIOD,
         () -> {
           if (unused.inFlight() > 0) {
-            retire(unused);
+            shutDownWhenIdle(unused);
           } else {
             retired.remove(unused);
             unused.shutdown();
@@ -322,7 +322,7 @@ final class Upstreams implements AutoCloseable {
   @Override
   public void close() {
     channels.values().forEach(LoopChannels::shutdownNow);
-    retired.forEach(LoopChannels::shutdownNow);
+    retired.keySet().forEach(LoopChannels::shutdownNow);
     registries.values().forEach(Registry::close);
     var unused = control.shutdownGracefully(CLOSE_MILLIS, CLOSE_MILLIS, TimeUnit.MILLISECONDS);
   }

@@ -40,13 +40,17 @@ final class AccessLog implements Exchange.Handler {
   @Override
   public Exchange.Listener handle(Exchange exchange) {
     meters.begun();
-    Observed observed = exchange.filter(response -> new Observed(exchange, response));
+    Observed observed = exchange.filter(response -> new Observed(this, exchange, response));
     exchange.observeCancel(() -> observed.end("gone"));
     return next.handle(exchange);
   }
 
-  private final class Observed extends ResponseFilter {
-    private final long begunNanos = ticker.nanos();
+  /** Copies the settings, because the handler would keep all routes alive for a stream's life. */
+  private static final class Observed extends ResponseFilter {
+    private final Logger log;
+    private final Ticker ticker;
+    private final RequestMeters meters;
+    private final long begunNanos;
     private final Exchange exchange;
 
     // Read first, because a route may rewrite the request's headers.
@@ -57,11 +61,16 @@ final class AccessLog implements Exchange.Handler {
     private long bytes;
     private boolean hasEnded;
 
-    Observed(Exchange exchange, Response response) {
+    Observed(AccessLog settings, Exchange exchange, Response response) {
       super(response);
+      log = settings.log;
+      ticker = settings.ticker;
+      meters = settings.meters;
+      begunNanos = ticker.nanos();
+      AsciiString idHeader = settings.idHeader;
       this.exchange = exchange;
       id = idHeader == null ? "" : exchange.request().get(idHeader, "");
-      span = spans == null ? null : spans.start(exchange, idHeader);
+      span = settings.spans == null ? null : settings.spans.start(exchange, idHeader);
     }
 
     @Override

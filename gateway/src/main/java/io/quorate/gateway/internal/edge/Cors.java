@@ -129,7 +129,8 @@ public final class Cors implements Exchange.Handler {
     if (origin != null && config.allowsCredentials()) {
       exchange.trustOrigin();
     }
-    ResponseFilter.editHeaders(exchange, headers -> apply(headers, origin));
+    Config settings = config; // A stream that captured this handler would keep all routes alive.
+    ResponseFilter.editHeaders(exchange, headers -> apply(settings, headers, origin));
     return next.handle(exchange);
   }
 
@@ -146,6 +147,7 @@ public final class Cors implements Exchange.Handler {
           String status = response.status().toString();
           List<CharSequence> credentials = response.getAll(ACCESS_CONTROL_ALLOW_CREDENTIALS);
           apply(
+              config,
               response.clear().status("204").add(ACCESS_CONTROL_ALLOW_CREDENTIALS, credentials),
               origin);
           response
@@ -171,7 +173,8 @@ public final class Cors implements Exchange.Handler {
         || subdomains.stream().anyMatch(pattern -> pattern.matcher(origin).matches());
   }
 
-  private Http2Headers apply(Http2Headers headers, @Nullable CharSequence origin) {
+  private static Http2Headers apply(
+      Config config, Http2Headers headers, @Nullable CharSequence origin) {
     boolean allowsCredentials =
         config.allowsCredentials()
             || (config.credentials == Credentials.OF_UPSTREAM

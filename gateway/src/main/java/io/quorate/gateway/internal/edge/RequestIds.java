@@ -29,14 +29,15 @@ final class RequestIds implements Exchange.Handler {
             ? sent.getFirst()
             : randomUuid();
     exchange.request().set(header, id);
+    AsciiString name = header; // A stream that captured this handler would keep all routes alive.
     ResponseFilter.editHeaders(
         exchange,
         headers -> {
           // By name, because browsers ignore the wildcard in requests with credentials.
           if (headers.contains(HttpHeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS)) {
-            headers.add(HttpHeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS, header);
+            headers.add(HttpHeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS, name);
           }
-          headers.set(header, id);
+          headers.set(name, id);
         });
     return next.handle(exchange);
   }

@@ -38,6 +38,11 @@ public final class MessageTypes {
     this.files = List.copyOf(files);
   }
 
+  /** Returns whether these are the types of exactly those files. */
+  public boolean isOf(List<FileDescriptor> others) {
+    return files.equals(others);
+  }
+
   MessageTable table(Descriptor message) {
     return tables.computeIfAbsent(message, each -> new MessageTable(each, this));
   }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,11 @@ public final class HttpRoutes {
   Stream<Backend> backends() {
     return bindings.stream()
         .flatMap(each -> Stream.concat(Stream.of(each.stable), Stream.ofNullable(each.canary)));
+  }
+
+  /** Returns the policies of all rules. */
+  Set<Policy> policies() {
+    return backends().flatMap(each -> Stream.ofNullable(each.policy)).collect(Collectors.toSet());
   }
 
   /** Returns a human-readable description of the routes. */

@@ -1,13 +1,11 @@
 package io.quorate.gateway.internal.proxy;
 
-import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.gateway.GatewayConfigException;
 import io.quorate.gateway.internal.guard.Guards;
 import io.quorate.gateway.internal.http.ClientTls;
 import io.quorate.registry.Registry;
 import io.quorate.resilience.Policy;
 import io.quorate.resilience.PolicyConfig;
-import io.quorate.resilience.PolicyMeters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,14 +27,8 @@ public final class HttpUpstreams implements AutoCloseable {
 
   private record PolicyKey(HttpTarget target, PolicyConfig config) {}
 
-  private final MeterRegistry meters;
   private final Map<UpstreamKey, Upstream> upstreams = new ConcurrentHashMap<>();
   private final Map<PolicyKey, Policy> policies = new HashMap<>();
-
-  /** Creates an owner whose policies report to the given meters. */
-  public HttpUpstreams(MeterRegistry meters) {
-    this.meters = meters;
-  }
 
   /**
    * Builds a table. Call {@link #keep} afterwards, whether it has succeeded or not.
@@ -80,14 +72,20 @@ public final class HttpUpstreams implements AutoCloseable {
     return new HttpRoutes.Backend(
         upstream,
         rule.policy()
-            .map(config -> policies.computeIfAbsent(new PolicyKey(target, config), this::policy))
+            .map(
+                config ->
+                    policies.computeIfAbsent(
+                        new PolicyKey(target, config),
+                        key -> Policy.of(key.target.text(), key.config)))
             .orElse(null));
   }
 
-  private Policy policy(PolicyKey key) {
-    Policy policy = Policy.of(key.target.text(), key.config);
-    PolicyMeters.report(policy, meters);
-    return policy;
+  /** Returns the policies of a table, with their names. */
+  public Stream<Map.Entry<String, Policy>> policies(HttpRoutes table) {
+    Set<Policy> used = table.policies();
+    return policies.entrySet().stream()
+        .filter(each -> used.contains(each.getValue()))
+        .map(each -> Map.entry(each.getKey().target.text(), each.getValue()));
   }
 
   /** Returns the number of endpoints that requests avoid. Thread-safe. */
@@ -101,13 +99,7 @@ public final class HttpUpstreams implements AutoCloseable {
         active.backends().map(HttpRoutes.Backend::upstream).collect(Collectors.toSet());
     upstreams.values().stream().filter(each -> !used.contains(each)).forEach(Upstream::close);
     upstreams.values().retainAll(used);
-    policies
-        .values()
-        .retainAll(
-            active
-                .backends()
-                .flatMap(each -> Stream.ofNullable(each.policy()))
-                .collect(Collectors.toSet()));
+    policies.values().retainAll(active.policies());
   }
 
   @Override

@@ -2,17 +2,22 @@ package io.quorate.gateway.internal.config;
 
 import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.api.AnnotationsProto;
 import com.google.api.HttpRule;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.etcd.EtcdNode;
+import io.quorate.gateway.GatewayConfigException;
 import io.quorate.gateway.shop.LateProto;
 import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.Registry;
 import io.quorate.registry.RegistryConfig;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Routes are updated when a service's descriptor changes, without a configuration reload. */
 @Timeout(300)
@@ -85,6 +92,58 @@ class LiveRoutesTest {
         routes.change(GatewayFile.read(file));
         assertThat(routes.get().lines()).containsExactly("GET    /second → shop.Late.Get");
       }
+    }
+  }
+
+  private static void change(LiveRoutes routes, Path directory, String text) throws IOException {
+    routes.change(GatewayFile.read(Files.writeString(directory.resolve("gateway.yaml"), text)));
+  }
+
+  @Test
+  void revisions_share_equal_descriptors_across_sources_and_rejected_files(@TempDir Path directory)
+      throws Exception {
+    Files.write(directory.resolve("a.pb"), descriptors("/same"));
+    Files.write(directory.resolve("b.pb"), descriptors("/same"));
+    Files.write(directory.resolve("c.pb"), descriptors("/{wrong"));
+    String text = "services: {name: shop.Late, to: 'dns:///a', descriptors: %s.pb}";
+    try (LiveRoutes routes = new LiveRoutes(new CompositeMeterRegistry(), List.of())) {
+      change(routes, directory, text.formatted("a"));
+      var first = routes.get().bindings().getFirst();
+
+      assertThatThrownBy(() -> change(routes, directory, text.formatted("c")))
+          .isInstanceOf(GatewayConfigException.class);
+      change(routes, directory, text.formatted("b"));
+
+      var second = routes.get().bindings().getFirst();
+      assertThat(second.method()).isSameAs(first.method());
+      assertThat(second.json().types()).isSameAs(first.json().types());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "services: [{name: a.A, to: '%1$s', descriptors: none, policy: limitMax=%2$d},"
+            + " {name: a.B, to: '%1$s', descriptors: none, policy: limitMax=20}]",
+        "routes: [{name: a, path: /a, to: 'http://%1$s', policy: limitMax=%2$d},"
+            + " {name: b, path: /b, to: 'http://%1$s', policy: limitMax=20}]"
+      })
+  void gauges_show_the_maximum_of_the_active_policies(String text, @TempDir Path directory)
+      throws Exception {
+    var meters = new SimpleMeterRegistry();
+    var limits = meters.find("quorate.resilience.limit");
+    try (LiveRoutes routes = new LiveRoutes(meters, List.of())) {
+      change(routes, directory, text.formatted("127.0.0.1:1", 30));
+      assertThat(limits.gauges()).extracting(Gauge::value).containsExactly(30.0);
+      var retries = meters.counter("quorate.resilience.retries", limits.gauge().getId().getTags());
+
+      change(routes, directory, text.formatted("127.0.0.1:1", 10));
+      assertThat(limits.gauges()).extracting(Gauge::value).containsExactly(20.0);
+      assertThat(meters.getMeters()).contains(retries);
+
+      change(routes, directory, text.formatted("127.0.0.1:2", 40));
+      assertThat(limits.gauges()).extracting(Gauge::value).containsExactly(40.0);
+      assertThat(meters.getMeters()).hasSize(3);
     }
   }
 
