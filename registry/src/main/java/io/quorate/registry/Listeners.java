@@ -3,6 +3,7 @@ package io.quorate.registry;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -38,12 +39,22 @@ final class Listeners<T> {
     loop.execute(
         () -> {
           all.add(delivery);
+          // Checked after adding, because another thread may close the handle at any time.
+          if (delivery.isClosed) {
+            all.remove(delivery);
+            return;
+          }
           T first = initial.get();
           if (first != null) {
             delivery.offer(first);
           }
         });
     return delivery;
+  }
+
+  /** Returns the number of registered listeners. */
+  int size() {
+    return all.size();
   }
 
   void dispatch(T state) {
@@ -69,7 +80,15 @@ final class Listeners<T> {
     void offer(T state) {
       // If a state was pending, a delivery task is already active and will pick this one up.
       if (!isClosed && pending.getAndSet(state) == null) {
+        submit();
+      }
+    }
+
+    private void submit() {
+      try {
         executor.execute(this::deliver);
+      } catch (RejectedExecutionException registryClosed) {
+        close();
       }
     }
 
@@ -83,8 +102,8 @@ final class Listeners<T> {
       } catch (RuntimeException | Error failure) {
         log.error("registry.listener.failed", failure);
       }
-      if (!pending.compareAndSet(state, null)) {
-        executor.execute(this::deliver);
+      if (!pending.compareAndSet(state, null) && !isClosed) {
+        submit();
       }
     }
 
