@@ -27,8 +27,7 @@ final class Results {
 
   /** Starts a call on the event loop, and returns its result as a future for the application. */
   <T> CompletableFuture<T> callOnLoop(Supplier<CompletableFuture<T>> call) {
-    CompletableFuture<Void> begun = CompletableFuture.runAsync(() -> {}, loop);
-    return of(begun.thenCompose(ignored -> call.get()));
+    return of(CompletableFuture.supplyAsync(call, loop).thenCompose(result -> result));
   }
 
   /** Returns a future for the application that mirrors an internal future. */

@@ -104,6 +104,8 @@ class LockHistoryTest {
       Contender one = all.get(random.below(all.size()));
       if (random.below(30) == 0) {
         fault(world, one, isRevoking, random);
+      } else if (step % 2 == 0) {
+        world.inRequest(() -> act(one, random, history));
       } else {
         act(one, random, history);
       }

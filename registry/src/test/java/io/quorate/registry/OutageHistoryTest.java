@@ -76,7 +76,7 @@ class OutageHistoryTest {
       } else if (next == 1 && !instances.isEmpty()) {
         int changed = random.below(instances.size());
         int weight = step;
-        instances.get(changed).update(now -> now.weight(weight));
+        world.inRequest(() -> instances.get(changed).update(now -> now.weight(weight)));
         weights.put("h:" + (changed + 1), weight);
       } else if (next == 2 && !instances.isEmpty()) {
         world.delete(KEYS + "h:" + (1 + random.below(instances.size())));

@@ -1,9 +1,12 @@
 package io.quorate.registry;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptors;
+import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -23,6 +26,7 @@ final class VirtualWorld extends World {
   private EtcdFake etcd = EtcdFake.start();
   private final List<Faults> all = new ArrayList<>();
   private final List<ManagedChannel> channels = new ArrayList<>();
+  private final List<String> callsOutsideRootContext = new ArrayList<>();
   private ManagedChannel present = connect();
 
   /** A channel that delegates to the current etcd, which {@link #wipe} replaces. */
@@ -30,6 +34,9 @@ final class VirtualWorld extends World {
       new Channel() {
         @Override
         public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+          if (!Context.current().equals(Context.ROOT)) {
+            callsOutsideRootContext.add(method.getFullMethodName());
+          }
           return present.newCall(method, options);
         }
 
@@ -78,6 +85,17 @@ final class VirtualWorld extends World {
             callbacks,
             () -> time.random().nextLong() >>> 1),
         () -> {});
+  }
+
+  /**
+   * Runs code as a gRPC handler would, in a context that is cancelled afterwards. Fails if any call
+   * to etcd has inherited a context.
+   */
+  void inRequest(Runnable handler) {
+    try (Context.CancellableContext request = Context.ROOT.withCancellation()) {
+      request.run(handler);
+    }
+    assertThat(callsOutsideRootContext).as("calls to etcd in a caller's context").isEmpty();
   }
 
   private ManagedChannel connect() {

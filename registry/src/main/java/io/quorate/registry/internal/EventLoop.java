@@ -1,5 +1,6 @@
 package io.quorate.registry.internal;
 
+import io.grpc.Context;
 import io.grpc.SynchronizationContext;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.time.Ticker;
@@ -13,6 +14,9 @@ import org.slf4j.LoggerFactory;
  * Serializes all changes to a registry's state, which therefore needs no locks. The loop has no
  * thread of its own: tasks run one at a time on the threads that submit them, so a single-threaded
  * test is deterministic.
+ *
+ * <p>Tasks run in gRPC's root {@link Context}. The submitting thread may be handling a request, and
+ * gRPC cancels every call that was started in a request's context when that request ends.
  */
 public final class EventLoop implements Executor {
   private static final Logger log = LoggerFactory.getLogger(EventLoop.class);
@@ -38,7 +42,7 @@ public final class EventLoop implements Executor {
 
   @Override
   public void execute(Runnable task) {
-    tasks.execute(task);
+    tasks.execute(Context.ROOT.wrap(task));
   }
 
   /** Returns the monotonic time. Thread-safe. */
