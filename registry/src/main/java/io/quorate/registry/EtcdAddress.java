@@ -104,6 +104,7 @@ public final class EtcdAddress {
 
   /**
    * Returns a copy that connects with these gRPC credentials, such as certificates for mutual TLS.
+   * gRPC reads certificate files only once, when the credentials are built.
    *
    * @throws IllegalStateException if this address comes from jetcd, whose builder configures TLS
    */

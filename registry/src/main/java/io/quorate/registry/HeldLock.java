@@ -58,6 +58,9 @@ public final class HeldLock implements AutoCloseable {
   /**
    * Returns a future that completes with the reason when the lock is lost, or is about to be.
    * Releasing the lock does not complete it.
+   *
+   * <p>Each call creates a future that the lock retains, so call this method once, and use {@link
+   * #isHeld} for polling.
    */
   public CompletableFuture<String> lost() {
     return results.of(contender.lost());

@@ -23,6 +23,9 @@ public record RaftTelemetry(OpenTelemetry openTelemetry, Ticker ticker) {
   /**
    * The maximum number of groups per server that have their own metrics, in the order in which they
    * are joined. Further groups are aggregated as the group {@code other} and have no gauges.
+   *
+   * <p>Only open groups count. OpenTelemetry keeps the counters and histograms of dropped groups,
+   * up to its own cardinality limit, so reuse group ids if you create and drop many groups.
    */
   public static final int GROUPS_MAX = 100;
 
