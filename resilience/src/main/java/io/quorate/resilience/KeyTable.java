@@ -17,11 +17,20 @@ import java.util.concurrent.locks.ReentrantLock;
  *
  * <p>The table grows to an eighth above its maximum. It then drops all expired values and, if more
  * than the maximum remain, evicts those with the lowest rank. The slack spreads the cost of a sweep
- * over many insertions. Thread-safe.
+ * over many insertions.
+ *
+ * <p>Below that capacity, a new key drops the expired values if the last sweep is old enough, so
+ * that memory follows the number of active keys. Such a sweep never evicts. Thread-safe.
  */
 final class KeyTable<V> {
   /** Longer keys are stored as their SHA-256 digest, which bounds the size of an entry. */
   private static final int KEY_LENGTH_MAX = 128;
+
+  /** A smaller table takes too little memory to be swept before it is full. */
+  private static final int TIMED_SWEEP_SIZE_MIN = 1_024;
+
+  /** The interval between sweeps grows with their cost: 10 s for a maximum of 100,000 keys. */
+  private static final long SWEEP_INTERVAL_NANOS_PER_KEY = 100_000;
 
   /** Creates values, and decides which of them are dropped. */
   interface Lifecycle<V> {
@@ -47,6 +56,7 @@ final class KeyTable<V> {
   private final Ticker ticker;
   private final ConcurrentMap<Object, V> values = new ConcurrentHashMap<>();
   private final ReentrantLock sweeping = new ReentrantLock();
+  private volatile long sweptNanos;
 
   /**
    * Creates an empty table.
@@ -58,6 +68,7 @@ final class KeyTable<V> {
     this.capacity = max + Math.max(1, max / 8);
     this.lifecycle = lifecycle;
     this.ticker = ticker;
+    sweptNanos = ticker.nanos();
   }
 
   /** Returns the value of a key, and creates it if there is none. */
@@ -67,7 +78,7 @@ final class KeyTable<V> {
     if (known != null) {
       return known;
     }
-    if (values.size() >= capacity) {
+    if (values.size() >= capacity || isTimedSweepDue()) {
       sweep();
     }
     long now = ticker.nanos();
@@ -83,15 +94,22 @@ final class KeyTable<V> {
     }
   }
 
+  private boolean isTimedSweepDue() {
+    return values.size() >= TIMED_SWEEP_SIZE_MIN
+        && ticker.nanos() - sweptNanos >= max * SWEEP_INTERVAL_NANOS_PER_KEY;
+  }
+
   private void sweep() {
     sweeping.lock();
     try {
-      if (values.size() < capacity) {
+      boolean isFull = values.size() >= capacity;
+      if (!isFull && !isTimedSweepDue()) {
         return;
       }
       long now = ticker.nanos();
+      sweptNanos = now; // Set first, so that other new keys do not wait for a timed sweep.
       values.values().removeIf(value -> lifecycle.tryExpire(value, now));
-      if (values.size() > max) {
+      if (isFull && values.size() > max) {
         evict(now);
       }
     } finally {

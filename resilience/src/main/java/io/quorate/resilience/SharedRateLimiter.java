@@ -95,6 +95,17 @@ public final class SharedRateLimiter {
     /** Until this time, requests arrive too fast to have a round trip each. */
     long busyUntilNanos;
 
+    /** Whether the batch is being removed from the table, so that no request may use it. */
+    boolean isDropped;
+
+    /** Returns whether earlier requests still affect when and how permits are fetched. */
+    boolean hasRecentTraffic(long now) {
+      return now - windowNanos < 2 * LEASE_NANOS
+          || now - rejectedNanos <= 4 * LEASE_NANOS
+          || now - backoffNanos < 0
+          || now - busyUntilNanos < 0;
+    }
+
     void awaitTurn(int cost) {
       Waiter waiter = new Waiter(cost, lock.newCondition());
       waiters.add(waiter);
@@ -151,14 +162,30 @@ public final class SharedRateLimiter {
 
     @Override
     public boolean tryExpire(Batch batch, long nowNanos) {
-      return rank(batch, nowNanos) < 0 && !batch.failure.isRecent(nowNanos);
+      if (!batch.lock.tryLock()) {
+        return false;
+      }
+      try {
+        batch.isDropped =
+            batch.waiters.isEmpty()
+                && remainingNanos(batch, nowNanos) < 0
+                && !batch.hasRecentTraffic(nowNanos)
+                && !batch.failure.isRecent(nowNanos);
+        return batch.isDropped;
+      } finally {
+        batch.lock.unlock();
+      }
     }
 
     @Override
     public long rank(Batch batch, long nowNanos) {
       return batch.lock.isLocked() || batch.waitingCost.get() > 0
           ? Long.MAX_VALUE
-          : Math.max(batch.fullNanos - nowNanos, batch.expiryNanos - nowNanos);
+          : remainingNanos(batch, nowNanos);
+    }
+
+    private static long remainingNanos(Batch batch, long nowNanos) {
+      return Math.max(batch.fullNanos - nowNanos, batch.expiryNanos - nowNanos);
     }
   }
 
@@ -275,8 +302,7 @@ public final class SharedRateLimiter {
 
   /** Returns null if Redis is unavailable. */
   private @Nullable RateLimitDecision decideShared(String key, int cost) {
-    Batch batch = batches.get(key);
-    batch.lock.lock();
+    Batch batch = lockBatch(key);
     try {
       long arrival = ticker.nanos();
       batch.count(cost, arrival);
@@ -299,6 +325,17 @@ public final class SharedRateLimiter {
         batch.endTurn();
       }
     } finally {
+      batch.lock.unlock();
+    }
+  }
+
+  private Batch lockBatch(String key) {
+    for (; ; ) {
+      Batch batch = batches.get(key);
+      batch.lock.lock();
+      if (!batch.isDropped) {
+        return batch;
+      }
       batch.lock.unlock();
     }
   }
