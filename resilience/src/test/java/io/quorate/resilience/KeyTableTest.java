@@ -3,6 +3,8 @@ package io.quorate.resilience;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -40,5 +42,32 @@ class KeyTableTest {
     advance(10);
     limiter.tryAcquire("new");
     assertThat(admitted(limiter, 2_200)).isZero();
+  }
+
+  @Test
+  void a_sweep_does_not_change_what_a_shared_limiter_requests_from_redis() {
+    assertThat(requestAfterPause(true)).isEqualTo(requestAfterPause(false));
+  }
+
+  /** Returns the script's arguments for a busy key whose permits have just expired. */
+  private static List<String> requestAfterPause(boolean isSwept) {
+    AtomicLong clock = new AtomicLong();
+    List<List<String>> requests = new ArrayList<>();
+    RedisScript redis =
+        (script, keys, arguments) -> {
+          requests.add(arguments);
+          return 1L;
+        };
+    Duration second = Duration.ofSeconds(1);
+    SharedRateLimiter limiter =
+        new SharedRateLimiter(
+            "limits", 10_000, second, 1_000, redis, RateLimiter.of(1, second, 1), clock::get);
+    IntStream.range(0, 2_000).forEach(i -> limiter.tryAcquire("caller" + i));
+    clock.set(Duration.ofMillis(9_990).toNanos());
+    IntStream.range(0, 100).forEach(i -> limiter.tryAcquire("busy"));
+    clock.addAndGet(SharedRateLimiter.LEASE.toNanos() + 1);
+    limiter.tryAcquire(isSwept ? "new" : "caller0");
+    limiter.tryAcquire("busy");
+    return requests.getLast();
   }
 }
