@@ -7,6 +7,7 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.MethodDescriptor;
+import io.quorate.resilience.internal.StreamOptions;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +54,7 @@ public final class PolicyInterceptor implements ClientInterceptor {
         method,
         executor == null ? policy.runtime().context().executor() : executor,
         options.getDeadline(),
+        options.getOption(StreamOptions.SUBSCRIPTION),
         () -> next.newCall(method, aged));
   }
 

@@ -10,6 +10,7 @@ import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.quorate.resilience.internal.StreamOptions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -39,6 +40,7 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
   private final Executor executor;
   private final Supplier<ClientCall<Q, A>> calls;
   private final long idleNanos;
+  private final boolean isSubscription;
 
   /** Requested messages that have not arrived yet. */
   private final AtomicLong requested = new AtomicLong();
@@ -74,6 +76,7 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
    *
    * @param executor runs the listener while there is no attempt
    * @param until the caller's deadline; null if there is none
+   * @param isSubscription see {@link StreamOptions#SUBSCRIPTION}
    * @param calls creates the call of an attempt
    */
   StreamCall(
@@ -81,6 +84,7 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
       MethodDescriptor<Q, A> method,
       Executor executor,
       @Nullable Deadline until,
+      boolean isSubscription,
       Supplier<ClientCall<Q, A>> calls) {
     this.policy = policy.runtime().context();
     this.settings = policy.runtime().settings();
@@ -88,6 +92,7 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
     this.importance = policy.importanceNow();
     this.method = method;
     this.executor = executor;
+    this.isSubscription = isSubscription;
     this.calls = calls;
     idleNanos = settings.config().streamIdle().toNanos();
     long now = this.policy.ticker().nanos();
@@ -141,6 +146,9 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
       throw policy.refuse(CallRefusedException.Reason.TOO_MANY_CALLS);
     }
     settings.gate().cancel(now);
+    if (isSubscription) {
+      settings.breaker().cancel(entered); // Its first response may be hours away.
+    }
     return entered;
   }
 
@@ -356,6 +364,10 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
       }
       isCounted = true;
       long now = policy.ticker().nanos();
+      if (isSubscription) {
+        countSubscription(found, failure, now);
+        return;
+      }
       // A deadline on a stream is often the planned end of a subscription.
       boolean isImpatient =
           found == Classification.TIMEOUT
@@ -365,6 +377,18 @@ final class StreamCall<Q, A> extends ClientCall<Q, A> {
       } else {
         // The time until a stream's first response is no evidence that the service is slow.
         Throwable recorded = settings.breaker().window().toRecord(found, null, failure);
+        settings.breaker().ended(entered, now, 0, recorded);
+      }
+    }
+
+    /** Reports only a conclusive outcome, because any other would return the probe again. */
+    private void countSubscription(Classification found, @Nullable Throwable failure, long now) {
+      if (found == Classification.TIMEOUT || found.kind() == Classification.Kind.IGNORED) {
+        return;
+      }
+      ResultWindow window = settings.breaker().window();
+      Throwable recorded = window.toRecord(found, null, failure);
+      if (recorded == null || !window.isIgnored(recorded)) {
         settings.breaker().ended(entered, now, 0, recorded);
       }
     }

@@ -18,6 +18,7 @@ import io.quorate.gateway.internal.http.OutOfBuffers;
 import io.quorate.gateway.internal.status.GrpcTimeout;
 import io.quorate.resilience.Importance;
 import io.quorate.resilience.PolicyInterceptor;
+import io.quorate.resilience.internal.StreamOptions;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -111,6 +112,9 @@ final class Relay extends ClientCall.Listener<byte[]>
       idleTimer = new IdleTimer(exchange.eventLoop(), idle, this::expectsData, this::expireIdle);
     }
     CallOptions options = withDeadline(OPTIONS.withExecutor(this));
+    if (buffers.isSubscription()) {
+      options = options.withOption(StreamOptions.SUBSCRIPTION, true);
+    }
     Optional<Importance> importance = target.backend().guard().importance();
     if (importance.isPresent()) {
       options = options.withOption(PolicyInterceptor.IMPORTANCE, importance.get());

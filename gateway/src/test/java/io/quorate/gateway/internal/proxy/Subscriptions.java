@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Attributes;
 import io.grpc.Server;
 import io.grpc.ServerTransportFilter;
+import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -35,6 +36,7 @@ final class Subscriptions extends ShopGrpc.ShopImplBase implements AutoCloseable
   final Set<StreamObserver<Item>> streams = ConcurrentHashMap.newKeySet();
   final AtomicInteger connections = new AtomicInteger();
   volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
+  private volatile boolean isFailing;
   private final Server server;
 
   Subscriptions(int streamsMax) throws IOException {
@@ -135,11 +137,26 @@ final class Subscriptions extends ShopGrpc.ShopImplBase implements AutoCloseable
 
   @Override
   public void watchItems(WatchItemsRequest request, StreamObserver<Item> response) {
+    if (isFailing) {
+      response.onError(Status.UNAVAILABLE.asException());
+      return;
+    }
     ((ServerCallStreamObserver<Item>) response).setOnCancelHandler(() -> streams.remove(response));
     if (request.getCount() >= 0) {
       response.onNext(Item.newBuilder().setName("hello").build());
     }
     streams.add(response);
+  }
+
+  /** Fails the open subscriptions, and all new ones until {@link #endOutage}. */
+  void beginOutage() {
+    isFailing = true;
+    streams.forEach(each -> each.onError(Status.UNAVAILABLE.asException()));
+    streams.clear();
+  }
+
+  void endOutage() {
+    isFailing = false;
   }
 
   void broadcast(String note) {
