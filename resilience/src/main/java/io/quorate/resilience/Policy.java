@@ -237,7 +237,8 @@ public final class Policy {
 
   /**
    * Reports metrics to OpenTelemetry, instead of any previous recipient. For Micrometer, see {@link
-   * PolicyMeters}.
+   * PolicyMeters}. The gauges keep this policy in memory; before discarding it, release them with
+   * {@code report(OpenTelemetry.noop())}.
    */
   public void report(OpenTelemetry telemetry) {
     runtime.report(new OpenTelemetryReports(requireNonNull(telemetry, "telemetry"), runtime));
