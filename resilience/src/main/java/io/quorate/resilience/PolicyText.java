@@ -56,7 +56,7 @@ final class PolicyText {
     }
     if (given.containsKey(name)) {
       throw new IllegalArgumentException(
-          "%s: '%s' is set together with %s, which replaces it"
+          "%s: '%s' is set together with %s, which replaces it (expected: only %3$s)"
               .formatted(former, given.get(former), name));
     }
     return former;
@@ -76,7 +76,7 @@ final class PolicyText {
         }
         String name = setting.substring(0, equals).strip();
         if (given.put(name, setting.substring(equals + 1).strip()) != null) {
-          throw new IllegalArgumentException(name + ": given twice; set it only once");
+          throw new IllegalArgumentException(name + ": given twice (expected: each setting once)");
         }
       }
     }

@@ -80,9 +80,9 @@ class PolicyConfigTest {
         "retryBudget = 120% | retryBudget: 1.2 (expected: 0..1)",
         "retryBudget = x | retryBudget: 'x' (expected: a number or a percentage such as 20%)",
         "timeout 3s | 'timeout 3s' (expected: NAME = VALUE)",
-        "probes = 1, probes = 2 | probes: given twice; set it only once",
+        "probes = 1, probes = 2 | probes: given twice (expected: each setting once)",
         "backoff=1s, pauseFirst=2s | pauseFirst: '2s' is set together with backoff, which replaces"
-            + " it",
+            + " it (expected: only backoff)",
       })
   void an_invalid_setting_is_rejected_with_the_violated_rule(String text, String message) {
     assertThatThrownBy(() -> PolicyConfig.parse(text))

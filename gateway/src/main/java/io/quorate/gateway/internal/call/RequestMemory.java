@@ -38,7 +38,7 @@ public final class RequestMemory {
       long used = counted() > before ? usedBytes.addAndGet(counted() - before) : 0;
       if (used > limitBytes && (used != counted() || used > SOLE_REQUEST_BYTES_MAX)) {
         throw new OutOfBuffers(
-            "large requests in flight exceed the gateway's limit of %d bytes; retry later"
+            "large requests in flight exceed the gateway's limit of %d bytes"
                 .formatted(limitBytes));
       }
     }

@@ -92,7 +92,7 @@ public record GatewayFile(
         edge,
         fields.optional("shutdown").map(EdgeFields::shutdown).orElse(Shutdown.DEFAULTS),
         etcd,
-        fields.optional("redis").map(RedisFields::read),
+        fields.optional("redis").map(redis -> RedisFields.read(redis, warnings)),
         checksum.getValue(),
         FeatureFields.json(fields),
         grpc,

@@ -25,12 +25,13 @@ final class RedisFields {
   private RedisFields() {}
 
   /** Returns a supplier that reads the TLS files anew, and throws if one cannot be used. */
-  static Supplier<RedisAccess> read(YamlValue value) {
+  static Supplier<RedisAccess> read(YamlValue value, List<String> warnings) {
     YamlFields fields =
         value.fieldsOrFirst(
             "url",
             "cluster",
             "sentinel",
+            "sentinel_password",
             "sentinelPassword",
             "tls",
             "user",
@@ -38,7 +39,7 @@ final class RedisFields {
             "prefix",
             "timeout");
     boolean isCluster = fields.flag("cluster", false);
-    Optional<String> sentinel = sentinel(fields, isCluster);
+    Optional<String> sentinel = sentinel(fields, isCluster, warnings);
     List<Matcher> urls = urls(fields.required("url"), isCluster || sentinel.isPresent());
     Matcher first = urls.getFirst();
     int database = part(first, "database").map(Integer::parseInt).orElse(0);
@@ -58,7 +59,7 @@ final class RedisFields {
             .map(each -> InetSocketAddress.createUnresolved(each.group("host"), port(each, port)))
             .toList();
     Optional<Supplier<ClientTls>> tls = tls(fields, first.group("scheme").equals("rediss"));
-    Optional<String> sentinelPassword = fields.text("sentinelPassword");
+    Optional<String> sentinelPassword = sentinelPassword(fields);
     Optional<String> user = fields.text("user").or(() -> part(first, "user"));
     Optional<String> password = fields.text("password").or(() -> part(first, "password"));
     String prefix = fields.text("prefix").orElse("quorate-gateway");
@@ -76,18 +77,35 @@ final class RedisFields {
             timeout);
   }
 
-  private static Optional<String> sentinel(YamlFields fields, boolean isCluster) {
+  private static Optional<String> sentinel(YamlFields fields, boolean isCluster, List<String> warnings) {
     if (fields.has("sentinel") && isCluster) {
       throw fields
           .required("sentinel")
           .error("cannot be combined with cluster: true; remove one of them");
     }
-    if (fields.has("sentinelPassword") && !fields.has("sentinel")) {
-      throw fields
-          .required("sentinelPassword")
+    Optional<String> name = fields.text("sentinel");
+    if (name.filter(text -> text.matches("(?i)true|false")).isPresent()) {
+      warnings.add(
+          fields.required("sentinel").place()
+              + "redis.sentinel: the value is used as the primary's name, not as a boolean;"
+              + " set that name, such as sentinel: mymaster, or remove the key");
+    }
+    return name;
+  }
+
+  /** Reads {@code sentinel_password}, or its released spelling {@code sentinelPassword}. */
+  private static Optional<String> sentinelPassword(YamlFields fields) {
+    Optional<YamlValue> former = fields.optional("sentinelPassword");
+    if (former.isPresent() && fields.has("sentinel_password")) {
+      throw former.get().error("is another spelling of sentinel_password; remove one of them");
+    }
+    Optional<YamlValue> password = fields.optional("sentinel_password").or(() -> former);
+    if (password.isPresent() && !fields.has("sentinel")) {
+      throw password
+          .get()
           .error("applies only to Redis Sentinel; add sentinel: NAME, or remove the password");
     }
-    return fields.text("sentinel");
+    return password.map(YamlValue::text);
   }
 
   private static Optional<Supplier<ClientTls>> tls(YamlFields fields, boolean isEncrypted) {

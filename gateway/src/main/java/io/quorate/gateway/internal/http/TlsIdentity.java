@@ -45,10 +45,10 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key) {
       return new TlsIdentity(chain, secret);
     } catch (IOException e) {
       throw new IllegalArgumentException(
-          key + ": cannot be read; check the path and permissions of this PEM file", e);
+          key + ": cannot be read (expected: the path of a readable PEM file)", e);
     } catch (GeneralSecurityException e) {
       throw new IllegalArgumentException(
-          key + ": the private key does not match the certificate in " + certificates, e);
+          key + ": the private key does not match the certificate in " + certificates + " (expected: the private key of the certificate)", e);
     }
   }
 
@@ -63,8 +63,8 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key) {
     if ("ENCRYPTED ".equals(pem.group(1)) || pem.group(2).strip().equals("Proc")) {
       throw new IllegalArgumentException(
           file
-              + ": encrypted keys are not supported; remove the passphrase with openssl"
-              + " pkey -in FILE");
+              + ": encrypted keys are not supported (expected: no passphrase; openssl"
+              + " pkey -in FILE removes it)");
     }
     byte[] key;
     try {
@@ -127,7 +127,7 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key) {
       return all;
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalArgumentException(
-          file + ": cannot be read; check the path and permissions of this PEM file", e);
+          file + ": cannot be read (expected: the path of a readable PEM file)", e);
     }
   }
 

@@ -3,6 +3,7 @@ package io.quorate.gateway.internal.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.testkit.tls.Certificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,5 +64,65 @@ class EnvironmentTest {
         .satisfiesExactly(
             first -> assertThat(first).contains("g.yaml:2:", "\"${PORT}\" is used literally"),
             second -> assertThat(second).contains("g.yaml:3:", "a.C: no timeout"));
+  }
+
+  private static void assertRule(Path directory, String text, String value, String rule)
+      throws IOException {
+    Path file = Files.writeString(directory.resolve("g.yaml"), text);
+    assertThatThrownBy(() -> GatewayFile.read(file, Map.of("VALUE", value)))
+        .hasMessageContaining("!env VALUE: its value is invalid (expected: " + rule)
+        .hasMessageNotContaining(value);
+  }
+
+  @Test
+  void an_unusable_tls_file_is_reported_with_its_cause(@TempDir Path directory) throws Exception {
+    Certificates.make(directory, "own", "dns:localhost");
+    Certificates.make(directory, "other", "dns:localhost");
+    Files.writeString(
+        directory.resolve("locked.key"),
+        Files.readString(directory.resolve("own.key")).replace("PRIVATE", "ENCRYPTED PRIVATE"));
+    String tls = "services: [{name: a.B, to: a}]\ntls: {certificates: %s, key: %s}";
+    String key = tls.formatted("own.crt", "!env VALUE");
+    assertRule(directory, key, "missing.key", "the path of a readable PEM file");
+    assertRule(directory, key, "locked.key", "no passphrase");
+    assertRule(directory, key, "other.key", "the private key of the certificate");
+    assertRule(directory, tls.formatted("!env VALUE", "own.key"), "missing.crt", "the path");
+  }
+
+  @Test
+  void a_repeated_policy_setting_is_reported_with_its_cause(@TempDir Path directory)
+      throws IOException {
+    String text = "services: [{name: a.B, to: a, policy: !env VALUE}]";
+    assertRule(directory, text, "probes=1, probes=2", "each setting once");
+    assertRule(directory, text, "backoff=1s, pauseFirst=2s", "only backoff");
+  }
+
+  private static GatewayFile readRedis(Path directory, String fields) throws IOException {
+    return read(
+        directory,
+        "services: [{name: a.B, to: a, timeout: 1s}]\nredis: {url: redis://a, " + fields + "}");
+  }
+
+  @Test
+  void a_boolean_as_the_sentinel_name_is_a_warning(@TempDir Path directory) throws IOException {
+    for (String name : new String[] {"true", "False"}) {
+      assertThat(readRedis(directory, "sentinel: " + name).warnings())
+          .satisfiesExactly(only -> assertThat(only).contains("g.yaml:2:", "the primary's name"));
+    }
+    assertThat(readRedis(directory, "sentinel: main").warnings()).isEmpty();
+  }
+
+  @Test
+  void the_sentinel_password_has_two_spellings(@TempDir Path directory) throws IOException {
+    for (String key : new String[] {"sentinel_password", "sentinelPassword"}) {
+      GatewayFile file = readRedis(directory, "sentinel: main, " + key + ": !env SECRET");
+      assertThat(file.redis().orElseThrow().get().sentinelPassword())
+          .hasValue(ENVIRONMENT.get("SECRET"));
+      assertThatThrownBy(() -> readRedis(directory, key + ": a"))
+          .hasMessageContaining(key + ": applies only to Redis Sentinel");
+    }
+    assertThatThrownBy(
+            () -> readRedis(directory, "sentinel: main, sentinel_password: a, sentinelPassword: b"))
+        .hasMessageContaining("remove one of them");
   }
 }
