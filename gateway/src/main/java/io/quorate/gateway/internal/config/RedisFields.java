@@ -77,7 +77,8 @@ final class RedisFields {
             timeout);
   }
 
-  private static Optional<String> sentinel(YamlFields fields, boolean isCluster, List<String> warnings) {
+  private static Optional<String> sentinel(
+      YamlFields fields, boolean isCluster, List<String> warnings) {
     if (fields.has("sentinel") && isCluster) {
       throw fields
           .required("sentinel")

@@ -48,7 +48,11 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key) {
           key + ": cannot be read (expected: the path of a readable PEM file)", e);
     } catch (GeneralSecurityException e) {
       throw new IllegalArgumentException(
-          key + ": the private key does not match the certificate in " + certificates + " (expected: the private key of the certificate)", e);
+          key
+              + ": the private key does not match the certificate in "
+              + certificates
+              + " (expected: the private key of the certificate)",
+          e);
     }
   }
 

@@ -12,9 +12,12 @@ import io.quorate.gateway.shop.ShopGrpc;
 import io.quorate.gateway.shop.WatchItemsRequest;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Quiet subscribers that reconnect after an outage has opened the circuit breaker. */
 @Timeout(300)
+@Tag("integration")
 class SubscriberOutageTest {
   private static final int SUBSCRIBERS = 100;
 
@@ -49,7 +53,9 @@ class SubscriberOutageTest {
       try {
         reconnectUntil(channel, () -> service.streams.size() == SUBSCRIBERS);
         service.beginOutage();
-        reconnectUntil(channel, () -> errors.toString().contains("breaker open"));
+        var outage = new CompletableFuture<Void>().completeOnTimeout(null, 2, TimeUnit.SECONDS);
+        reconnectUntil(
+            channel, () -> outage.isDone() && errors.toString().contains("breaker open"));
         await().until(() -> disconnected.get() == SUBSCRIBERS);
         service.endOutage();
         reconnectUntil(channel, () -> service.streams.size() == SUBSCRIBERS);
