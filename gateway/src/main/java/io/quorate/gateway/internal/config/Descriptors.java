@@ -40,6 +40,11 @@ final class Descriptors {
   /** The files that were last reported as skipped, by service. */
   private final Map<String, List<String>> skipped = new HashMap<>();
 
+  /** The last replaced source of each service, so that a rollback works while it is unavailable. */
+  private final Map<String, String> previous = new HashMap<>();
+
+  private List<ServiceRoute> active = List.of();
+
   Descriptors(Upstreams upstreams) {
     this.upstreams = upstreams;
   }
@@ -119,12 +124,20 @@ final class Descriptors {
     return known.values().stream().filter(loaded::hasSameFiles).findAny().orElse(loaded);
   }
 
-  /** Forgets the sources that none of these routes uses. */
+  /** Forgets all sources except those of these routes, and each one's {@link #previous}. */
   void keep(List<ServiceRoute> routes) {
     Set<String> sources = routes.stream().map(Descriptors::source).collect(Collectors.toSet());
-    known.keySet().retainAll(sources);
+    Set<String> names = routes.stream().map(ServiceRoute::name).collect(Collectors.toSet());
+    for (ServiceRoute route : active) {
+      if (!sources.contains(source(route))) {
+        previous.put(route.name(), source(route));
+      }
+    }
+    active = routes;
+    previous.keySet().retainAll(names);
+    known.keySet().removeIf(source -> !sources.contains(source) && !previous.containsValue(source));
     failing.retainAll(sources);
-    skipped.keySet().retainAll(routes.stream().map(ServiceRoute::name).collect(Collectors.toSet()));
+    skipped.keySet().retainAll(names);
   }
 
   /** Describes a failure, including the cause, which holds the address of a failed connection. */

@@ -120,6 +120,35 @@ class LiveRoutesTest {
     }
   }
 
+  @Test
+  void only_the_previous_source_of_a_service_is_remembered(@TempDir Path directory)
+      throws Exception {
+    Files.write(directory.resolve("a.pb"), descriptors("/a"));
+    Files.write(directory.resolve("b.pb"), descriptors("/b"));
+    try (EtcdNode etcd = EtcdNode.temporary();
+        Registry registry = Registry.connect(EtcdAddress.of(etcd.endpoint()), LONG_TIMEOUT);
+        LiveRoutes routes = new LiveRoutes(new CompositeMeterRegistry(), List.of())) {
+      String text =
+          "etcd: "
+              + etcd.endpoint()
+              + "\nservices: {name: shop.Late, to: 'dns:///a', descriptors: '%s'}";
+      String original = text.formatted("registry:///gateway/late");
+      put(registry, "/first");
+      change(routes, directory, original);
+      await().until(() -> routes.get().unknown().isEmpty());
+      put(registry, "/{wrong");
+
+      change(routes, directory, text.formatted("a.pb"));
+      change(routes, directory, original);
+      assertThat(routes.get().lines()).containsExactly("GET    /first → shop.Late.Get");
+
+      change(routes, directory, text.formatted("a.pb"));
+      change(routes, directory, text.formatted("b.pb"));
+      change(routes, directory, original);
+      assertThat(routes.get().unknown()).containsExactly("shop.Late");
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
