@@ -3,7 +3,9 @@ package io.quorate.gateway.internal.proxy;
 import com.google.api.HttpBody;
 import com.google.protobuf.ByteString;
 import io.grpc.Attributes;
+import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
+import io.grpc.ServerCredentials;
 import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
@@ -40,8 +42,13 @@ final class Subscriptions extends ShopGrpc.ShopImplBase implements AutoCloseable
   private final Server server;
 
   Subscriptions(int streamsMax) throws IOException {
+    this(streamsMax, InsecureServerCredentials.create());
+  }
+
+  Subscriptions(int streamsMax, ServerCredentials credentials) throws IOException {
     server =
-        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        NettyServerBuilder.forAddress(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), credentials)
             .directExecutor()
             .maxConcurrentCallsPerConnection(streamsMax)
             .addTransportFilter(
