@@ -21,6 +21,10 @@ record Allowance(String rule, String where, String reason) {
               "measures the path matcher and the transcoder, which have no public API"),
           new Allowance(
               "internals",
+              "io.quorate.gateway.internal.call.Relay",
+              "marks subscriptions for their policy, with an option that applications do not need"),
+          new Allowance(
+              "internals",
               "io.quorate.gateway.internal.config.RouteFields",
               "routes and resilience policies must parse durations with the same syntax"),
           new Allowance(
