@@ -26,6 +26,7 @@ final class Results {
   }
 
   /** Starts a call on the event loop, and returns its result as a future for the application. */
+  @SuppressWarnings("FutureReturnValueIgnored") // thenCompose flattens the nested future.
   <T> CompletableFuture<T> callOnLoop(Supplier<CompletableFuture<T>> call) {
     return of(CompletableFuture.supplyAsync(call, loop).thenCompose(result -> result));
   }

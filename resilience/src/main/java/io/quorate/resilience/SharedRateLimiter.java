@@ -329,6 +329,7 @@ public final class SharedRateLimiter {
     }
   }
 
+  @SuppressWarnings("LockNotBeforeTry") // The caller unlocks the batch that is returned.
   private Batch lockBatch(String key) {
     for (; ; ) {
       Batch batch = batches.get(key);
