@@ -34,6 +34,11 @@ public interface SharedLog {
    */
   void flushRecordsOf(TxId tx);
 
+  /** Returns the cause while the database responds, but keeps refusing all records. */
+  default Optional<Throwable> appendOutage() {
+    return Optional.empty();
+  }
+
   /** Returns the slots for the signals of this log's transactions. */
   SignalStore signals();
 

@@ -15,9 +15,9 @@ public record CoordinatorState(Status status, String why) {
     /** The coordinator accepts work, and its log is available. */
     RUNNING,
     /**
-     * The coordinator accepts work, but its last request to the log failed. New transactions fail,
-     * and in-flight ones wait. With a database, this state ends automatically when the database
-     * recovers; a log on a failed disk must be reopened.
+     * The coordinator accepts work, but its last request to the log failed, or the database keeps
+     * refusing its records. New transactions fail, and in-flight ones wait. With a database, this
+     * state ends automatically when the database recovers; a log on a failed disk must be reopened.
      */
     LOG_AWAY,
     /**

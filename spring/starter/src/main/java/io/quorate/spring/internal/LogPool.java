@@ -3,10 +3,15 @@ package io.quorate.spring.internal;
 import static java.util.Objects.requireNonNull;
 
 import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.HikariPoolMXBean;
 import com.zaxxer.hikari.util.Credentials;
 import io.quorate.core.internal.tx.database.DerivedPool;
 import io.quorate.core.internal.tx.database.HikariCopies;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Objects;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.datasource.AbstractDriverBasedDataSource;
@@ -64,6 +69,7 @@ public record LogPool(DataSource dataSource, Runnable onClose) implements AutoCl
   private static final class HikariCopy extends HikariDataSource implements DerivedPool {
     private final DataSource origin;
     private final HikariDataSource original;
+    private volatile @Nullable String user;
 
     private HikariCopy(DataSource origin, HikariDataSource original) {
       this.origin = origin;
@@ -74,6 +80,22 @@ public record LogPool(DataSource dataSource, Runnable onClose) implements AutoCl
       HikariCopy copy = new HikariCopy(origin, (HikariDataSource) pool);
       HikariCopies.configure(copy.original, copy, "quorate-log", size, Math.min(2, size));
       return new LogPool(copy, copy::close);
+    }
+
+    /**
+     * Retires the connections of a replaced user, which lose their privileges when it is dropped.
+     */
+    @Override
+    public Connection getConnection() throws SQLException {
+      String current = original.getUsername();
+      if (!Objects.equals(current, user)) {
+        HikariPoolMXBean started = getHikariPoolMXBean();
+        if (started != null) {
+          started.softEvictConnections();
+        }
+        user = current;
+      }
+      return super.getConnection();
     }
 
     /** Follows the rotation of credentials in the application's pool. */

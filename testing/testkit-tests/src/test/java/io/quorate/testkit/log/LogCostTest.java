@@ -246,6 +246,20 @@ class LogCostTest {
   }
 
   @Test
+  @Tag("integration")
+  void a_page_of_timers_for_one_instant_does_not_read_the_earlier_pages() throws Exception {
+    database.insertSagas(50, "0, 7, -1");
+    DueScan scan = join().dueScan();
+    var late = DueScan.Position.of(Instant.ofEpochSecond(7), "o/8");
+    MeteredDatabase.Work page =
+        () -> assertThat(scan.from(late, log.now(), 500).due()).hasSize(500);
+    // Only the first visit also reads the definition of each saga from its records.
+    database.cost("first visit", page);
+
+    assertThat(database.cost("page of one instant", page)).isLessThanOrEqualTo(1_000);
+  }
+
+  @Test
   void a_repeated_inventory_sees_a_migration() throws Exception {
     database.insertSagas(1, "0, n, 0");
     TransactionSearch search = TransactionSearch.of(log);

@@ -6,6 +6,7 @@ import io.quorate.core.internal.jdbc.dialect.LogTables;
 import io.quorate.core.internal.jdbc.dialect.SessionTimeouts;
 import io.quorate.core.internal.jdbc.sql.DatabaseWork;
 import io.quorate.core.internal.jdbc.sql.JdbcLoggers;
+import io.quorate.core.internal.jdbc.sql.Refusals;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.log.LogUnavailableException;
@@ -22,6 +23,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -48,6 +50,9 @@ public final class Database implements AutoCloseable {
 
   private static final int CALLERS_MAX = 32;
 
+  /** Without this interval, a privilege that every user lacks would keep emptying the pool. */
+  private static final long DENIED_EVICTION_NANOS = Duration.ofSeconds(10).toNanos();
+
   private final JdbcLogConfig config;
   private final LogTables tables;
   private final SessionTimeouts timeouts;
@@ -73,6 +78,7 @@ public final class Database implements AutoCloseable {
   private volatile @Nullable SQLException lastFailure;
 
   private volatile long failedNanos;
+  private final AtomicLong nextDeniedEvictionNanos = new AtomicLong(nanos());
 
   /** False if the log is only displayed, so that stale reads do no harm. */
   private final boolean requiresPrimary;
@@ -195,8 +201,23 @@ public final class Database implements AutoCloseable {
       try {
         return work.on(borrowed.connection());
       } catch (SQLException failure) {
-        SqlFailures.evictIfReadOnly(borrowed.connection(), failure);
+        evictIfStale(borrowed.connection(), failure);
         throw failure;
+      }
+    }
+  }
+
+  /** Evicts a connection to a read-only server, or one whose user may have been dropped. */
+  public void evictIfStale(Connection connection, SQLException failure) {
+    long due = nextDeniedEvictionNanos.get();
+    if (!SqlFailures.evictIfReadOnly(connection, failure)
+        && Refusals.isDenial(failure)
+        && nanos() - due >= 0
+        && nextDeniedEvictionNanos.compareAndSet(due, nanos() + DENIED_EVICTION_NANOS)) {
+      try {
+        SqlFailures.evict(connection);
+      } catch (SQLException | RuntimeException notAborted) {
+        failure.addSuppressed(notAborted);
       }
     }
   }
@@ -209,7 +230,7 @@ public final class Database implements AutoCloseable {
       return borrowed;
     } catch (SQLException | RuntimeException | Error e) {
       if (e instanceof SQLException failure) {
-        SqlFailures.evictIfReadOnly(borrowed.connection(), failure);
+        evictIfStale(borrowed.connection(), failure);
       }
       borrowed.close();
       throw e;
@@ -282,6 +303,20 @@ public final class Database implements AutoCloseable {
     return backoffNanos(SqlFailures.isReadOnly(failure) ? 1 + attempt / 16 : attempt, startNanos);
   }
 
+  /**
+   * Waits for the backoff, even on an interrupted thread. Returns false if the retry period is
+   * over.
+   */
+  public boolean backOff(int attempt, long startNanos) {
+    long pause = backoffNanos(attempt, startNanos);
+    boolean wasInterrupted = Thread.interrupted();
+    LockSupport.parkNanos(pause);
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+    return pause >= 0;
+  }
+
   /** Returns the real monotonic time. */
   public static long nanos() {
     return REAL.nanos();
@@ -313,6 +348,9 @@ public final class Database implements AutoCloseable {
       try {
         return call.call();
       } catch (SQLException failure) {
+        if (attempt == 1 && Refusals.isDenial(failure)) {
+          continue; // The next connection may have the new user.
+        }
         SqlFailures kind = SqlFailures.of(failure);
         if (kind == SqlFailures.BLOCKED) {
           terminateSilentSessions();

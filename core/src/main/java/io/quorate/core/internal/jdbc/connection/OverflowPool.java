@@ -10,6 +10,7 @@ import io.quorate.core.time.Ticker;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import javax.sql.DataSource;
@@ -80,8 +81,12 @@ final class OverflowPool implements AutoCloseable {
       HikariDataSource current = copy == null ? create() : copy;
       copy = current;
       // The application may have rotated them.
+      boolean hasNewUser = !Objects.equals(current.getUsername(), original.getUsername());
       current.setUsername(original.getUsername());
       current.setPassword(original.getPassword());
+      if (hasNewUser) {
+        current.getHikariPoolMXBean().softEvictConnections();
+      }
       return current;
     } finally {
       lock.unlock();

@@ -31,7 +31,7 @@ public final class PoolWait implements AutoCloseable {
 
     Exhausted(Duration timeout, Exception cause) {
       super(
-          "its pool had no free connection for %s, because the database is unreachable or all connections are in use; check the database, and either give the log a second pool or do not hold a connection while waiting for the coordinator"
+          "its pool had no free connection for %s, because the database is unreachable, authentication fails, or all connections are in use; check the database and the pool's credentials, and either give the log a second pool or do not hold a connection while waiting for the coordinator"
               .formatted(timeout),
           cause);
     }

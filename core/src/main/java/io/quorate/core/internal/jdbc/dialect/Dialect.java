@@ -228,8 +228,9 @@ public interface Dialect {
 
   /** Returns the condition that a head is at or after a position, and adds its parameters. */
   default String dueFrom(String due, DueScan.Position first, List<Object> parameters) {
-    Collections.addAll(parameters, first.due(), first.due(), first.tx());
-    return "%1$s >= ? and (%1$s > ? or tx >= ?)".formatted(due);
+    // MySQL and MariaDB bound the ID only with the equality, and H2 needs the first term.
+    Collections.addAll(parameters, first.due(), first.due(), first.due(), first.tx());
+    return "%1$s >= ? and (%1$s > ? or %1$s = ? and tx >= ?)".formatted(due);
   }
 
   /** Returns a query for the next {@code limit} unfinished heads by ID, and adds its parameters. */

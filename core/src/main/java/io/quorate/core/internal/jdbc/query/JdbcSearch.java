@@ -43,6 +43,9 @@ public final class JdbcSearch implements LogSearch {
   /** Keeps each statement of an inventory far below the network timeout. */
   private static final int COUNTED_MAX = 2_000;
 
+  /** The SQLSTATE of a statement timeout on PostgreSQL and H2. */
+  private static final String QUERY_CANCELED = "57014";
+
   private final String shard;
   private final TableNames names;
   private final Dialect dialect;
@@ -97,7 +100,22 @@ public final class JdbcSearch implements LogSearch {
 
   @Override
   public List<TxSummary> find(SearchCriteria criteria, int limit) {
-    DatabaseWork<List<TxSummary>> work = connection -> find(connection, criteria, limit);
+    DatabaseWork<List<TxSummary>> work =
+        connection -> {
+          try {
+            return find(connection, criteria, limit);
+          } catch (SQLException failure) {
+            if (!QUERY_CANCELED.equals(failure.getSQLState())) {
+              throw failure;
+            }
+            throw new SQLException(
+                failure.getMessage()
+                    + "; narrow the search, or add the optional indexes with"
+                    + " JdbcTransactionLog.createSearchIndexes()",
+                QUERY_CANCELED,
+                failure);
+          }
+        };
     return criteria.statuses().isEmpty()
         ? List.of()
         : run(criteria.tags().isEmpty() ? work : explained(work));

@@ -7,6 +7,7 @@ import io.quorate.core.internal.jdbc.batch.PendingAppend;
 import io.quorate.core.internal.jdbc.connection.Database;
 import io.quorate.core.internal.jdbc.connection.PoolWait;
 import io.quorate.core.internal.jdbc.sql.JdbcLoggers;
+import io.quorate.core.internal.jdbc.sql.Refusals;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.log.FencedException;
 import io.quorate.core.tx.log.IndeterminateException;
@@ -57,6 +58,7 @@ public final class BatchWriter implements Runnable {
   private final AppendQueue queue;
   private final WriterSession session;
   private final Thread thread;
+  private final AppendOutage outage = new AppendOutage(Database::nanos);
 
   /** The number of consecutive failed batches, which determines the backoff before the next one. */
   private int failures;
@@ -77,6 +79,11 @@ public final class BatchWriter implements Runnable {
     this.session = session;
     this.thread =
         Thread.ofPlatform().daemon().name("quorate-jdbc-log-" + config.shard()).unstarted(this);
+  }
+
+  /** Returns the last refusal while the database refuses all records. Thread-safe. */
+  public Optional<Throwable> outage() {
+    return outage.cause();
   }
 
   /** Starts the writer's thread. */
@@ -258,7 +265,8 @@ public final class BatchWriter implements Runnable {
 
   /**
    * Commits a batch, with retries. Connection failures are retried with backoff. Conflicts with
-   * other sessions are retried immediately at first, and then with backoff.
+   * other sessions are retried immediately at first, and then with backoff. A denial is retried
+   * once, on a newly borrowed connection.
    *
    * @return the final failure, or {@code null} if every append was either written or rejected
    */
@@ -266,11 +274,13 @@ public final class BatchWriter implements Runnable {
     long startNanos = Database.nanos();
     int duplicates = 0;
     int blocked = 0;
+    int denials = 0;
     for (int attempt = 1; ; attempt++) {
       try {
         finish(batch.appends, session.commit(batch));
         return null;
       } catch (SQLException failure) {
+        outage.onFailure(failure);
         long pause = database.backoffNanos(attempt, startNanos, failure);
         SqlFailures kind =
             failure instanceof CommitUnanswered ? SqlFailures.CONNECTION : SqlFailures.of(failure);
@@ -282,7 +292,7 @@ public final class BatchWriter implements Runnable {
                 blocked = session.isLockWaitTransient() ? 0 : blocked + 1;
                 yield pause >= 0 && blocked < BLOCKED_MAX;
               }
-              case OTHER -> false;
+              case OTHER -> Refusals.isDenial(failure) && ++denials == 1;
             };
         if (!shouldRetry && batch.unanswered != null) {
           batch.appends.forEach(append -> append.maybeWritten = true);
@@ -300,6 +310,9 @@ public final class BatchWriter implements Runnable {
   }
 
   private void finish(List<PendingAppend> batch, BatchPlan plan) {
+    if (!plan.rows().isEmpty()) {
+      outage.onWritten();
+    }
     for (PendingAppend append : batch) {
       decided(append, plan.refused().get(append));
     }

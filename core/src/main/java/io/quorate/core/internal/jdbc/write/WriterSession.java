@@ -10,6 +10,7 @@ import io.quorate.core.internal.jdbc.dialect.TableNames;
 import io.quorate.core.internal.jdbc.query.HeadQueries;
 import io.quorate.core.internal.jdbc.sql.Columns;
 import io.quorate.core.internal.jdbc.sql.DatabaseWork;
+import io.quorate.core.internal.jdbc.sql.Refusals;
 import io.quorate.core.internal.jdbc.sql.Statements;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
@@ -72,9 +73,11 @@ public final class WriterSession implements AutoCloseable {
       throw unanswered;
     } catch (SQLException failure) {
       if (borrowed != null) {
-        SqlFailures.evictIfReadOnly(borrowed.connection(), failure);
+        database.evictIfStale(borrowed.connection(), failure);
       }
-      if (borrowed != null && SqlFailures.of(failure) != SqlFailures.CONNECTION) {
+      if (borrowed != null
+          && SqlFailures.of(failure) != SqlFailures.CONNECTION
+          && !Refusals.isDenial(failure)) {
         rollBack(borrowed.connection());
       } else {
         close();

@@ -139,6 +139,7 @@ final class ClaimLoop implements Ownership {
     }
     try {
       turn();
+      health.checkAppends(log);
       health.onSuccess(HealthReporter.Part.RECOVERY);
     } catch (FencedException fenced) {
       lifecycle.fenced(fenced);

@@ -206,6 +206,7 @@ public final class RecoveryLoop implements Ownership {
   private Duration runOnce() {
     try {
       boolean hasBacklog = poll();
+      health.checkAppends(log);
       if (health.onSuccess(HealthReporter.Part.RECOVERY)) {
         quarantine.onLogAvailable();
       }

@@ -23,6 +23,7 @@ import io.quorate.core.internal.jdbc.query.JdbcSearch;
 import io.quorate.core.internal.jdbc.query.UnownedHeads;
 import io.quorate.core.internal.jdbc.sql.DatabaseWork;
 import io.quorate.core.internal.jdbc.sql.JdbcLoggers;
+import io.quorate.core.internal.jdbc.sql.Refusals;
 import io.quorate.core.internal.jdbc.write.AppendQueue;
 import io.quorate.core.internal.jdbc.write.BatchWriter;
 import io.quorate.core.internal.jdbc.write.Purger;
@@ -313,6 +314,16 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
    * @hidden
    */
   @Override
+  public Optional<Throwable> appendOutage() {
+    return writer.outage();
+  }
+
+  /**
+   * For the coordinators' own use.
+   *
+   * @hidden
+   */
+  @Override
   public SignalStore signals() {
     return new SignalTable(config.shard(), names, database, this::now);
   }
@@ -349,6 +360,25 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
     for (LogRecord record : copy) {
       names.dialect().requireStorable(record.body());
     }
+    long startNanos = Database.nanos();
+    for (int attempt = 1; ; attempt++) {
+      try {
+        appendOnce(epoch, copy);
+        return;
+      } catch (LogUnavailableException failed) {
+        // Failing would reload the transaction and repeat its call, unless this is its first
+        // record.
+        // The caller waits instead of the writer, which may be able to write other records.
+        boolean isRetried = copy.getFirst().seq() > 0 && Refusals.isRefusal(failed);
+        if (!isRetried || !database.backOff(attempt, startNanos) || closed.get()) {
+          throw failed;
+        }
+      }
+    }
+  }
+
+  private void appendOnce(Epoch epoch, List<LogRecord> copy)
+      throws FencedException, SequenceConflictException, LockHeldException, LogFullException {
     PendingAppend append = writer.append(epoch, holders.memberOf(epoch), copy);
     if (append.awaited) {
       try {
