@@ -185,6 +185,18 @@ class DatabaseUsersTest {
   }
 
   @Test
+  void a_refused_cancellation_of_an_idle_saga_is_not_retried() throws Exception {
+    createDatabase(false);
+    var sagas = opened(SagaCoordinator.share(log(Duration.ofMinutes(10)), ORDER));
+    var id = new TxId("order/1");
+    sagas.start(ORDER, id, "lamp");
+    admin.execute("revoke insert on tx_log from " + shop);
+
+    assertThatThrownBy(() -> sagas.cancel(id, "by the customer").get())
+        .hasCauseInstanceOf(LogUnavailableException.class);
+  }
+
+  @Test
   void refused_tags_fail_no_untagged_start() throws Exception {
     createDatabase(false);
     var tagged =

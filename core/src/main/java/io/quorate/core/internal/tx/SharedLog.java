@@ -39,6 +39,11 @@ public interface SharedLog {
     return Optional.empty();
   }
 
+  /**
+   * Sets whether a transaction's refused appends fail without retries. The caller must reset it.
+   */
+  default void setFailsFast(TxId tx, boolean failsFast) {}
+
   /** Returns the slots for the signals of this log's transactions. */
   SignalStore signals();
 

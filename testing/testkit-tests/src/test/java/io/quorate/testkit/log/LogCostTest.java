@@ -253,7 +253,7 @@ class LogCostTest {
     var late = DueScan.Position.of(Instant.ofEpochSecond(7), "o/8");
     MeteredDatabase.Work page =
         () -> assertThat(scan.from(late, log.now(), 500).due()).hasSize(500);
-    // Only the first visit also reads the definition of each saga from its records.
+    // The first visit includes the periodic check for orphans, and reads each saga's definition.
     database.cost("first visit", page);
 
     assertThat(database.cost("page of one instant", page)).isLessThanOrEqualTo(1_000);

@@ -344,9 +344,21 @@ public final class LiveTransaction<S> {
   }
 
   private void commit(Input input) throws TransactionLogException, UnreadableHistoryException {
-    commit(
-        busy -> protocol.step(state, input, busy),
-        input instanceof Input.Cancel || input instanceof Input.Tick);
+    // The sender of a request is waiting, and a failure repeats no call if none is in flight.
+    boolean failsFast =
+        calls.isIdle() && !(input instanceof Input.Reply || input instanceof Input.Tick);
+    if (failsFast) {
+      with.writer().setFailsFast(tx, true);
+    }
+    try {
+      commit(
+          busy -> protocol.step(state, input, busy),
+          input instanceof Input.Cancel || input instanceof Input.Tick);
+    } finally {
+      if (failsFast) {
+        with.writer().setFailsFast(tx, false);
+      }
+    }
   }
 
   private void commit(LogWriter.TransitionFactory<S> transition, boolean cancelsSentCalls)

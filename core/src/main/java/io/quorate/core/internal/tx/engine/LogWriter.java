@@ -1,5 +1,6 @@
 package io.quorate.core.internal.tx.engine;
 
+import io.quorate.core.internal.tx.SharedLog;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
@@ -58,6 +59,13 @@ public final class LogWriter {
     this.log = log;
     this.sleep = sleep;
     this.readBack = readBack;
+  }
+
+  /** See {@link SharedLog#setFailsFast}. */
+  void setFailsFast(TxId tx, boolean failsFast) {
+    if (log.unwrapped() instanceof SharedLog shared) {
+      shared.setFailsFast(tx, failsFast);
+    }
   }
 
   /** Makes a transition whose records the log accepts, and returns it once they are appended. */

@@ -57,6 +57,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -133,6 +134,7 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
   private final ExclusiveEpochs exclusive;
   private final RewindGuard guard;
   private final JoinGuard joinGuard;
+  private final Set<TxId> failingFast = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private JdbcTransactionLog(JdbcLogConfig config, TableNames names, boolean requiresPrimary) {
@@ -324,6 +326,20 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
    * @hidden
    */
   @Override
+  public void setFailsFast(TxId tx, boolean failsFast) {
+    if (failsFast) {
+      failingFast.add(tx);
+    } else {
+      failingFast.remove(tx);
+    }
+  }
+
+  /**
+   * For the coordinators' own use.
+   *
+   * @hidden
+   */
+  @Override
   public SignalStore signals() {
     return new SignalTable(config.shard(), names, database, this::now);
   }
@@ -366,10 +382,12 @@ public final class JdbcTransactionLog implements JoinableLog, SharedLog {
         appendOnce(epoch, copy);
         return;
       } catch (LogUnavailableException failed) {
-        // Failing would reload the transaction and repeat its call, unless this is its first
-        // record.
+        // After its first record, a failure reloads the transaction and repeats its calls.
         // The caller waits instead of the writer, which may be able to write other records.
-        boolean isRetried = copy.getFirst().seq() > 0 && Refusals.isRefusal(failed);
+        boolean isRetried =
+            copy.getFirst().seq() > 0
+                && !failingFast.contains(copy.getFirst().tx())
+                && Refusals.isRefusal(failed);
         if (!isRetried || !database.backOff(attempt, startNanos) || closed.get()) {
           throw failed;
         }
