@@ -230,7 +230,7 @@ final class CallRunner {
         return wait.await() ? sendAfterWait(onStart) : send(onStart);
       } catch (InterruptedException waiting) {
         Thread.currentThread().interrupt();
-        return wait.isMarked() ? UNSENT : new Verdict.Unknown(INTERRUPTED);
+        return !wasSent && wait.isMarked() ? UNSENT : new Verdict.Unknown(INTERRUPTED);
       } catch (Throwable failure) {
         thrown = failure;
         return Verdict.Unknown.of(failure);
