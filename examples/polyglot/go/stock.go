@@ -103,6 +103,10 @@ func (s *stock) apply(c call) (result string, issued receipt, err error) {
 		return "", receiptRolledBack, fmt.Errorf("superseded by epoch %d", b.epoch)
 	}
 	b.epoch = c.epoch
+	if b.state > refused {
+		// A table that is shared with Java's barrier can have further states. None is a success.
+		return "", receiptRolledBack, fmt.Errorf("state: %d (expected: at most %d)", b.state, refused)
+	}
 	switch c.phase {
 	case try:
 		result, err = s.reserve(&b, c.quantity)

@@ -40,6 +40,10 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>{@link RefuseOn} names other exceptions that count as refusals. A {@code Transactional} can
  * name another transaction manager than the primary one, whose database then holds the barrier.
  *
+ * <p>The method must not commit, even through a stored procedure or a statement that commits
+ * implicitly. If it commits and then fails or refuses, every later call for the step fails, until
+ * an operator resolves it.
+ *
  * <p>The method starts the transaction, so its caller must not have one. As with {@code
  * Transactional}, a call from within the same object bypasses the annotation.
  */

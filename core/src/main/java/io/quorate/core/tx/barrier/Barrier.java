@@ -49,6 +49,9 @@ import org.jspecify.annotations.Nullable;
  * barrier is correct at READ COMMITTED, REPEATABLE READ and SERIALIZABLE. At the latter two, the
  * database may report a serialization failure, which {@link #execute} retries.
  *
+ * <p><b>Commits.</b> The work must not commit. If it does and then fails or refuses, its effect is
+ * unknown: every later call for the branch, including a cancel, fails without running its work.
+ *
  * <p><b>Fencing.</b> The row stores the newest epoch that has called for the branch, and calls from
  * older epochs are rejected.
  *
@@ -277,6 +280,8 @@ public final class Barrier {
     for (int attempt = 1; ; attempt++) {
       try {
         return executeOnce(dataSource, ref, work);
+      } catch (UnfinishedWorkException inDoubt) {
+        return new Ended(new Verdict.Unknown(String.valueOf(inDoubt.getMessage())), null);
       } catch (SQLException failure) {
         SqlFailures kind = SqlFailures.of(failure);
         boolean isRetryable =
@@ -483,7 +488,10 @@ public final class Barrier {
         connection.rollback(rowOnly);
       } catch (SQLException lost) {
         throw SqlFailures.of(lost) == SqlFailures.OTHER
-            ? new SQLException("the transaction was rolled back while the work ran", "40001", lost)
+            ? new SQLException(
+                "the transaction was rolled back while the work ran, or the work committed it",
+                "40001",
+                lost)
             : lost;
       }
       rows.storeRefusal(connection, ref, refusal.reason());

@@ -16,4 +16,10 @@ record BranchRow(int state, long epoch, long startedMicros, byte[] tryResult, by
   static final int CANCELLED = 3;
   static final int CANCELLED_BEFORE = 4;
   static final int REFUSED = 5;
+
+  // The states while the work of a phase runs. Another call sees them only if that work has
+  // committed the transaction before it finished, as a stored procedure or DDL may do.
+  static final int TRYING = 6;
+  static final int CONFIRMING = 7;
+  static final int CANCELLING = 8;
 }

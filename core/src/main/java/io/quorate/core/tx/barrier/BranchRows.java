@@ -73,22 +73,18 @@ final class BranchRows {
             + branch
             + " and state = ? and epoch <= ?";
     raiseEpoch = "update " + table + " set epoch = ?" + branch;
-    // Matches only the row that the current call has inserted; see store().
-    String fresh = branch + " and state = " + BranchRow.TRIED + " and try_result is null";
-    storeTry = new ResultUpdate("update " + table + " set try_result = ?" + fresh);
-    storeConfirm = new ResultUpdate(storeEnd(BranchRow.CONFIRMED));
-    storeCancel = new ResultUpdate(storeEnd(BranchRow.CANCELLED));
-    storeRefusal =
-        "update " + table + " set state = " + BranchRow.REFUSED + ", try_result = ?" + fresh;
+    storeTry = new ResultUpdate(finish(BranchRow.TRYING, BranchRow.TRIED, "try_result"));
+    storeConfirm =
+        new ResultUpdate(finish(BranchRow.CONFIRMING, BranchRow.CONFIRMED, "end_result"));
+    storeCancel = new ResultUpdate(finish(BranchRow.CANCELLING, BranchRow.CANCELLED, "end_result"));
+    storeRefusal = finish(BranchRow.TRYING, BranchRow.REFUSED, "try_result");
     singleRoundTrip = new SingleRoundTrip(table);
   }
 
-  private String storeEnd(int state) {
-    return "update "
-        + table
-        + " set end_result = ? where tx = ? and branch = ? and state = "
-        + state
-        + " and end_result is null";
+  /** Returns the update that stores a result together with the final state; see {@link #store}. */
+  private String finish(int running, int finished, String result) {
+    return "update %s set state = %s, %s = ? where tx = ? and branch = ? and state = %s"
+        .formatted(table, finished, result, running);
   }
 
   /** Converts to microseconds since 1970, rounding down and clamping to the range of a long. */
@@ -219,9 +215,9 @@ final class BranchRows {
   }
 
   /**
-   * Stores the work's result. This runs even for an empty result, because it also detects an
-   * aborted transaction: if the work swallowed a failed statement, PostgreSQL rejects this update,
-   * whereas COMMIT might roll back without an error.
+   * Stores the work's result and the final state. This also detects an aborted transaction: if the
+   * work swallowed a failed statement, PostgreSQL rejects this update, whereas COMMIT might roll
+   * back without an error.
    *
    * @throws SQLException a serialization failure if this call's change to the row was rolled back
    */
@@ -279,9 +275,8 @@ final class BranchRows {
    * <p>A deadlock rolls back the whole transaction on H2 and InnoDB. If the work swallows that
    * exception and continues, its later statements run in a new transaction. They would commit
    * without the row that prevents a second execution, or next to a row that a concurrent call has
-   * written. The update detects this by matching only a row in the expected state that has no
-   * result yet. Rows in these states are always committed with a result, so only this call's own
-   * uncommitted row can match.
+   * written. The update detects this by matching only a row whose work is still running. Other
+   * calls commit a final state, so only this call's own row can match.
    */
   private static void store(Connection connection, BranchRef ref, String sql, byte[] result)
       throws SQLException {

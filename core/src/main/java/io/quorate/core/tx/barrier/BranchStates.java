@@ -40,7 +40,7 @@ record BranchStates(BranchRows rows, BarrierDialect dialect) {
   /** Creates the row for a try. Returns empty if this call created it and must run the work. */
   private Optional<BarrierResult<byte[]>> tryOnce(Connection connection, BranchRef ref)
       throws SQLException {
-    OptionalLong watermark = rows.create(connection, ref, BranchRow.TRIED);
+    OptionalLong watermark = rows.create(connection, ref, BranchRow.TRYING);
     if (watermark.isEmpty()) {
       return Optional.of(resultFromRow(connection, ref, lock(connection, ref)));
     }
@@ -56,11 +56,11 @@ record BranchStates(BranchRows rows, BarrierDialect dialect) {
     return Optional.of(new BarrierResult.TooOld<>());
   }
 
-  /** Marks a tried branch as confirmed. Returns empty if this call did so and must run the work. */
+  /** Begins to confirm a tried branch. Returns empty if this call did so and must run the work. */
   private Optional<BarrierResult<byte[]>> confirm(Connection connection, BranchRef ref)
       throws SQLException {
     if (!dialect.locksGaps() || rows.lockKey(connection, ref)) {
-      if (rows.move(connection, ref, BranchRow.TRIED, BranchRow.CONFIRMED)) {
+      if (rows.move(connection, ref, BranchRow.TRIED, BranchRow.CONFIRMING)) {
         return Optional.empty();
       }
       Optional<BranchRow> row = rows.lock(connection, ref);
@@ -74,10 +74,10 @@ record BranchStates(BranchRows rows, BarrierDialect dialect) {
             : new BarrierResult.Conflict<>("confirm of what was never tried here"));
   }
 
-  /** Marks a branch as cancelled. Returns empty if this call must run the work to undo a try. */
+  /** Begins to cancel a branch. Returns empty if this call must run the work to undo a try. */
   private Optional<BarrierResult<byte[]>> cancel(Connection connection, BranchRef ref)
       throws SQLException {
-    if (!dialect.locksGaps() && rows.move(connection, ref, BranchRow.TRIED, BranchRow.CANCELLED)) {
+    if (!dialect.locksGaps() && rows.move(connection, ref, BranchRow.TRIED, BranchRow.CANCELLING)) {
       return Optional.empty();
     }
     // The insert blocks on the key until a concurrent try commits or rolls back. Either this
@@ -86,7 +86,7 @@ record BranchStates(BranchRows rows, BarrierDialect dialect) {
     if (watermark.isPresent()) {
       return cancelWithoutRow(connection, ref, watermark.getAsLong());
     }
-    return rows.move(connection, ref, BranchRow.TRIED, BranchRow.CANCELLED)
+    return rows.move(connection, ref, BranchRow.TRIED, BranchRow.CANCELLING)
         ? Optional.empty()
         : Optional.of(resultFromRow(connection, ref, lock(connection, ref)));
   }
@@ -109,7 +109,7 @@ record BranchStates(BranchRows rows, BarrierDialect dialect) {
         due.isActionDone()
             && BranchRows.micros(due.action()) < watermark
             && BranchRows.micros(due.call()) >= watermark;
-    return mustRun && rows.move(connection, ref, BranchRow.CANCELLED_BEFORE, BranchRow.CANCELLED)
+    return mustRun && rows.move(connection, ref, BranchRow.CANCELLED_BEFORE, BranchRow.CANCELLING)
         ? Optional.empty()
         : tooOld(connection, ref);
   }
@@ -175,9 +175,12 @@ record BranchStates(BranchRows rows, BarrierDialect dialect) {
             case CONFIRM -> new BarrierResult.Conflict<>("refused");
             case CANCEL -> new BarrierResult.EmptyCancel<>();
           };
+      case BranchRow.TRYING -> throw new UnfinishedWorkException(ref, Phase.TRY);
+      case BranchRow.CONFIRMING -> throw new UnfinishedWorkException(ref, Phase.CONFIRM);
+      case BranchRow.CANCELLING -> throw new UnfinishedWorkException(ref, Phase.CANCEL);
       default ->
           throw new IllegalStateException(
-              "state of %s#%s: %d (expected: 1..5); use the release that wrote this barrier row"
+              "state of %s#%s: %d (expected: 1..8); use the release that wrote this barrier row"
                   .formatted(ref.tx(), ref.branch(), row.state()));
     };
   }
@@ -189,7 +192,9 @@ record BranchStates(BranchRows rows, BarrierDialect dialect) {
   private static void warnOfSharedId(BranchRef ref, BranchRow row) {
     DueTimes due = DueTimes.of(ref);
     boolean isCancelled =
-        row.state() == BranchRow.CANCELLED || row.state() == BranchRow.CANCELLED_BEFORE;
+        row.state() == BranchRow.CANCELLING
+            || row.state() == BranchRow.CANCELLED
+            || row.state() == BranchRow.CANCELLED_BEFORE;
     // A cancel may have raised the row's time to a value that a late try does not carry.
     boolean isOwn =
         row.startedMicros() >= BranchRows.micros(ref.startedAt())

@@ -56,7 +56,8 @@ public final class HeldBranches {
     String sql =
         "select try_result from "
             + table
-            + " where tx = ? and branch = ? and state in (1, 2, 3) and try_result is not null";
+            + " where tx = ? and branch = ? and state in (1, 2, 3, 7, 8) and try_result is not"
+            + " null";
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
       statement.setString(1, tx.value());
       statement.setString(2, branch);

@@ -17,7 +17,7 @@ public interface SqlWork<T> {
    * Performs the work and returns its result.
    *
    * @param connection the connection that also writes the barrier's row; do not commit or roll it
-   *     back
+   *     back, even through a stored procedure or a statement that commits implicitly
    * @throws Refusal to refuse the call; the work is rolled back
    * @throws SQLException if a statement fails; let it propagate
    */

@@ -245,13 +245,98 @@ public abstract class BarrierFailures extends BarrierScenarios {
       throws SQLException {
     call(ref(Phase.TRY));
     String effects = shop.effects(ref(Phase.TRY));
-    run("update " + shop.table() + " set state = 6");
+    run("update " + shop.table() + " set state = 9");
     assertThatThrownBy(() -> call(ref(phase)))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("order/1#stock")
-        .hasMessageContaining("6");
-    assertThat(shop.state(ref(Phase.TRY))).isEqualTo(6);
+        .hasMessageContaining(": 9");
+    assertThat(shop.state(ref(Phase.TRY))).isEqualTo(9);
     assertThat(shop.effects(ref(Phase.TRY))).isEqualTo(effects);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "TRY,     6, true,  true",
+    "TRY,     6, true,  false",
+    "TRY,     6, false, true",
+    "TRY,     6, false, false",
+    "CONFIRM, 7, true,  true",
+    "CONFIRM, 7, false, false",
+    "CANCEL,  8, true,  false",
+    "CANCEL,  8, false, true",
+  })
+  void work_that_commits_and_then_fails_is_unknown_to_every_later_call(
+      Phase phase, int state, boolean refuses, boolean ownsTransaction) throws SQLException {
+    if (phase != Phase.TRY) {
+      call(ref(Phase.TRY));
+    }
+    SqlWork<byte[]> work =
+        connection -> {
+          shop.effect(connection, ref(phase));
+          run(connection, "commit");
+          if (refuses) {
+            throw new Refusal("insufficient funds");
+          }
+          throw new SQLException("failed after the commit");
+        };
+
+    if (ownsTransaction) {
+      assertThat(barrier.execute(shop.dataSource(), ref(phase), work))
+          .isInstanceOf(refuses && phase != Phase.TRY ? Verdict.No.class : Verdict.Unknown.class);
+    } else {
+      try (Connection connection = shop.dataSource().getConnection()) {
+        connection.setAutoCommit(false);
+        assertThatThrownBy(() -> barrier.run(connection, ref(phase), b -> b, b -> b, work))
+            .isInstanceOfAny(SQLException.class, Refusal.class);
+        connection.commit();
+      }
+    }
+
+    String cause = ref(phase).key() + " committed before it finished";
+    for (Phase later : Phase.values()) {
+      assertThatThrownBy(() -> call(ref(later))).hasMessageContaining(cause);
+      assertThat(barrier.execute(shop.dataSource(), ref(later), shop.effect(ref(later))))
+          .isInstanceOfSatisfying(
+              Verdict.Unknown.class, unknown -> assertThat(unknown.cause()).contains(cause));
+    }
+    assertThat(shop.state(ref(phase))).isEqualTo(state);
+    assertThat(shop.effects(ref(phase))).isEqualTo(phase == Phase.TRY ? "TRY" : "TRY " + phase);
+  }
+
+  @Test
+  void work_that_commits_and_then_finishes_succeeds_despite_calls_in_between() throws SQLException {
+    SqlWork<byte[]> work =
+        connection -> {
+          shop.effect(connection, ref(Phase.TRY));
+          run(connection, "commit");
+          for (Phase other : Phase.values()) {
+            assertThat(execute(shop.dataSource(), ref(other))).isInstanceOf(Verdict.Unknown.class);
+          }
+          return new byte[0];
+        };
+
+    assertThat(barrier.execute(shop.dataSource(), ref(Phase.TRY), work))
+        .isInstanceOf(Verdict.Ok.class);
+
+    assertThat(call(ref(Phase.TRY))).isInstanceOf(BarrierResult.Duplicate.class);
+    assertThat(call(ref(Phase.CANCEL))).isInstanceOf(BarrierResult.Ran.class);
+    assertThat(shop.effects(ref(Phase.TRY))).isEqualTo("TRY CANCEL");
+  }
+
+  @ParameterizedTest
+  @EnumSource(Phase.class)
+  void the_duplicate_of_a_null_result_succeeds(Phase phase) throws SQLException {
+    if (phase != Phase.TRY) {
+      call(ref(Phase.TRY));
+    }
+    try (Connection connection = shop.dataSource().getConnection()) {
+      connection.setAutoCommit(false);
+      barrier.run(connection, ref(phase), result -> null, b -> b, shop.effect(ref(phase)));
+      connection.commit();
+    }
+
+    assertThat(execute(shop.dataSource(), ref(phase))).isInstanceOf(Verdict.Ok.class);
+    assertThat(shop.effects(ref(phase))).isEqualTo(phase == Phase.TRY ? "TRY" : "TRY " + phase);
   }
 
   @Test
