@@ -108,6 +108,8 @@
     <!-- The release that gRPC depends on. Later ones demand a protobuf runtime above our minimum. -->
     <common-protos.version>2.64.1</common-protos.version>
     <commons-pool.version>2.13.1</commons-pool.version>
+    <druid.version>1.2.28</druid.version>
+    <dynamic-datasource.version>4.3.1</dynamic-datasource.version>
     <errorprone.version>2.53.0</errorprone.version>
     <flyway.version>13.13.0</flyway.version>
     <google-java-format.version>1.37.0</google-java-format.version>
@@ -441,6 +443,16 @@
         <groupId>org.liquibase</groupId>
         <artifactId>liquibase-core</artifactId>
         <version>${liquibase.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.alibaba</groupId>
+        <artifactId>druid</artifactId>
+        <version>${druid.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.baomidou</groupId>
+        <artifactId>dynamic-datasource-spring</artifactId>
+        <version>${dynamic-datasource.version}</version>
       </dependency>
       <dependency>
         <groupId>com.zaxxer</groupId>

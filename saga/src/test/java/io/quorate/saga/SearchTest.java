@@ -6,7 +6,6 @@ import static io.quorate.core.tx.log.TxHead.Status.PARKED;
 import static java.util.Comparator.comparing;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.zaxxer.hikari.HikariDataSource;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
@@ -31,6 +30,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -58,19 +58,30 @@ class SearchTest {
   @ParameterizedTest
   @EnumSource
   void a_database_finds_every_match_once_and_in_order(TagsTest.Database database) throws Exception {
-    search(database.create());
+    try (var pool = database.create()) {
+      search(pool);
+    }
   }
 
   @Tag("integration")
   @ParameterizedTest
   @EnumSource
   void innodb_finds_every_match_once_and_in_order(MySql.Product product) throws Exception {
-    search(Replicas.prepare(MySql.shared(product).newDatabase()));
+    try (var pool = Replicas.prepare(MySql.shared(product).newDatabase())) {
+      search(pool);
+    }
   }
 
-  private static void search(HikariDataSource pool) throws Exception {
-    try (pool;
-        var log = JdbcTransactionLog.open(JdbcLogConfig.builder(pool).createTables(true).build());
+  @Tag("integration")
+  @Test
+  void every_search_passes_the_firewall_of_druid() throws Exception {
+    try (var druid = new DruidPool()) {
+      search(druid.source);
+    }
+  }
+
+  private static void search(DataSource pool) throws Exception {
+    try (var log = JdbcTransactionLog.open(JdbcLogConfig.builder(pool).createTables(true).build());
         var otherShard =
             JdbcTransactionLog.open(JdbcLogConfig.builder(pool).shard("other").build())) {
       compare(otherShard, fill(otherShard, 40));

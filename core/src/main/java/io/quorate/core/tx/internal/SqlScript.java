@@ -63,7 +63,9 @@ public final class SqlScript {
         for (Map.Entry<String, String> value : values.entrySet()) {
           sql = sql.replace("${" + value.getKey() + "}", value.getValue());
         }
-        script.statements.add(sql);
+        // Both spellings mean the same, but Druid's filters parse only the second. The scripts keep
+        // the first, because migration tools have recorded their checksums.
+        script.statements.add(sql.replace("dynamic collate =", "dynamic default collate ="));
         statement.setLength(0);
       }
     }

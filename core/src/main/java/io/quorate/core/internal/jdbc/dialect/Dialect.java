@@ -40,8 +40,8 @@ public interface Dialect {
       throws SQLException {}
 
   /** Builds the polling index on a log that may be large and in use, if the database has one. */
-  default void createPollingIndex(Connection connection, Supplier<SqlScript> script)
-      throws SQLException {}
+  default void createPollingIndex(
+      Connection connection, TableNames names, Supplier<SqlScript> script) throws SQLException {}
 
   /**
    * Returns whether an index is usable. Its name starts with that of its table, without the prefix.
@@ -54,6 +54,11 @@ public interface Dialect {
   /** Returns the selection that reads the {@link DueSelection#POLLING_INDEX}. */
   default DueSelection pollingIndex() {
     return DueSelection.RELEASED;
+  }
+
+  /** Returns a condition that every transaction meets, to begin a list of optional conditions. */
+  default String anyTransaction() {
+    return "true";
   }
 
   /** Returns the quoted database and schema in which this connection finds a table. */

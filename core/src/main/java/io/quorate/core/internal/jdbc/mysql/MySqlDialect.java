@@ -122,19 +122,49 @@ public record MySqlDialect(
   public void createPollingIndexIfCheap(Connection connection, TableNames names, SqlScript script)
       throws SQLException {
     if (!Statements.exists(connection, "select 1 from " + names.epoch() + " limit 1")) {
-      createPollingIndex(connection, () -> script);
+      createPollingIndex(connection, names, () -> script);
     }
   }
 
   @Override
-  public void createPollingIndex(Connection connection, Supplier<SqlScript> script)
-      throws SQLException {
+  public void createPollingIndex(
+      Connection connection, TableNames names, Supplier<SqlScript> script) throws SQLException {
     String lockWait = setting(connection, "lock_wait_timeout");
     try {
-      script.get().run(connection);
+      if (isMariaDb) {
+        script.get().run(connection);
+      } else if (!hasIndex(connection, names, DueSelection.POLLING_INDEX)) {
+        addPollingIndex(connection, names.head());
+      }
     } finally {
       Statements.update(connection, "set session lock_wait_timeout = " + lockWait);
     }
+  }
+
+  /**
+   * Makes the changes of the polling script in a form that Druid's SQL firewall accepts. It rejects
+   * {@code prepare}, and {@code invisible} in a column's definition.
+   */
+  private static void addPollingIndex(Connection connection, String head) throws SQLException {
+    String alter = "alter table " + head;
+    Statements.update(connection, "set session lock_wait_timeout = 1");
+    if (!Statements.exists(
+        connection, "show columns from " + head + " where field = 'unowned_due'")) {
+      Statements.update(
+          connection,
+          alter
+              + " add column unowned_due decimal(28, 9)"
+              + " as (if(status = 0 and held <= 0, due, null)) virtual, lock = none");
+    }
+    Statements.update(connection, alter + " alter column unowned_due set invisible, lock = none");
+    Statements.update(
+        connection, alter + " add key head_unowned (shard, unowned_due, tx), lock = none");
+  }
+
+  /** Avoids a literal, which Druid's SQL firewall takes for an injection. */
+  @Override
+  public String anyTransaction() {
+    return "tx is not null";
   }
 
   @Override
@@ -270,8 +300,13 @@ public record MySqlDialect(
 
   @Override
   public String oneOf(String column, Object[] values, List<Object> parameters) {
+    if (values.length == 0) {
+      // Druid's SQL firewall takes a literal "false" for an injection.
+      parameters.add(0);
+      return "(? = 1)";
+    }
     Collections.addAll(parameters, values);
-    return values.length == 0 ? "false" : column + " in (?" + ",?".repeat(values.length - 1) + ")";
+    return column + " in (?" + ",?".repeat(values.length - 1) + ")";
   }
 
   @Override

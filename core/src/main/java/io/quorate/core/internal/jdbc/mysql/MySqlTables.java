@@ -349,7 +349,12 @@ final class MySqlTables implements LogTables {
     List<Object> parameters = new ArrayList<>();
     String sql =
         "select 1 from " + names.head() + where("tx", beginning, parameters) + " and epoch = 0";
-    Statements.update(connection, "set transaction isolation level read uncommitted");
+    // Both apply only to the next transaction. Druid's SQL firewall rejects the standard form.
+    Statements.update(
+        connection,
+        dialect instanceof MySqlDialect server && server.isMariaDb()
+            ? "set transaction isolation level read uncommitted"
+            : "set @@transaction_isolation = 'READ-UNCOMMITTED'");
     boolean isApplication = Statements.exists(connection, sql, parameters.toArray());
     connection.rollback();
     return !isApplication;

@@ -81,8 +81,8 @@ public final class PostgresDialect implements Dialect {
   }
 
   @Override
-  public void createPollingIndex(Connection connection, Supplier<SqlScript> script)
-      throws SQLException {
+  public void createPollingIndex(
+      Connection connection, TableNames names, Supplier<SqlScript> script) throws SQLException {
     createIndexes(connection, script.get());
   }
 

@@ -81,7 +81,7 @@ record SearchFilter(Kind kind, List<String> ranges, String probe, List<Object> v
                         "shard, status",
                         "tx"))
             .toList(),
-        probe(names.head(), Columns.statusIn(statuses), "true"),
+        probe(names.head(), Columns.statusIn(statuses), names.dialect().anyTransaction()),
         List.of());
   }
 

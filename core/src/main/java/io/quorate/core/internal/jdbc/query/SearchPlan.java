@@ -72,9 +72,10 @@ final class SearchPlan {
       List<Object> parameters = new ArrayList<>();
 
       String sql =
-          "select tx from %s where true%s order by n %s"
+          "select tx from %s where %s%s order by n %s"
               .formatted(
                   dialect.numbered("c", "tx", block.ids(), parameters),
+                  dialect.anyTransaction(),
                   probes(List.of(block.filter()), parameters),
                   dialect.limit("?"));
       parameters.add(limit - found.size());
@@ -191,10 +192,11 @@ final class SearchPlan {
     }
     // The addition keeps the planner from using the index of the start times.
     String rows =
-        "(select tx, started + 0 as started from %s where shard = ? and %s) c where true"
+        "(select tx, started + 0 as started from %s where shard = ? and %s) c where %s"
             .formatted(
                 dialect.indexed(names.head(), "head_status"),
-                Columns.statusIn(criteria.statuses()));
+                Columns.statusIn(criteria.statuses()),
+                dialect.anyTransaction());
     Source unfinished = new Source(rows, List.of(shard), ORDER, status);
     return dialect.readUnordered(
         connection, on -> oldest(unfinished, Integer.MAX_VALUE, after, limit));
@@ -219,11 +221,12 @@ final class SearchPlan {
     List<Object> values = new ArrayList<>(List.of(shard));
     // The limit keeps the lookup from being repeated for each use of its result.
     String rows =
-        "(select u.tx, (select started from %s h where shard = ? and h.tx = u.tx) as started from %s order by started, tx %s) c where true"
+        "(select u.tx, (select started from %s h where shard = ? and h.tx = u.tx) as started from %s order by started, tx %s) c where %s"
             .formatted(
                 names.head(),
                 dialect.numbered("u", "tx", block.ids(), values),
-                dialect.limit(SORTED_MAX));
+                dialect.limit(SORTED_MAX),
+                dialect.anyTransaction());
     return new Source(rows, values, ORDER, List.of(block.filter()));
   }
 
@@ -246,12 +249,13 @@ final class SearchPlan {
         select tx, started from (
           select tx, started from %s and started < ? and started >= ? and (started <> ? or tx > ?)
           order by %s %s) c
-        where true%s order by started, tx %s
+        where %s%s order by started, tx %s
         """
             .formatted(
                 source.rows(),
                 source.order(),
                 dialect.limit(window),
+                dialect.anyTransaction(),
                 probes(source.applied(), parameters),
                 dialect.limit("?"));
     parameters.add(limit);

@@ -158,7 +158,9 @@ final class Schema {
         tablePrefix,
         () ->
             dialect.createPollingIndex(
-                connection, () -> script(dialect.script(POLLING), tablePrefix)));
+                connection,
+                new TableNames(dialect, tablePrefix),
+                () -> script(dialect.script(POLLING), tablePrefix)));
   }
 
   private interface Change {
