@@ -313,6 +313,11 @@
       <artifactId>mybatis-spring</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.baomidou</groupId>
+      <artifactId>dynamic-datasource-spring</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

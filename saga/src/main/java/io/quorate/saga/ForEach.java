@@ -73,10 +73,11 @@ record ForEach<I, E>(
    * a crash compensates those.
    */
   Step<I, ?> step(int index, byte[] item) {
+    E value = codec.decode(item);
     Step<I, ?> step =
         template
-            .<I>bound(itemName(name, index), codec.decode(item))
-            .with(copy -> copy.isItem = true);
+            .<I>bound(itemName(name, index), value)
+            .with(copy -> copy.item = new InputChanges.Input<>(codec, value));
     return isParallel() ? step.when((context, input) -> true) : step;
   }
 

@@ -88,6 +88,8 @@ final class SagaProtocol<I>
 
   private final Duration dueAfter;
 
+  private final InputChanges<I> inputChanges;
+
   SagaProtocol(SagaDefinition<I> definition) {
     this(definition, null, true, DueTimes.RETENTION_LEAST);
   }
@@ -100,6 +102,7 @@ final class SagaProtocol<I>
     this.dueAfter = dueAfter;
     this.definition = definition;
     encodedId = definition.id().encode();
+    inputChanges = new InputChanges<>(definition);
     this.signals = signals;
     this.checksValues = checksValues;
   }
@@ -583,6 +586,11 @@ final class SagaProtocol<I>
     if (step.role() == StepRole.AWAIT) {
       return requireNonNull(signals).closeSlot(state.tx(), state.ledger(), step.name());
     }
+    return inputChanges.watch(step, state.requireInput(), () -> callCode(state, ref, step));
+  }
+
+  private <R> Verdict callCode(SagaState<I> state, BranchRef ref, Step<I, R> step)
+      throws Exception {
     StepContext context = state.contextOf(step, ref);
     return switch (ref.phase()) {
       case TRY -> checked(step, step.act(context, state.requireInput()));

@@ -458,7 +458,11 @@ public final class Step<I, R> {
 
   /** Returns the name under which calls queue after an overload. The items of a list share it. */
   String queue() {
-    return policy.isItem ? ForEach.listOf(this) : name;
+    return policy.item == null ? name : ForEach.listOf(this);
+  }
+
+  Optional<InputChanges.Input<?>> item() {
+    return Optional.ofNullable(policy.item);
   }
 
   Optional<CountedLimit> slots() {

@@ -45,8 +45,8 @@ final class StepPolicy<I> {
   @Nullable BiPredicate<StepContext, I> condition;
   @Nullable ForEach<I, ?> list;
 
-  /** Whether this is the step of one item of a list. */
-  boolean isItem;
+  /** The item, if this is the step of one item of a list. */
+  InputChanges.@Nullable Input<?> item;
 
   /** Replaces {@link #waitTime} if the end of the wait is computed. */
   @Nullable WaitEnd<I> waitEnd;
@@ -88,7 +88,7 @@ final class StepPolicy<I> {
     copy.lockWait = lockWait;
     copy.refusals = refusals;
     copy.slots = slots;
-    copy.isItem = isItem;
+    copy.item = item;
     copy.role = role;
     copy.check = check;
     copy.choice = choice;

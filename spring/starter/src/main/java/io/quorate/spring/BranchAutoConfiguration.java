@@ -13,7 +13,6 @@ import io.quorate.spring.internal.branch.MvcBranches;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Locale;
 import javax.sql.DataSource;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.config.AopConfigUtils;
@@ -81,8 +80,9 @@ public final class BranchAutoConfiguration {
       }
       throw new SetupException(
           "The barrier's tables %1$s and %1$s_mark are missing.".formatted(table),
-          "Set quorate.barrier.initialize-schema to always, or add META-INF/quorate/sql/barrier/%s.sql from the quorate-core jar to your migrations."
-              .formatted(product.toLowerCase(Locale.ROOT)),
+          "Set quorate.barrier.initialize-schema to always, or "
+              + Databases.barrierMigration(product)
+              + ".",
           failure);
     }
   }

@@ -23,6 +23,7 @@ abstract class DelegatingSagas implements Sagas {
 
   private final Supplier<List<SagaDefinition<?>>> definitions;
   final LogSources sources;
+  final UnjoinedTransactions unjoined = new UnjoinedTransactions();
   private final @Nullable CoordinatorLifecycle lifecycle;
 
   DelegatingSagas(

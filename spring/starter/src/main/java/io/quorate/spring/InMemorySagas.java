@@ -63,8 +63,13 @@ final class InMemorySagas extends DelegatingSagas {
 
   @Override
   public <I> void start(SagaDefinition<I> saga, String id, I input) {
-    UncommittedChange change = sagas.get().prepareStart(saga, new TxId(id), input, join(id));
-    var start = new SagaTester.Start(saga.id().name(), id, input);
+    start(saga, new TxId(id), input, join(id));
+  }
+
+  private <I> void start(
+      SagaDefinition<I> saga, TxId id, I input, List<UncommittedChange> earlier) {
+    UncommittedChange change = sagas.get().prepareStart(saga, id, input, earlier);
+    var start = new SagaTester.Start(saga.id().name(), id.value(), input);
     starts.add(start);
     whenCommitted(change, () -> starts.remove(starts.lastIndexOf(start)));
   }
@@ -73,7 +78,7 @@ final class InMemorySagas extends DelegatingSagas {
   public <I> Outcome<SagaResults> run(SagaDefinition<I> saga, String id, I input, Duration wait) {
     prepareToWait(id);
     Require.within("wait", wait, Duration.ZERO, RuntimeConfig.DURATION_MAX);
-    start(saga, id, input);
+    start(saga, new TxId(id), input, List.of());
     return sagas.get().outcome(new TxId(id));
   }
 
@@ -134,6 +139,7 @@ final class InMemorySagas extends DelegatingSagas {
    */
   private List<UncommittedChange> join(String id) {
     if (!sources.isInTransaction()) {
+      unjoined.warnIfInside(id);
       return List.of();
     }
     if (!sources.isEmpty()) {

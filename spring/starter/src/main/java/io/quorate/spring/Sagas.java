@@ -29,6 +29,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Use {@link #start start} within a transaction, or when the caller need not wait, and read the
  * {@link #outcome outcome} later. Use {@link #run run}, outside a transaction, to wait for it.
  *
+ * <p>A transaction here is one of Spring's transaction managers for JDBC, JPA, Hibernate or JTA.
+ * Within an R2DBC transaction or dynamic-datasource's {@code @DSTransactional}, a start or signal
+ * commits by itself, and outlives a rollback. In the latter, use {@link
+ * SagaCoordinator#startWithin} and {@link SagaCoordinator#signalWithin}.
+ *
  * <p>An id is the saga's idempotency key, and follows the rules of {@link TxId}. Failures are those
  * of {@link SagaCoordinator}.
  */

@@ -50,6 +50,7 @@ final class TransactionalSagas extends DelegatingSagas {
       if (sources.isInTransaction()) {
         join(id, connection -> coordinator().startWithin(saga, tx, input, connection));
       } else {
+        unjoined.warnIfInside(id);
         coordinator().start(saga, tx, input);
       }
     } catch (LogFullException full) {
@@ -74,6 +75,7 @@ final class TransactionalSagas extends DelegatingSagas {
     if (sources.isInTransaction()) {
       join(id, connection -> coordinator().signalWithin(new TxId(id), step, value, connection));
     } else {
+      unjoined.warnIfInside(id);
       coordinator().signal(new TxId(id), step, value);
     }
   }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.core.internal.DataSources;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Locale;
 import java.util.Set;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.BeanFactory;
@@ -46,6 +47,12 @@ public final class Databases {
           "Mark one with @Primary, or " + remedy + ".",
           null);
     }
+  }
+
+  /** Returns the advice on how to create the barrier's tables by a migration. */
+  public static String barrierMigration(String product) {
+    return "add META-INF/quorate/sql/barrier/%s.sql from the quorate-core jar to your migrations"
+        .formatted(product.toLowerCase(Locale.ROOT));
   }
 
   /** Returns whether a missing table has caused the failure. */

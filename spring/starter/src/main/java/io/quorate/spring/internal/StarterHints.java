@@ -61,6 +61,7 @@ public final class StarterHints implements RuntimeHintsRegistrar {
                 "org.springframework.transaction.support.TransactionSynchronizationManager",
                 "org.springframework.web.client.RestTemplate",
                 "org.springframework.web.reactive.function.client.WebClient$Builder",
+                "com.baomidou.dynamic.datasource.tx.TransactionContext",
                 "com.fasterxml.jackson.databind.ObjectMapper",
                 "tools.jackson.databind.ObjectMapper"));
     for (String name : List.of(ClientBeans.TEMPLATES_OF_BOOT_3, ClientBeans.TEMPLATES_OF_BOOT_4)) {

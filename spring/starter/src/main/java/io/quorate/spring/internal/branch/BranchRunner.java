@@ -14,9 +14,11 @@ import io.quorate.core.tx.barrier.BarrierDecision;
 import io.quorate.core.tx.barrier.BarrierResult;
 import io.quorate.core.tx.barrier.SqlWork;
 import io.quorate.core.tx.remote.ForeignText;
+import io.quorate.spring.internal.Databases;
 import io.quorate.spring.internal.InsideBranch;
 import io.quorate.spring.internal.SingleUse;
 import io.quorate.spring.internal.SpringTransactions;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -177,9 +179,11 @@ record BranchRunner(
   private BarrierDecision<Optional<Object>> decide(
       BranchCall call, SqlWork<Optional<Object>> work) {
     StoredResults.Form form = results.of(call.method.result());
+    Connection connection = null;
     try {
+      connection = SpringTransactions.connection(List.of(dataSource), call.method.name());
       return barrier.<Optional<Object>>decide(
-          SpringTransactions.connection(List.of(dataSource), call.method.name()),
+          connection,
           call.ref,
           value -> form.encode(value, call.isHandler),
           stored -> {
@@ -188,7 +192,22 @@ record BranchRunner(
           },
           work);
     } catch (SQLException failed) {
-      throw new UncategorizedSQLException("barrier " + call.ref.key(), null, failed);
+      throw new UncategorizedSQLException(
+          "barrier " + call.ref.key() + advice(connection, failed), null, failed);
+    }
+  }
+
+  /** Explains a missing table, which the check at startup sees only on a router's default route. */
+  private static String advice(@Nullable Connection connection, SQLException failed) {
+    try {
+      return connection != null && Databases.isMissingTable(failed)
+          ? ": the barrier's tables are missing from the database %s; %s, because initialize-schema covers only the default route"
+              .formatted(
+                  connection.getCatalog(),
+                  Databases.barrierMigration(connection.getMetaData().getDatabaseProductName()))
+          : "";
+    } catch (SQLException closed) {
+      return "";
     }
   }
 }

@@ -1,0 +1,110 @@
+package io.quorate.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.baomidou.dynamic.datasource.DynamicRoutingDataSource;
+import com.baomidou.dynamic.datasource.toolkit.DynamicDataSourceContextHolder;
+import com.baomidou.dynamic.datasource.tx.LocalTxUtil;
+import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.Epoch;
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.TxId;
+import io.quorate.harness.Postgres;
+import io.quorate.saga.SagaDefinition;
+import io.quorate.saga.Step;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+
+/** An application with dynamic-datasource's router and transactions. */
+@Isolated
+@Tag("integration")
+@Timeout(300)
+@ExtendWith(OutputCaptureExtension.class)
+class RoutedDataSourceTest {
+  private static final Step<String, String> PAID =
+      Step.on(String.class).await("paid", String.class, Duration.ofDays(1));
+
+  @AutoClose private final Applications applications = new Applications();
+
+  static class Stock {
+    @Branch(Phase.TRY)
+    public void reserve(BranchRef ref) {}
+  }
+
+  @Import(Stock.class)
+  static class Shop {
+    @Bean
+    DataSource dataSource() throws SQLException {
+      var router = new DynamicRoutingDataSource(List.of());
+      router.addDataSource("master", Postgres.shared().newDatabase());
+      router.addDataSource("tenant", Postgres.shared().newDatabase());
+      return router;
+    }
+
+    @Bean
+    SagaDefinition<String> order() {
+      return SagaDefinition.named("order", 1, String.class).then(PAID).build();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_start_or_signal_in_its_transaction_warns_once_and_outlives_the_rollback(
+      boolean isStart, CapturedOutput output) throws Exception {
+    Sagas sagas = applications.start(Shop.class).getBean(Sagas.class);
+    Runnable start = () -> sagas.start(sagas.definition("order", String.class), "7", "lamp");
+    Runnable signal = () -> sagas.signal("7", PAID, "card");
+    if (!isStart) {
+      start.run();
+    }
+    assertThat(output).doesNotContain("@DSTransactional");
+
+    String transaction = LocalTxUtil.startTransaction();
+    try {
+      for (int n = 0; n < 2; n++) {
+        (isStart ? start : signal).run();
+      }
+    } finally {
+      LocalTxUtil.rollback(transaction);
+    }
+    if (isStart) {
+      signal.run();
+    }
+
+    assertThat(output).containsOnlyOnce("does not join @DSTransactional");
+    assertThat(Applications.awaitOutcome(sagas, "7")).isInstanceOf(Outcome.Done.class);
+  }
+
+  @Test
+  void a_route_without_the_barrier_tables_is_explained() {
+    Stock stock = applications.start(Shop.class).getBean(Stock.class);
+    var ref =
+        new BranchRef(new TxId("7"), "stock", Phase.TRY, 1, new Epoch("shop", 1), Instant.now());
+    stock.reserve(ref);
+
+    DynamicDataSourceContextHolder.push("tenant");
+    try {
+      assertThatThrownBy(() -> stock.reserve(ref))
+          .hasMessageContainingAll("tables are missing", "barrier/postgresql.sql", "default route");
+    } finally {
+      DynamicDataSourceContextHolder.poll();
+    }
+  }
+}
