@@ -32,6 +32,7 @@ navigation:
       - { page: docs/spring/charging-a-card.md, title: { en: Charging a card, zh: 银行卡扣款 } }
       - { page: docs/spring/going-live.md, title: { en: Going live, zh: 上线 } }
       - { page: docs/spring/batches.md, title: { en: Batches, zh: 批量任务 } }
+      - { page: docs/spring/mybatis.md, title: { en: MyBatis and other stacks, zh: MyBatis 与其他技术栈 } }
       - { page: docs/spring/tcc.md, title: { en: TCC reservation, zh: TCC 预留 } }
       - { page: docs/spring/jta.md, title: { en: JTA with a queue, zh: JTA 与消息队列 } }
   - title: { en: Concepts, zh: 概念 }
@@ -230,6 +231,7 @@ bundles:
     - docs/spring/charging-a-card.md
     - docs/spring/going-live.md
     - docs/spring/batches.md
+    - docs/spring/mybatis.md
     - docs/reference/spring.md
     - examples/spring-shop/README.md
   resilience: [resilience/README.md, docs/reference/resilience.md]
@@ -950,6 +952,7 @@ tasks:
   docs/spring/changing-a-definition.md#add-a-step-and-migrate-running-sagas: [insert extra step, upgrade in-flight sagas, 新增一个步骤, 在途流程迁到新版]
   docs/spring/replicas.md: [run multiple application instances, make coordinator highly available, 多实例部署, 避免协调者单点]
   docs/spring/batches.md: [start thousands of sagas, monthly billing run, 批量启动 saga, 月度批量出账]
+  docs/spring/mybatis.md: [use MyBatis-Plus with Druid, one database per tenant, 整合 MyBatis-Plus 和 Druid, 多租户动态数据源]
   docs/spring/tcc.md: [reserve seats in another service, replace Seata TCC, 跨服务预留座位, 替换 Seata TCC]
   docs/spring/jta.md: [replace Atomikos or Narayana, commit JPA and JMS together, 替换 Atomikos 或 Narayana, JPA 与 JMS 一起提交]
   docs/spring/retention.md: [purge finished sagas, delete old transactions, 清理历史数据, 数据保留多久]
