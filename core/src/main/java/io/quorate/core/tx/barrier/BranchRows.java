@@ -278,7 +278,7 @@ final class BranchRows {
    * written. The update detects this by matching only a row whose work is still running. Other
    * calls commit a final state, so only this call's own row can match.
    */
-  private static void store(Connection connection, BranchRef ref, String sql, byte[] result)
+  private void store(Connection connection, BranchRef ref, String sql, byte[] result)
       throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
       bind(statement, ref, result);
@@ -288,9 +288,16 @@ final class BranchRows {
     }
   }
 
-  private static void bind(PreparedStatement statement, BranchRef ref, byte[] result)
+  private void bind(PreparedStatement statement, BranchRef ref, byte @Nullable [] result)
       throws SQLException {
-    statement.setBytes(1, result);
+    // PostgreSQL's WAL contains everything between the first and the last changed column, and the
+    // try's result lies between the state and end_result. Null is read as an empty result.
+    boolean staysNull =
+        dialect == BarrierDialect.POSTGRESQL
+            && ref.phase() != Phase.TRY
+            && result != null
+            && result.length == 0;
+    statement.setBytes(1, staysNull ? null : result);
     statement.setString(2, ref.tx().value());
     statement.setString(3, ref.branch());
   }
