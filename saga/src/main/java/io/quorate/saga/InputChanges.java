@@ -42,7 +42,9 @@ final class InputChanges<I> {
 
     boolean differsFrom(byte[] before) {
       try {
-        return !codec.isSame(before, codec.encode(value));
+        byte[] after = codec.encode(value);
+        // A property that is computed from the clock differs in every encoding.
+        return !codec.isSame(before, after) && codec.isSame(after, codec.encode(value));
       } catch (Throwable notEncodable) {
         return false;
       }

@@ -98,6 +98,31 @@ class ChangedInputTest {
     assertThat(output.getAll().contains(WARNING)).isEqualTo(warns);
   }
 
+  /** Has a property that differs whenever it is read. */
+  public static class Ticking {
+    private static final AtomicInteger CLOCK = new AtomicInteger();
+
+    public int getAge() {
+      return CLOCK.incrementAndGet();
+    }
+  }
+
+  @Test
+  void a_computed_property_is_no_change(CapturedOutput output) {
+    var read = Step.on(Ticking.class).compensatable("read", (c, item) -> {}, (c, item) -> {});
+
+    run(
+        trip()
+            .forEach(
+                "clocks",
+                booking -> List.of(new Ticking()),
+                JacksonCodecs.of(new JsonMapper(), Ticking.class),
+                read),
+        1);
+
+    assertThat(output).doesNotContain(WARNING);
+  }
+
   @Test
   void an_input_that_can_no_longer_be_encoded_fails_nothing(CapturedOutput output) {
     run(
