@@ -25,8 +25,8 @@ import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -158,11 +158,11 @@ public final class HttpParticipant implements AutoCloseable {
   }
 
   private Result send(BranchRef ref, byte[] body, String contentType, Duration timeout) {
-    CompletableFuture<HttpResponse<byte[]>> response;
+    Future<HttpResponse<byte[]>> response;
     try {
       response =
-          client.sendAsync(
-              request(ref, body, contentType), BoundedBody.of(config.responseBytesMax()));
+          BackgroundRequests.send(
+              client, request(ref, body, contentType), BoundedBody.of(config.responseBytesMax()));
     } catch (Throwable notSent) {
       return new Result(
           Exchange.NOT_CONNECTED, null, Verdict.Unknown.notSent(ForeignText.reason(notSent)));
