@@ -29,9 +29,10 @@ final class PreparedBranches {
     return switch (verdict) {
       case Verdict.Ok(byte[] vote) -> {
         if (vote.length > 0) {
-          parts.add(part);
-          plans.add(Branches.preparePlan(part.branch()));
-          votes.add(vote);
+          int position = commitPosition(part);
+          parts.add(position, part);
+          plans.add(position, Branches.preparePlan(part.branch()));
+          votes.add(position, vote);
         }
         yield null;
       }
@@ -40,6 +41,24 @@ final class PreparedBranches {
       case Verdict.Conflict(String fact) -> part.name() + ": " + fact;
       case Verdict.Ongoing ongoing -> part.name() + " is still in progress";
     };
+  }
+
+  /**
+   * Places a database that is known to have written before the resources that the application has
+   * enlisted. A broker then delivers a message only after the rows that it refers to are visible.
+   */
+  private int commitPosition(EnlistedBranch part) {
+    int position = parts.size();
+    if (isDatabase(part) && part.commitOrder() == 0) {
+      while (position > 0 && !isDatabase(parts.get(position - 1))) {
+        position--;
+      }
+    }
+    return position;
+  }
+
+  private static boolean isDatabase(EnlistedBranch part) {
+    return part.branch().enlistedConnection() != null;
   }
 
   /** Returns whether all branches so far have voted read-only. */

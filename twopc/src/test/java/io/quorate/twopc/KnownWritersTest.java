@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -92,6 +93,32 @@ class KnownWritersTest {
     assertThat(a.sent).noneMatch(sql -> sql.contains(READ_ONLY_CHECK));
     assertThat(banks.cents(banks.a)).isEqualTo(7);
     assertThat(banks.cents(banks.b)).isEqualTo(8);
+  }
+
+  @Test
+  void a_known_writer_prepares_after_an_earlier_resource_but_commits_before_it() throws Exception {
+    TwoPhaseTransaction tx = banks.coordinator.begin();
+    tx.enlist(
+        new ScriptedXaResource()
+            .whilePreparing(() -> a.sent.add("prepare broker"))
+            .whileCommitting(() -> a.sent.add("commit broker")));
+    Sql.execute(tx.connection(banks.atA), "update account set cents = 7 where id = 1");
+
+    assertThat(tx.commit()).isInstanceOf(Outcome.Done.class);
+    assertThat(String.join("; ", a.sent).toLowerCase(Locale.ROOT))
+        .containsSubsequence(
+            "prepare broker", "prepare transaction", "commit prepared", "commit broker");
+  }
+
+  @Test
+  void a_known_writer_after_a_read_only_resource_commits_in_one_phase() throws Exception {
+    TwoPhaseTransaction tx = banks.coordinator.begin();
+    tx.enlist(new ScriptedXaResource().votesReadOnly());
+    Sql.execute(tx.connection(banks.atA), "update account set cents = 7 where id = 1");
+    Sql.execute(tx.connection(banks.atA), "notify changes"); // This cannot be prepared.
+
+    assertThat(tx.commit()).isInstanceOf(Outcome.Done.class);
+    assertThat(banks.cents(banks.a)).isEqualTo(7);
   }
 
   /** A function called from a SELECT writes without reporting an update count. */

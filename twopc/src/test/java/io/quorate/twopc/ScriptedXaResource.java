@@ -18,6 +18,7 @@ final class ScriptedXaResource implements XAResource {
   private final Map<String, Thrown> failures = new HashMap<>();
   private int vote = XA_OK;
   private Runnable onPrepare = () -> {};
+  private Runnable onCommit = () -> {};
 
   /** If set, a commit drops the prepared branch and throws this exception. */
   @Nullable XAException vanishes;
@@ -40,6 +41,12 @@ final class ScriptedXaResource implements XAResource {
   /** Runs a callback during each prepare. */
   ScriptedXaResource whilePreparing(Runnable act) {
     onPrepare = act;
+    return this;
+  }
+
+  /** Runs a callback during each commit. */
+  ScriptedXaResource whileCommitting(Runnable act) {
+    onCommit = act;
     return this;
   }
 
@@ -93,6 +100,7 @@ final class ScriptedXaResource implements XAResource {
       throw new XAException(XAException.XAER_NOTA);
     }
     recordCall(onePhase ? "commit one phase" : "commit");
+    onCommit.run();
     prepared.remove(xid);
   }
 
