@@ -1,5 +1,7 @@
 package io.quorate.spring.internal;
 
+import jakarta.persistence.EntityManager;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.springframework.orm.jpa.EntityManagerHolder;
@@ -9,8 +11,15 @@ import org.springframework.util.ClassUtils;
 /**
  * Releases the connection that open-in-view holds after a request's first query. Requests that wait
  * for their sagas could otherwise hold the whole pool, while the steps wait for a connection.
+ *
+ * <p>The request thereby loses its database session, with any locks, settings and temporary tables.
+ * Those cannot be detected reliably, so an application that has them sets {@value
+ * #KEEP_CONNECTION}.
  */
 public final class OpenInView {
+  /** The JPA property, of an entity manager or else of its factory, that prevents the release. */
+  private static final String KEEP_CONNECTION = "quorate.keep-connection";
+
   private static final boolean HAS_HIBERNATE =
       Stream.of("org.springframework.orm.jpa.EntityManagerHolder", "org.hibernate.Session")
           .allMatch(name -> ClassUtils.isPresent(name, OpenInView.class.getClassLoader()));
@@ -38,12 +47,28 @@ public final class OpenInView {
                       frame -> frame.getClassName().equals("org.hibernate.jdbc.WorkExecutor")));
     }
 
+    private static boolean keepsConnection(EntityManager entities) {
+      Object value = entities.getProperties().get(KEEP_CONNECTION);
+      if (value == null) {
+        value = entities.getEntityManagerFactory().getProperties().get(KEEP_CONNECTION);
+      }
+      return value != null
+          && switch (value.toString().strip().toLowerCase(Locale.ROOT)) {
+            case "true" -> true;
+            case "false" -> false;
+            default ->
+                throw new IllegalArgumentException(
+                    "%s: \"%s\" (expected: true or false)".formatted(KEEP_CONNECTION, value));
+          };
+    }
+
     static void release(Object resource) {
       if (resource instanceof EntityManagerHolder holder
           && holder.getEntityManager().isOpen()
           && holder.getEntityManager().getDelegate()
               instanceof SharedSessionContractImplementor session
-          && !session.isTransactionInProgress()) {
+          && !session.isTransactionInProgress()
+          && !keepsConnection(holder.getEntityManager())) {
         var connection = session.getJdbcCoordinator().getLogicalConnection();
         if (connection.isPhysicallyConnected()
             && !connection.getResourceRegistry().hasRegisteredResources()
