@@ -62,15 +62,18 @@ public record FeignSteps(boolean isEnabled) implements Capability {
                 : null);
     contract.headers().forEach((name, value) -> headers.put(name, List.of(value)));
     byte[] body = request.body();
-    if (body == null
+    Client sender = client;
+    if ((body == null || body.length == 0)
         && request.httpMethod() == Request.HttpMethod.POST
         && !step.check().hasKeys()) {
-      body = new byte[0]; // HttpURLConnection silently repeats a POST unless it streams a body.
+      body = new byte[0];
+      // A streamed request cannot follow a redirect.
+      sender = contract.isUsual() ? client : EmptyPosts.streamedBy(client);
     }
     Response response;
     try {
       response =
-          client.execute(
+          sender.execute(
               Request.create(
                   request.httpMethod(),
                   request.url(),
