@@ -60,13 +60,14 @@
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
-      <scope>test</scope>
+      <scope>runtime</scope>
     </dependency>
   </dependencies>
 
   <build>
     <!-- What `./mvnw` does without arguments: run the test. -->
     <defaultGoal>test</defaultGoal>
+    <finalName>shop</finalName>
     <plugins>
       <plugin>
         <!-- Finds a JDK of version 21 or newer, also where `java` is an older one. -->
@@ -94,6 +95,18 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
+      </plugin>
+      <plugin>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-maven-plugin</artifactId>
+        <version>4.2.0</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>repackage</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -1,5 +1,8 @@
 package cards;
 
+import static cards.ProviderSettings.RETRY;
+import static cards.ProviderSettings.UNDO_RETRY;
+
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.Step;
 import java.time.Duration;
@@ -29,9 +32,9 @@ class CheckoutSaga {
             (call, order) -> provider.refund(call, call.result(authorize)));
     return SagaDefinition.named("checkout", 1, Order.class)
         .then(steps.compensatable("reserve", warehouse::reserve, warehouse::restock))
-        .then(authorize.external(provider.api()).retry(ProviderSettings.RETRY))
+        .then(authorize.external(provider.api()).retry(RETRY).undoRetry(UNDO_RETRY))
         .then(AUTHORIZED)
-        .then(capture.external(provider.api()).retry(ProviderSettings.RETRY))
+        .then(capture.external(provider.api()).retry(RETRY).undoRetry(UNDO_RETRY))
         .then(PACKED)
         .then(steps.pivot("ship", warehouse::ship))
         .onEnd(warehouse::finish)

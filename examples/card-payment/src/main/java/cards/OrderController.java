@@ -2,6 +2,7 @@ package cards;
 
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.machine.RequestRefusedException;
+import io.quorate.core.tx.runtime.ReusedIdException;
 import io.quorate.spring.Sagas;
 import jakarta.persistence.EntityManager;
 import java.util.Optional;
@@ -33,11 +34,17 @@ class OrderController {
   @Transactional
   void place(@PathVariable("id") String id, @RequestBody Cart cart) {
     Product product = find(Product.class, cart.product());
-    var status = new OrderStatus();
-    status.id = id;
-    entities.persist(status);
+    entities
+        .createQuery(
+            "insert into OrderStatus (id, status) values (?1, 'placed') on conflict do nothing")
+        .setParameter(1, id)
+        .executeUpdate();
     var order = new Order(id, product.name, cart.card(), product.cents);
-    sagas.start(sagas.definition("checkout", Order.class), id, order);
+    try {
+      sagas.start(sagas.definition("checkout", Order.class), id, order);
+    } catch (ReusedIdException reused) {
+      throw new ResponseStatusException(HttpStatus.CONFLICT, "another order has this ID", reused);
+    }
   }
 
   @PostMapping("/orders/{id}/cancellation")

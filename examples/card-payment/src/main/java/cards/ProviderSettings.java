@@ -21,6 +21,8 @@ class ProviderSettings {
   static final ExternalApi WITH_REST_CLIENT = API.withRefusals(400, 402);
   static final Retry RETRY =
       Retry.exponential(Duration.ofSeconds(1), Duration.ofSeconds(10)).attempts(20);
+  static final Retry UNDO_RETRY =
+      Retry.exponential(Duration.ofSeconds(1), Duration.ofMinutes(10)).attempts(40);
 
   private final String url;
   private final String apiKey;

@@ -191,7 +191,7 @@ class CheckoutTest extends OrderFixture {
   void a_pending_refund_keeps_the_order_open() {
     pay(Card.REFUND_PENDING);
     cancel();
-    clock.advance(MINUTE);
+    clock.advance(HOUR);
     expect(Pending.class, 0, 40);
     assertThat(status(id)).isEqualTo("cancelling");
     ledger.completeRefunds();
@@ -263,6 +263,31 @@ class CheckoutTest extends OrderFixture {
     cancel();
     clock.advance(MINUTE);
     finishRequests();
+
+    expect(Undone.class, 0, 0);
+  }
+
+  @Test
+  void an_outage_of_20_minutes_does_not_park_an_authorization() {
+    duringOutage(() -> place(Card.GOOD));
+
+    expect(Undone.class, 0, 0);
+    assertThat(provider.requests()).startsWith("create 503").endsWith("create 200", "cancel 200");
+  }
+
+  @Test
+  void an_outage_of_20_minutes_does_not_park_a_capture() {
+    place(Card.GOOD);
+    duringOutage(this::deliverWebhooks);
+
+    expect(Undone.class, 0, 0);
+    assertThat(provider.requests()).endsWith("capture 503", "capture 200", "refund 200");
+  }
+
+  @Test
+  void an_outage_of_20_minutes_does_not_park_a_refund() {
+    pay(Card.GOOD);
+    duringOutage(this::cancel);
 
     expect(Undone.class, 0, 0);
   }
@@ -375,6 +400,15 @@ class CheckoutTest extends OrderFixture {
     provider.beforeNextResponse(this::cancel);
     place(card);
     clock.advance(Duration.ofSeconds(5));
+  }
+
+  private void duringOutage(Runnable event) {
+    provider.inject(Fault.UNAVAILABLE);
+    event.run();
+    clock.advance(Duration.ofMinutes(20));
+    assertThat(outcome()).isInstanceOf(Pending.class);
+    provider.inject(Fault.NONE);
+    clock.advance(HOUR);
   }
 
   private void show(String label, Class<?> outcome, long held, long paid) {

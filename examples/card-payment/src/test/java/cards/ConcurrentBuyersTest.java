@@ -20,12 +20,7 @@ class ConcurrentBuyersTest extends ShopFixture {
   @Test
   void fifty_simultaneous_buyers_get_the_last_fifty_items() throws Exception {
     List<String> ids = IntStream.range(0, STOCK).mapToObj(buyer -> "buyer-" + buyer).toList();
-    var start = new CyclicBarrier(ids.size());
-    try (var buyers = Executors.newCachedThreadPool()) {
-      for (var placed : buyers.invokeAll(ids.stream().map(id -> buyer(id, start)).toList())) {
-        placed.get();
-      }
-    }
+    placeSimultaneously(ids);
     await().atMost(TIMEOUT).untilAsserted(() -> assertThat(ledger.held()).isEqualTo(40 * STOCK));
     deliverWebhooks();
     ids.forEach(id -> assertThat(post(id + "/parcel", "parcel-" + id)).isEqualTo(202));
@@ -49,6 +44,46 @@ class ConcurrentBuyersTest extends ShopFixture {
     ids.forEach(id -> awaitEnd(id, Undone.class, "cancelled"));
     assertThat(stock()).isEqualTo(STOCK);
     assertThat(ledger.held()).isZero();
+  }
+
+  @Test
+  void three_simultaneous_clicks_are_accepted_and_charge_once() throws Exception {
+    String id = "impatient";
+    placeSimultaneously(List.of(id, id, id));
+
+    shipAndExpectOneCharge(id);
+    place(id, "GOOD");
+    assertThat(status(id)).isEqualTo("shipped");
+  }
+
+  @Test
+  void a_different_order_with_the_same_id_is_a_conflict() {
+    String id = "reused";
+    place(id, "GOOD");
+    var other = new OrderController.Cart(product, "DECLINED");
+
+    assertThat(post(id, other)).isEqualTo(409);
+    shipAndExpectOneCharge(id);
+    assertThat(post(id, other)).isEqualTo(409);
+  }
+
+  private void shipAndExpectOneCharge(String id) {
+    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(ledger.held()).isEqualTo(40));
+    deliverWebhooks();
+    assertThat(post(id + "/parcel", "parcel-1")).isEqualTo(202);
+    awaitEnd(id, Done.class, "shipped");
+    assertThat(provider.requests()).containsExactly("create 200", "capture 200");
+    assertThat(ledger.paid()).isEqualTo(40);
+    assertThat(stock()).isEqualTo(STOCK - 1);
+  }
+
+  private void placeSimultaneously(List<String> ids) throws Exception {
+    var start = new CyclicBarrier(ids.size());
+    try (var buyers = Executors.newCachedThreadPool()) {
+      for (var placed : buyers.invokeAll(ids.stream().map(id -> buyer(id, start)).toList())) {
+        placed.get();
+      }
+    }
   }
 
   private Callable<String> buyer(String id, CyclicBarrier start) {

@@ -44,7 +44,9 @@ final class MockProvider implements AutoCloseable {
     /** The provider stores a 500 under the key, and the request takes effect later anyway. */
     STORED_ERROR,
     /** The API key is rejected with 401, for reads too, as during a rotation. */
-    UNAUTHORIZED
+    UNAUTHORIZED,
+    /** Every request gets 503 and has no effect, as during an outage. */
+    UNAVAILABLE
   }
 
   record Response(int status, String body) {
@@ -124,7 +126,9 @@ final class MockProvider implements AutoCloseable {
       boolean isRead = exchange.getRequestMethod().equals("GET");
       String credentials = exchange.getRequestHeaders().getFirst("Authorization");
       Response response;
-      if (fault == Fault.UNAUTHORIZED || !("Bearer " + API_KEY).equals(credentials)) {
+      if (fault == Fault.UNAVAILABLE) {
+        response = Response.error(503, "api_error", "unavailable");
+      } else if (fault == Fault.UNAUTHORIZED || !("Bearer " + API_KEY).equals(credentials)) {
         response = Response.error(401, "invalid_request_error", "api_key_expired");
       } else {
         response = isRead ? execute(request) : proxy(request);

@@ -40,6 +40,15 @@ final class MockWebhooks {
     return events.stream().map(event -> post(event, secret)).toList();
   }
 
+  /** Sends all events, and discards those that the shop acknowledges. */
+  void deliverPending() {
+    for (String event : List.copyOf(events)) {
+      if (post(event, SECRET) == 200) {
+        events.remove(event);
+      }
+    }
+  }
+
   private int post(String event, String secret) {
     try (var http = HttpClient.newHttpClient()) {
       var request =

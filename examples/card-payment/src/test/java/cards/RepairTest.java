@@ -18,11 +18,15 @@ import org.junit.jupiter.api.Test;
 class RepairTest extends OrderFixture {
   private static final String UNSETTLED = "the action could not be settled: ";
 
+  /** Longer than {@link ProviderSettings#UNDO_RETRY} lasts, and shorter than a key's lifetime. */
+  private static final Duration UNTIL_PARKED = Duration.ofHours(6);
+
   @Test
   void a_stored_error_waits_for_an_operator() {
     provider.inject(Fault.STORED_ERROR);
     place(Card.GOOD);
     finishRequests();
+    clock.advance(UNTIL_PARKED);
     expect(Parked.class, 40, 0);
     assertThat(parkReason()).startsWith(UNSETTLED);
 
@@ -35,7 +39,7 @@ class RepairTest extends OrderFixture {
 
   @Test
   void a_retry_settles_under_a_valid_key() {
-    parkAuthorizationFor(HOUR);
+    parkAuthorizationFor(UNTIL_PARKED);
     resolve("authorize", RETRY);
 
     expect(Undone.class, 0, 0);
@@ -56,7 +60,7 @@ class RepairTest extends OrderFixture {
   void an_error_about_a_changed_request_is_not_a_decline() {
     loseNextResponse();
     startFaulty("repriced");
-    clock.advance(HOUR);
+    clock.advance(UNTIL_PARKED);
 
     expectLedger(Parked.class, 40, 0);
     assertThat(parkReason()).startsWith(UNSETTLED);
@@ -86,7 +90,7 @@ class RepairTest extends OrderFixture {
   void a_capture_is_not_done_merely_because_of_a_200() {
     place(Card.CAPTURE_PENDING);
     deliverWebhooks();
-    clock.advance(HOUR);
+    clock.advance(UNTIL_PARKED);
 
     expect(Parked.class, 40, 0);
   }
@@ -97,7 +101,7 @@ class RepairTest extends OrderFixture {
     ledger.cancelByHand();
     loseNextResponse();
     deliverWebhooks();
-    clock.advance(HOUR);
+    clock.advance(UNTIL_PARKED);
     expect(Parked.class, 0, 0);
     assertThat(parkReason()).startsWith(UNSETTLED);
     resolve("capture", TAKE_AS_UNDONE);
@@ -112,7 +116,7 @@ class RepairTest extends OrderFixture {
     provider.closeNextConnection();
     deliverWebhooks();
     assertThat(provider.requests()).containsOnlyOnce("capture 400");
-    clock.advance(HOUR);
+    clock.advance(UNTIL_PARKED);
 
     expect(Parked.class, 0, 0);
   }
@@ -122,7 +126,7 @@ class RepairTest extends OrderFixture {
     place(Card.GOOD);
     ledger.captureByHand();
     deliverWebhooks();
-    clock.advance(HOUR);
+    clock.advance(UNTIL_PARKED);
     expect(Parked.class, 0, 40);
     ledger.refundByHand(40);
     resolve("authorize", RETRY);
@@ -134,7 +138,7 @@ class RepairTest extends OrderFixture {
   void a_refund_is_not_done_merely_because_of_a_200() {
     pay(Card.REFUND_PENDING);
     cancel();
-    clock.advance(HOUR);
+    clock.advance(UNTIL_PARKED);
     expect(Parked.class, 0, 40);
     ledger.completeRefunds();
     resolve("capture", RETRY);

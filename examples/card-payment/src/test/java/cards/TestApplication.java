@@ -3,12 +3,12 @@ package cards;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.Step;
 import java.io.IOException;
-import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.test.context.DynamicPropertyRegistrar;
 
 /** Adds the mock provider and two faulty sagas. Each context has its own H2 database. */
-@SpringBootApplication
+@Configuration
 class TestApplication {
   @Bean
   MockProvider mockProvider() throws IOException {
