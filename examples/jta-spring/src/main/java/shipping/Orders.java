@@ -1,6 +1,8 @@
 package shipping;
 
 import jakarta.persistence.EntityManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.jms.annotation.JmsListener;
 import org.springframework.jms.core.JmsTemplate;
 import org.springframework.stereotype.Service;
@@ -9,6 +11,8 @@ import org.springframework.transaction.annotation.Transactional;
 /** The sender and the listener. Each commits a row and a message atomically. */
 @Service
 class Orders {
+  private static final Logger LOG = LoggerFactory.getLogger(Orders.class);
+
   private final EntityManager entities;
   private final JmsTemplate jms;
 
@@ -28,5 +32,7 @@ class Orders {
   @Transactional
   public void ship(String id) {
     entities.persist(new Shipment(id));
+    entities.flush();
+    LOG.info("shipping order {}", id);
   }
 }

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.DefaultApplicationArguments;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -72,6 +74,15 @@ class OrdersTest {
     expect("listener failed once", "sofa", 1);
     assertThat(servers.sql.queryForObject("select last_value from attempt", int.class))
         .isEqualTo(2);
+  }
+
+  @Test
+  @Order(4)
+  void an_order_from_the_command_line_is_shipped() throws Exception {
+    shop.getBean(ApplicationRunner.class).run(new DefaultApplicationArguments("--order=chair"));
+
+    await().atMost(Duration.ofMinutes(1)).untilAsserted(servers::assertSettled);
+    assertThat(servers.shipments()).containsOnlyOnce("chair");
   }
 
   private static void expect(String scenario, String id, int rows) {

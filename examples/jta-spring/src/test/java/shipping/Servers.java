@@ -16,17 +16,25 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** PostgreSQL and a persistent Artemis broker, both on loopback. */
 final class Servers implements AutoCloseable {
-  private final EmbeddedPostgres postgres =
-      EmbeddedPostgres.builder()
-          .setLocaleConfig("locale", "C")
-          .setServerConfig("max_prepared_transactions", "64")
-          .start();
+  private final EmbeddedPostgres postgres;
   private final Path journal;
-  final JdbcTemplate sql = new JdbcTemplate(postgres.getPostgresDatabase());
+  final JdbcTemplate sql;
   ActiveMQServer broker;
 
   Servers(Path journal) throws Exception {
+    this(journal, 0);
+  }
+
+  /** Starts both servers, with PostgreSQL on the given port, or on any free port for 0. */
+  Servers(Path journal, int databasePort) throws Exception {
     this.journal = journal;
+    postgres =
+        EmbeddedPostgres.builder()
+            .setPort(databasePort)
+            .setLocaleConfig("locale", "C")
+            .setServerConfig("max_prepared_transactions", "64")
+            .start();
+    sql = new JdbcTemplate(postgres.getPostgresDatabase());
     startBroker();
   }
 

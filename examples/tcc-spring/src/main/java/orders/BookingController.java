@@ -3,11 +3,14 @@ package orders;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogFullException;
+import io.quorate.core.tx.runtime.ReusedIdException;
 import io.quorate.tcc.Participant;
 import io.quorate.tcc.TccCoordinator;
 import jakarta.persistence.EntityManager;
 import java.time.Duration;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
@@ -15,16 +18,19 @@ import org.springframework.web.bind.annotation.RestController;
 
 @RestController
 class BookingController {
+  private final String applicationName;
   private final EntityManager entities;
   private final TccCoordinator tcc;
   private final Participant<Booking, String> order;
   private final Participant<Seats, Integer> airline;
 
   BookingController(
+      @Value("${spring.application.name}") String applicationName,
       EntityManager entities,
       TccCoordinator tcc,
       Participant<Booking, String> order,
       Participant<Seats, Integer> airline) {
+    this.applicationName = applicationName;
     this.entities = entities;
     this.tcc = tcc;
     this.order = order;
@@ -37,11 +43,17 @@ class BookingController {
     if (entities.find(Customer.class, booking.customer()) == null) {
       return ResponseEntity.badRequest().body("unknown customer");
     }
+    var txId = new TxId(applicationName + ":" + id);
     var seats = airline.with(booking.seats());
-    return switch (tcc.run(new TxId(id), Duration.ofSeconds(30), order.with(booking), seats)) {
+    return switch (tcc.run(txId, Duration.ofSeconds(30), order.with(booking), seats)) {
       case Outcome.Done(var tx, var results) -> ResponseEntity.ok("price " + results.of(seats));
       case Outcome.Undone(var tx, var why) -> ResponseEntity.status(409).body(why);
       default -> ResponseEntity.accepted().body("not finished");
     };
+  }
+
+  @ExceptionHandler(ReusedIdException.class)
+  ResponseEntity<String> reusedId() {
+    return ResponseEntity.status(409).body("ID already used for another booking");
   }
 }

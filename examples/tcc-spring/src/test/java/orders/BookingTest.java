@@ -23,31 +23,42 @@ class BookingTest {
   private final ConfigurableApplicationContext airline =
       AirlineApplication.start("--server.port=0", "--spring.main.banner-mode=off");
 
-  @AutoClose
-  private final ConfigurableApplicationContext orders =
-      OrdersApplication.start(
-          "--server.port=0",
-          "--spring.main.banner-mode=off",
-          "--airline.url=" + url(airline) + "/seats");
+  @AutoClose private final ConfigurableApplicationContext orders = startOrders("orders");
 
-  private final RestClient client = RestClient.create(url(orders));
+  private final RestClient client = RestClient.create();
 
   @Test
   void an_order_exists_exactly_if_its_seats_are_sold() {
     expect("two seats", "1", new Booking("ada", new Seats("FRA-LIS", 2)), 200);
     expect("the same request", "1", new Booking("ada", new Seats("FRA-LIS", 2)), 200);
+    expect("the same ID, another body", "1", new Booking("ada", new Seats("FRA-LIS", 1)), 409);
     expect("two more seats", "2", new Booking("ada", new Seats("FRA-LIS", 2)), 409);
     expect("a blocked customer", "3", new Booking("bob", new Seats("FRA-LIS", 1)), 409);
   }
 
   private void expect(String title, String id, Booking booking, int status) {
-    String response = book(id, booking);
+    String response = book(orders, id, booking);
 
     assertThat(response).startsWith(status + " ");
     assertThat(rows(orders, "select status from orders")).containsExactly("booked");
     assertThat(rows(airline, "select status from reservation")).containsExactly("sold");
     assertThat(rows(airline, "select free from flight where id = 'FRA-LIS'")).containsExactly("1");
     System.out.println(title + ": " + response);
+  }
+
+  @Test
+  void two_services_with_the_same_booking_id_both_get_seats() {
+    try (var agency = startOrders("agency")) {
+      assertThat(book(orders, "1", new Booking("ada", new Seats("FRA-LIS", 2))))
+          .isEqualTo("200 price 300");
+      assertThat(book(agency, "1", new Booking("ada", new Seats("FRA-JFK", 5))))
+          .isEqualTo("200 price 750");
+
+      assertThat(rows(orders, "select status from orders")).containsExactly("booked");
+      assertThat(rows(agency, "select status from orders")).containsExactly("booked");
+      assertThat(rows(airline, "select seats from reservation where status = 'sold'"))
+          .containsExactlyInAnyOrder("2", "5");
+    }
   }
 
   @Test
@@ -58,7 +69,7 @@ class BookingTest {
     var booking = new Booking("ada", new Seats("FRA-JFK", 1));
     List<Callable<String>> callers =
         IntStream.range(0, 200)
-            .<Callable<String>>mapToObj(id -> () -> book("load-" + id, booking))
+            .<Callable<String>>mapToObj(id -> () -> book(orders, "load-" + id, booking))
             .toList();
 
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -71,10 +82,18 @@ class BookingTest {
     System.out.println("200 concurrent bookings: all Done");
   }
 
-  private String book(String id, Booking booking) {
+  private ConfigurableApplicationContext startOrders(String name) {
+    return OrdersApplication.start(
+        "--spring.application.name=" + name,
+        "--server.port=0",
+        "--spring.main.banner-mode=off",
+        "--airline.url=" + url(airline) + "/seats");
+  }
+
+  private String book(ApplicationContext service, String id, Booking booking) {
     return client
         .put()
-        .uri("/bookings/{id}", id)
+        .uri(url(service) + "/bookings/{id}", id)
         .body(booking)
         .exchange(
             (request, response) ->
