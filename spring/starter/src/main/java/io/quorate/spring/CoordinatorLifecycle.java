@@ -49,6 +49,8 @@ final class CoordinatorLifecycle implements SmartLifecycle, Platform {
                 + " back. Run TCC outside the transaction, and make the local change a participant",
             tx);
       }
+    } catch (IllegalArgumentException invalidProperty) {
+      LOG.warn("connection not released tx={}: {}", tx, invalidProperty.getMessage());
     } catch (RuntimeException failed) {
       // A broken connection, or a transaction in an unknown state, must not hide the outcome.
       LOG.debug("wait not prepared tx={}", tx, failed);

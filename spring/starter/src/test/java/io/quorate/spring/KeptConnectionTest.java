@@ -81,7 +81,7 @@ class KeptConnectionTest {
     }
     assertThatThrownBy(() -> keepsTenant(factory, Map.of(PROPERTY, "yes"), saga))
         .hasMessageContaining(PROPERTY + ": \"yes\" (expected: true or false)");
-    // TCC releases the connection in an observer, whose failures it only logs.
+    // TCC only warns, because its transaction may already be running.
     assertThat(keepsTenant(factory, Map.of(PROPERTY, "yes"), tcc)).isTrue();
   }
 

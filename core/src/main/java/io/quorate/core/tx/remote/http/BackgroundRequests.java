@@ -20,6 +20,11 @@ final class BackgroundRequests {
   /** Tracing agents pass their context through an executor, but not to a new thread. */
   private static final ExecutorService SENDERS = Executors.newVirtualThreadPerTaskExecutor();
 
+  /** For callers on platform threads, which must not wait for a carrier of virtual threads. */
+  private static final ExecutorService PLATFORM_SENDERS =
+      Executors.newThreadPerTaskExecutor(
+          Thread.ofPlatform().name("quorate-http").daemon().factory());
+
   private BackgroundRequests() {}
 
   /** Starts a request. Cancelling the future with an interrupt aborts it. */
@@ -30,7 +35,11 @@ final class BackgroundRequests {
     if (isWrapper || !CAN_USE_VIRTUAL_THREADS) {
       return client.sendAsync(request, body);
     }
-    return SENDERS.submit(
+    // Like sendAsync, fail before sending if the client's executor is full or shut down. A later
+    // rejection would close the client.
+    client.executor().ifPresent(executor -> executor.execute(() -> {}));
+    ExecutorService senders = Thread.currentThread().isVirtual() ? SENDERS : PLATFORM_SENDERS;
+    return senders.submit(
         () -> {
           try {
             return client.send(request, body);

@@ -22,8 +22,11 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +67,31 @@ class HttpParticipantTest {
           .doesNotContain("Upgrade")
           .endsWith("\r\n\r\n{\"sku\":1}");
       assertThat(server.requests().get(1)).startsWith("POST /stock/undo?v=2 HTTP/1.1\r\n");
+    }
+  }
+
+  @Test
+  void a_call_that_the_executor_rejects_is_unsent_and_leaves_the_client_usable() throws Exception {
+    var isFull = new AtomicBoolean(true);
+    Executor bounded =
+        task -> {
+          if (isFull.get()) {
+            throw new RejectedExecutionException("full");
+          }
+          Thread.startVirtualThread(task);
+        };
+    try (RawServer server = RawServer.responding("HTTP/1.1 204 No Content\r\n\r\n");
+        HttpClient client = HttpClient.newBuilder().executor(bounded).build();
+        HttpParticipant participant =
+            HttpParticipant.builder(server.uri())
+                .timeout(Duration.ofMinutes(1))
+                .client(client)
+                .build()) {
+      assertThat(participant.call(Refs.ref(Phase.TRY), BODY))
+          .asInstanceOf(type(Verdict.Unknown.class))
+          .matches(Verdict.Unknown::isNotSent);
+      isFull.set(false);
+      assertThat(participant.call(Refs.ref(Phase.TRY), BODY)).isInstanceOf(Verdict.Ok.class);
     }
   }
 
