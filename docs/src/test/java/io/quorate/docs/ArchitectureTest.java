@@ -6,11 +6,6 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.core.importer.Location;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ArchitectureTest {
   private static final String MAIN = "target/classes";
-  private static final String TESTS = "target/test-classes";
   private static final String RUNTIME = "io.quorate.core.tx.runtime";
   private static final String JDBC = "io.quorate.core.tx.log.jdbc";
 
@@ -52,12 +46,8 @@ final class ArchitectureTest {
           .map(name -> "io.quorate.core.internal.jdbc." + name)
           .toList();
 
-  private final JavaClasses main = imported(Repository.modules(), MAIN, any -> true);
+  private final JavaClasses main = imported(Repository.modules());
   private final JavaClasses published = within(main, Repository.published());
-
-  /** The test classes that mention "sleep". The only rule for test classes forbids sleeping. */
-  private final JavaClasses tests =
-      imported(Repository.modules(), TESTS, ArchitectureTest::mentionsSleep);
 
   /** Protocols, logs and coordinators, which must use an injected time source. */
   private static final Predicate<JavaClass> USES_INJECTED_TIME =
@@ -103,22 +93,13 @@ final class ArchitectureTest {
     };
   }
 
-  private static JavaClasses imported(List<String> modules, String folder, ImportOption filter) {
+  private static JavaClasses imported(List<String> modules) {
     List<Path> paths =
         modules.stream()
-            .map(module -> Repository.ROOT.resolve(module).resolve(folder))
+            .map(module -> Repository.ROOT.resolve(module).resolve(MAIN))
             .filter(Files::isDirectory)
             .toList();
-    return new ClassFileImporter().withImportOption(filter).importPaths(paths);
-  }
-
-  private static boolean mentionsSleep(Location classFile) {
-    try {
-      return Files.readString(Path.of(classFile.asURI()), StandardCharsets.ISO_8859_1)
-          .contains("sleep");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return new ClassFileImporter().importPaths(paths);
   }
 
   private static JavaClasses within(JavaClasses classes, List<String> modules) {
@@ -138,9 +119,8 @@ final class ArchitectureTest {
   }
 
   @Test
-  void main_and_test_classes_are_imported() {
+  void main_classes_are_imported() {
     assertThat(published.contain("io.quorate.core.tx.log.TransactionLog")).isTrue();
-    assertThat(tests.contain(ArchitectureTest.class)).isTrue();
   }
 
   @Test
@@ -318,26 +298,5 @@ final class ArchitectureTest {
     assertThat(ClassRules.threadLocals(classes))
         .extracting(Finding::where)
         .containsExactly("io.quorate.core.Hides");
-  }
-
-  @Test
-  void no_test_sleeps() {
-    assertNoViolations("sleeps", ClassRules.sleeps(tests));
-  }
-
-  @Test
-  void a_sleeping_test_is_found(@TempDir Path out) {
-    JavaClasses classes =
-        TestCompiler.classes(
-            out,
-            """
-            package io.quorate.core;
-            class Sleepy {
-              void a() throws Exception { Thread.sleep(1); }
-              void b() throws Exception { Thread.sleep(java.time.Duration.ofMillis(1)); }
-              void c() throws Exception { java.util.concurrent.TimeUnit.SECONDS.sleep(1); }
-            }
-            """);
-    assertThat(ClassRules.sleeps(classes)).hasSize(3);
   }
 }

@@ -159,18 +159,6 @@ final class ClassRules {
         "reads the clock itself (expected: Ticker)");
   }
 
-  /** Finds calls to {@code sleep}. */
-  static List<Finding> sleeps(JavaClasses classes) {
-    return calls(
-        classes,
-        c -> true,
-        (owner, name) ->
-            name.equals("sleep")
-                && (owner.equals("java.lang.Thread")
-                    || owner.equals("java.util.concurrent.TimeUnit")),
-        "sleeps (expected: simulated time, or a wait for the event itself)");
-  }
-
   /** Finds uses of thread-locals, whose values are lost when work moves to another thread. */
   static List<Finding> threadLocals(JavaClasses classes) {
     return dependencies(

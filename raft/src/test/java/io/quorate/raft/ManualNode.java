@@ -19,10 +19,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * The example service of the operations manual. It increments a replicated counter in a loop, and
@@ -50,7 +50,13 @@ final class ManualNode {
   private record SlowFile(DiskFile file, Path marker) implements ForwardingDisk.ForwardingFile {
     @Override
     public void force() throws IOException {
-      LockSupport.parkNanos(Files.exists(marker) ? 100_000_000 : 0);
+      if (Files.exists(marker)) {
+        try {
+          Thread.sleep(Duration.ofMillis(100));
+        } catch (InterruptedException stop) {
+          Thread.currentThread().interrupt();
+        }
+      }
       file.force();
     }
   }
@@ -59,7 +65,7 @@ final class ManualNode {
    * Starts a node. The arguments are the pid of the parent shell, the node's id, and the addresses
    * of all nodes in id order.
    */
-  public static void main(String[] arguments) throws IOException {
+  public static void main(String[] arguments) throws IOException, InterruptedException {
     ProcessHandle shell = ProcessHandle.of(Long.parseLong(arguments[0])).orElseThrow();
     int self = Integer.parseInt(arguments[1]);
     Map<Long, PeerAddress> initialPeers = new HashMap<>();
@@ -104,7 +110,7 @@ final class ManualNode {
             ByteBuffer.wrap(sum).getLong() + " " + System.nanoTime() / 1_000_000 + "\n",
             StandardOpenOption.APPEND);
       }
-      LockSupport.parkNanos(100_000_000);
+      Thread.sleep(Duration.ofMillis(100));
     }
     Runtime.getRuntime().halt(0);
   }

@@ -42,7 +42,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -211,7 +210,11 @@ abstract class ChannelScenarios {
     while (!isStopped || count < 2) {
       client.range(RangeRequest.getDefaultInstance());
       count++;
-      LockSupport.parkNanos(between.toNanos());
+      try {
+        Thread.sleep(between);
+      } catch (InterruptedException stop) {
+        throw new IllegalStateException(stop);
+      }
     }
     return count;
   }

@@ -21,11 +21,11 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -109,7 +109,7 @@ class EndpointBreakersTest {
               request -> {
                 own.incrementAndGet();
                 if (request.equals("slow")) {
-                  LockSupport.parkNanos(5_000_000);
+                  Thread.sleep(Duration.ofMillis(5));
                 }
                 if (index < failing) {
                   throw Status.INTERNAL.asException();

@@ -14,7 +14,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +32,14 @@ final class LargeBatchTest extends Running {
     var workers = Executors.newFixedThreadPool(20);
     opened((AutoCloseable) workers::shutdownNow);
     Step.Work<String> request =
-        (call, input) -> workers.submit(() -> LockSupport.parkNanos(400_000_000)).get();
+        (call, input) ->
+            workers
+                .submit(
+                    () -> {
+                      Thread.sleep(Duration.ofMillis(400));
+                      return null;
+                    })
+                .get();
     var saga = saga(1, steps.compensatable("reserve", request, (call, input) -> {}));
     Postgres server = Postgres.shared();
     var pool = opened(Replicas.prepare(server.url(server.newDatabase().getDatabaseName())));

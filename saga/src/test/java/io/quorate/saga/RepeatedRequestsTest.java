@@ -29,7 +29,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -44,6 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("scaled")
 @Timeout(1_200)
 final class RepeatedRequestsTest {
+  private static final Duration PAUSE_MAX = Duration.ofMillis(10);
   private static final int SAGAS_AT_ONCE = 12;
   private static final int CLIENTS = 4;
   private static final int REQUESTS = 4;
@@ -173,7 +173,8 @@ final class RepeatedRequestsTest {
         assertThat(order.inputs).as(id.value()).doesNotContain(input);
       }
       assertThat(active.operator().setAside(null, 1)).isEmpty();
-      LockSupport.parkNanos(random.nextLong(10_000_000)); // Varies the interleaving.
+      Thread.sleep(
+          Duration.ofNanos(random.nextLong(PAUSE_MAX.toNanos()))); // Varies the interleaving.
     }
     return order;
   }

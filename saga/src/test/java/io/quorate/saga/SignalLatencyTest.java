@@ -20,7 +20,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class SignalLatencyTest extends LongRunning {
   private static final int SAGAS = 1_000;
-  private static final long PACE_NANOS = 10_000_000;
+  private static final Duration PACE = Duration.ofMillis(10);
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
@@ -60,7 +59,7 @@ class SignalLatencyTest extends LongRunning {
         first.sagas().start(order, id, "lamp");
         sentNanos.put(id, Ticker.system().nanos());
         senders.add(threads.submit(() -> send(second.sagas(), id, isWithinTransaction)));
-        LockSupport.parkNanos(PACE_NANOS);
+        Thread.sleep(PACE);
       }
     }
     for (Future<?> sender : senders) {

@@ -8,13 +8,13 @@ import io.quorate.harness.MySql;
 import io.quorate.harness.Postgres;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,7 +29,7 @@ import org.testcontainers.containers.GenericContainer;
 class DatabaseKillTest {
   private static final int KILLS = Integer.getInteger("quorate.kills", 6);
   private static final int THREADS = 4;
-  private static final long RETRY_NANOS = 10_000_000;
+  private static final Duration BACKOFF = Duration.ofMillis(10);
 
   private final Queue<String> done = new ConcurrentLinkedQueue<>();
   private final Queue<String> undone = new ConcurrentLinkedQueue<>();
@@ -124,7 +124,12 @@ class DatabaseKillTest {
       } catch (SQLException unavailable) {
         // The transfer failed before its commit. Back off to leave CPU time for the restarting
         // server.
-        LockSupport.parkNanos(RETRY_NANOS);
+        try {
+          Thread.sleep(BACKOFF);
+        } catch (InterruptedException stop) {
+          Thread.currentThread().interrupt();
+          return;
+        }
       }
     }
   }

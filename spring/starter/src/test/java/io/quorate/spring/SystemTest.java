@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -112,11 +111,13 @@ class SystemTest {
   static class Payments {
     @PostMapping("/pay/{item}")
     @Branch(Phase.TRY)
-    void pay(@PathVariable String item) throws IOException {
+    void pay(@PathVariable String item) throws IOException, InterruptedException {
       if (item.equals("broken")) {
         throw new IOException(item);
       }
-      LockSupport.parkNanos(item.equals("slow") ? 1_000_000_000 : 0);
+      if (item.equals("slow")) {
+        Thread.sleep(Duration.ofSeconds(1));
+      }
     }
   }
 
@@ -268,7 +269,8 @@ class SystemTest {
         assertThat(place("broken-" + i, "broken")).isEqualTo(200);
         assertThat(Applications.send(gateway, "/nowhere", null, Map.of()).statusCode())
             .isGreaterThan(500);
-        LockSupport.parkNanos(200_000_000); // A rate needs counters that grow between scrapes.
+        // A rate needs counters that grow between scrapes.
+        Thread.sleep(Duration.ofMillis(200));
       }
       service("payments").close();
       for (String alert :

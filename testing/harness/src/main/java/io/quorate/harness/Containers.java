@@ -130,7 +130,7 @@ public final class Containers {
         if (System.nanoTime() - deadline > 0) {
           throw recovering;
         }
-        LockSupport.parkNanos(50_000_000);
+        LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
       }
     }
   }

@@ -230,7 +230,7 @@ public final class Postgres implements AutoCloseable {
         if (System.nanoTime() - deadline > 0) {
           throw new IOException("PostgreSQL in %s did not stop within %s".formatted(data, TIMEOUT));
         }
-        LockSupport.parkNanos(10_000_000);
+        LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
       }
       stopped = true;
     } finally {

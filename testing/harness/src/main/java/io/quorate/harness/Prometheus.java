@@ -10,6 +10,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
@@ -81,7 +82,7 @@ public final class Prometheus implements AutoCloseable {
       if (body.contains("\"value\"")) {
         return body;
       }
-      LockSupport.parkNanos(100_000_000);
+      LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
     }
     throw new AssertionError(query + " has no result: " + body);
   }

@@ -13,6 +13,7 @@ import io.quorate.harness.ProcessGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -22,7 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 public final class Nodes implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
   private static final int TIMEOUT_SECONDS = 120;
-  private static final long POLL_NANOS = 20_000_000;
+  private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
 
   private final Program program;
   private final Path directory;

@@ -151,7 +151,7 @@ final class Load {
           if (ticker.nanos() - began > timeout.toNanos()) {
             return false;
           }
-          new CountDownLatch(1).await(20, TimeUnit.MILLISECONDS);
+          Thread.sleep(Duration.ofMillis(20));
           response = read(node, key);
         }
         writeChecker.checkFinalVersion(key, Long.parseLong(response[LoadClient.VERSION]));

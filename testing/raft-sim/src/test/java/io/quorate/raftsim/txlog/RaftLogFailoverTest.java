@@ -39,7 +39,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -188,7 +187,11 @@ final class RaftLogFailoverTest {
                     // lost.
                     cluster.network().cut(leader, follower);
                     cluster.network().heal(leader, follower);
-                    LockSupport.parkNanos(3_000_000);
+                    try {
+                      Thread.sleep(Duration.ofMillis(3));
+                    } catch (InterruptedException stop) {
+                      return;
+                    }
                   }
                 });
     try {
