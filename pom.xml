@@ -70,7 +70,9 @@
     <jdk.toolchain.mode>IfMatch</jdk.toolchain.mode>
     <javac.fork>false</javac.fork>
     <javac.lint>-Xlint:all,-processing,-serial,-classfile,-options,-this-escape</javac.lint>
-    <house.root>${maven.multiModuleProjectDirectory}</house.root>
+    <root.directory>${maven.multiModuleProjectDirectory}</root.directory>
+    <!-- The number of this snapshot in its manifests; see "Releasing" in MAINTAINING.md. -->
+    <quorate.preview>8</quorate.preview>
     <!-- check: -Plint fails when a Java file is not formatted; apply: it is rewritten, at once. -->
     <format.mode>check</format.mode>
     <format.apply>none</format.apply>
@@ -558,7 +560,7 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <directory>${house.root}</directory>
+        <directory>${root.directory}</directory>
         <targetPath>META-INF</targetPath>
         <includes>
           <include>LICENSE</include>
@@ -586,6 +588,7 @@
               <manifestEntries>
                 <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
                 <Implementation-Version>${project.version}</Implementation-Version>
+                <Quorate-Preview>${quorate.preview}</Quorate-Preview>
               </manifestEntries>
             </archive>
           </configuration>
@@ -625,7 +628,7 @@
                     <classifier>all-deps</classifier>
                   </artifactItem>
                 </artifactItems>
-                <outputDirectory>${house.root}/target/format</outputDirectory>
+                <outputDirectory>${root.directory}/target/format</outputDirectory>
               </configuration>
             </execution>
           </executions>
@@ -657,11 +660,11 @@
                   <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
                   <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
                   <argument>-cp</argument>
-                  <argument>${house.root}/target/format/google-java-format-${google-java-format.version}-all-deps.jar</argument>
-                  <argument>${house.root}/tools/format/Format.java</argument>
+                  <argument>${root.directory}/target/format/google-java-format-${google-java-format.version}-all-deps.jar</argument>
+                  <argument>${root.directory}/tools/format/Format.java</argument>
                   <argument>${format.mode}</argument>
-                  <argument>${house.root}</argument>
-                  <argument>${house.root}/target/format/formatted-by-${google-java-format.version}.txt</argument>
+                  <argument>${root.directory}</argument>
+                  <argument>${root.directory}/target/format/formatted-by-${google-java-format.version}.txt</argument>
                 </arguments>
               </configuration>
             </execution>
@@ -713,7 +716,7 @@
             <forkCount>${test.jvms}</forkCount>
             <reportsDirectory>${project.build.directory}/${surefire.reports}</reportsDirectory>
             <systemPropertyVariables>
-              <quorate.root>${house.root}</quorate.root>
+              <quorate.root>${root.directory}</quorate.root>
               <quorate.vectors>${quorate.vectors}</quorate.vectors>
               <quorate.released>${quorate.released}</quorate.released>
               <quorate.full>${quorate.full}</quorate.full>

@@ -22,12 +22,14 @@ jobs:
       options: --privileged --init --volume /var/lib/docker
     timeout-minutes: 90
     steps:
+      # The cache and the scripts use $HOME/.m2, but Java's home directory in a container is /root.
+      - run: mkdir -p "$HOME/.m2" && ln -s "$HOME/.m2" /root/.m2
       - run: apt-get update -qq && apt-get install -y -qq ca-certificates curl git procps unzip
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # Without the history, .ci/run skips the comparison with the last release.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: target/releases
           key: last-release-${{ hashFiles('.ci/releases') }}
@@ -42,9 +44,24 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      - uses: actions/checkout@v5
+        with:
+          repository: etcd-io/raft
+          ref: cdfbeed3149e6dd1c7881853d8ed5993ffcd6be2
+          path: etcd-raft
+          persist-credentials: false
+      - name: Move Raft's test vectors out of the source tree, which the convention tests scan
+        run: |
+          mv etcd-raft "$RUNNER_TEMP"
+          cd "$RUNNER_TEMP"
+          mkdir -p vectors/etcd-raft
+          ln -s "$PWD/etcd-raft/quorum/testdata" vectors/etcd-raft/quorum
+          ln -s "$PWD/etcd-raft/confchange/testdata" vectors/etcd-raft/confchange
+          ln -s "$PWD/etcd-raft/testdata" vectors/etcd-raft/interaction
+          echo "QUORATE_VECTORS=$PWD/vectors" >>"$GITHUB_ENV"
       - run: .ci/run
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: reports-ci
           path: "**/target/surefire-reports*/"
@@ -62,7 +79,7 @@ jobs:
           cache: maven
       - run: .ci/containers
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: reports-containers
           path: "**/target/surefire-reports*/"
@@ -87,7 +104,7 @@ jobs:
       - run: ./mvnw -B verify -Djdk.toolchain.version="[${{ matrix.jdk }},${{ matrix.jdk }}.999)"
       - run: ./quorate demo --headless
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: reports-${{ matrix.os }}-${{ matrix.jdk }}
           path: "**/target/surefire-reports*/"

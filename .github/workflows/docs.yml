@@ -30,7 +30,7 @@ jobs:
       - run: ./mvnw -q install -DskipTests
       - run: npm ci --prefix docs/site
       - run: ./quorate docs build
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: docs/site/target/dist
 
@@ -47,4 +47,4 @@ jobs:
       url: ${{ steps.deployment.outputs.page_url }}
     steps:
       - id: deployment
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

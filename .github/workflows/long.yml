@@ -27,13 +27,15 @@ jobs:
       options: --privileged --init --volume /var/lib/docker
     timeout-minutes: 300
     steps:
+      # The cache and the scripts use $HOME/.m2, but Java's home directory in a container is /root.
+      - run: mkdir -p "$HOME/.m2" && ln -s "$HOME/.m2" /root/.m2
       - run: apt-get update -qq && apt-get install -y -qq ca-certificates curl git procps unzip
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # .ci/releases builds earlier releases from the history.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - if: matrix.module == 'compatibility' || matrix.module == 'saga'
-        uses: actions/cache@v4
+        uses: actions/cache@v5
         with:
           path: target/releases
           key: releases-${{ hashFiles('.ci/releases') }}
@@ -50,7 +52,7 @@ jobs:
           init-shell: none
       - run: .ci/long --drill ${{ matrix.module }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: reports-${{ matrix.module }}
           path: |

@@ -35,6 +35,8 @@ jobs:
           server-password: CENTRAL_PASSWORD
       - name: Take the version from the tag
         run: git grep -lz -e '-SNAPSHOT' -- '*pom.xml' '*.md' | xargs -0 sed -i -E "s/[0-9]+\.[0-9]+\.[0-9]+-SNAPSHOT/${GITHUB_REF_NAME#v}/g"
+      - name: Remove the preview number, which only snapshots have
+        run: sed -i '/<Quorate-Preview>/d' pom.xml
       - run: ./mvnw -B verify
       - name: Rehearse, and build the archive
         run: .ci/release "$RUNNER_TEMP/rehearsal" -Pdist,all-platforms

@@ -36,7 +36,7 @@
   <build>
     <resources>
       <resource>
-        <directory>${house.root}</directory>
+        <directory>${root.directory}</directory>
         <targetPath>META-INF</targetPath>
         <includes>
           <include>LICENSE</include>

@@ -206,8 +206,8 @@
                     <argument>-XX:TieredStopAtLevel=1</argument>
                     <argument>-classpath</argument>
                     <classpath/>
-                    <argument>${house.root}/tools/notices/Notices.java</argument>
-                    <argument>${house.root}/tools/notices/third-party.properties</argument>
+                    <argument>${root.directory}/tools/notices/Notices.java</argument>
+                    <argument>${root.directory}/tools/notices/third-party.properties</argument>
                     <argument>${settings.localRepository}</argument>
                     <classpath/>
                     <argument>${project.build.directory}/notices</argument>
@@ -290,7 +290,7 @@
                   </compilerArgs>
                   <outputDirectory>${project.build.directory}/notices-classes</outputDirectory>
                   <compileSourceRoots>
-                    <root>${house.root}/tools/notices</root>
+                    <root>${root.directory}/tools/notices</root>
                   </compileSourceRoots>
                 </configuration>
               </execution>

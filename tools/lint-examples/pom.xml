@@ -18,7 +18,7 @@
     <enforcer.skip>true</enforcer.skip>
     <dependencies.unchecked>true</dependencies.unchecked>
     <kafka.version>4.4.0</kafka.version>
-    <examples>${house.root}/examples</examples>
+    <examples>${root.directory}/examples</examples>
   </properties>
 
   <dependencies>

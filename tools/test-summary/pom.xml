@@ -34,7 +34,7 @@
               <skip>${skipTests}</skip>
               <mainClass>io.quorate.testsummary.TestSummary</mainClass>
               <arguments>
-                <argument>${house.root}</argument>
+                <argument>${root.directory}</argument>
               </arguments>
               <!-- The cleanup would destroy the thread group of the shutdown hook. -->
               <cleanupDaemonThreads>false</cleanupDaemonThreads>
