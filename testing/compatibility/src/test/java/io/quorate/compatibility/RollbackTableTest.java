@@ -9,10 +9,12 @@ import io.quorate.harness.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Compares the rollback table of {@code docs/upgrading.md} with what each release does with today's
- * sagas.
+ * sagas, and its table of previews with {@code .ci/releases}.
  */
 @Tag("long")
 @Tag("compatibility")
@@ -32,10 +34,10 @@ final class RollbackTableTest {
     return Release.earlier(RolledBackSagas.class);
   }
 
-  private static List<String> rows() throws IOException {
+  private static List<String> rows(String firstHeading) throws IOException {
     return Files.readAllLines(Path.of(System.getProperty("quorate.root"), "docs/upgrading.md"))
         .stream()
-        .dropWhile(line -> !line.startsWith("| the saga has |"))
+        .dropWhile(line -> !line.startsWith("| " + firstHeading + " |"))
         .skip(2)
         .takeWhile(line -> line.startsWith("|"))
         .toList();
@@ -45,11 +47,34 @@ final class RollbackTableTest {
     return rows.stream().filter(row -> row.contains(feature.label)).findFirst().orElseThrow();
   }
 
+  /** Returns the text of a cell, without link markup. The first column is 1. */
+  private static String cell(String row, int column) {
+    return row.split("\\|", -1)[column].strip().replaceAll("\\[(.*?)]\\(.*?\\)", "$1");
+  }
+
+  private static String previewOf(String commit) throws IOException {
+    List<String> commits = Release.listed();
+    assertThat(commits).contains(commit);
+    return "preview " + (commits.indexOf(commit) + 1);
+  }
+
+  @Test
+  void the_table_of_previews_maps_each_number_to_its_commit() throws IOException {
+    List<String> expected = new ArrayList<>();
+    for (String commit : Release.listed()) {
+      expected.add(previewOf(commit) + " `" + commit + "`");
+    }
+
+    assertThat(rows("release and its upgrade steps"))
+        .map(row -> cell(row, 1) + " " + cell(row, 2))
+        .containsExactlyInAnyOrderElementsOf(expected);
+  }
+
   @ParameterizedTest
   @MethodSource("releases")
   void a_release_skips_exactly_the_sagas_that_the_table_lists_for_it(Release earlier)
       throws Exception {
-    List<String> rows = rows();
+    List<String> rows = rows("the saga has");
     assertThat(Stream.of(Feature.values()).map(feature -> rowOf(feature, rows))).containsAll(rows);
     run(Release.current(), "write");
     Map<Feature, Integer> written = recordCounts();
@@ -60,7 +85,8 @@ final class RollbackTableTest {
 
     for (Feature feature : Feature.values()) {
       String ended = feature + (feature == Feature.ABANDONMENT ? " Hazard" : " Done");
-      if (rowOf(feature, rows).split("\\|", -1)[3].contains(earlier.name())) {
+      List<String> skipping = List.of(cell(rowOf(feature, rows), 3).split(", ", -1));
+      if (skipping.contains(previewOf(earlier.name()))) {
         String unreadable =
             feature == Feature.ABANDONMENT ? " Parked" : " skipped: saga (fact|record)";
         assertThat(rolledBack).containsPattern("(?m)^" + feature + unreadable);
