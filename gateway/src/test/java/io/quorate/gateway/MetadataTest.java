@@ -178,4 +178,25 @@ class MetadataTest {
       channel.shutdownNow();
     }
   }
+
+  @Test
+  void the_builder_ignores_only_the_listed_query_parameters() throws Exception {
+    try (Shop backend = new Shop();
+        Gateway built =
+            Gateway.builder()
+                .service(
+                    ShopProto.getDescriptor().findServiceByName("Shop"), backend.channelToService())
+                .ignoreParameters("api_key", "utm_*")
+                .start()) {
+      assertThat(backend.send(Shop.request(built, TEA + "?api_key=1&utm_source=mail")).body())
+          .contains("\"name\":\"items/tea\"");
+
+      for (String unknown : new String[] {"other", "api_key_id"}) {
+        var request = Shop.request(built, TEA + "?" + unknown + "=1");
+        var response = backend.send(request);
+        assertThat(response.statusCode()).as(unknown).isEqualTo(400);
+        assertThat(response.body()).contains(unknown);
+      }
+    }
+  }
 }

@@ -190,13 +190,7 @@ class RaftServerTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Also tests the former option names.
   void closing_a_server_transfers_leadership_first() {
-    ServerConfig defaults = ServerConfig.of(1, directory);
-    assertThat(defaults.handoverPatience(Duration.ZERO))
-        .isEqualTo(defaults.transferTimeout(Duration.ZERO))
-        .returns(Duration.ZERO, ServerConfig::handoverPatience);
-
     try (Group group =
         Group.steady(
             directory,
@@ -212,6 +206,15 @@ class RaftServerTest {
       assertThatThrownBy(() -> Group.get(old.propose(Group.bytes("b"))))
           .isInstanceOf(RaftException.class);
     }
+  }
+
+  @Test
+  @SuppressWarnings("deprecation")
+  void deprecated_handover_patience_is_an_alias_of_transfer_timeout() {
+    ServerConfig defaults = ServerConfig.of(1, directory);
+    assertThat(defaults.handoverPatience(Duration.ZERO))
+        .isEqualTo(defaults.transferTimeout(Duration.ZERO))
+        .returns(Duration.ZERO, ServerConfig::handoverPatience);
   }
 
   @Test

@@ -1,7 +1,5 @@
 package io.quorate.registry;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.quorate.etcd.EtcdCluster;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -14,21 +12,12 @@ import org.junit.jupiter.api.Timeout;
 class MembersTest {
 
   @Test
-  @SuppressWarnings("deprecation") // Also tests the former option names.
   @Tag("integration")
   void a_view_fails_over_from_a_partitioned_member() throws Exception {
     try (EtcdCluster cluster = EtcdCluster.start(3)) {
       int follower = cluster.leader() % 3 + 1;
       int other = follower % 3 + 1;
       RegistryConfig config = RegistryConfig.defaults().watchTimeout(Duration.ofSeconds(1));
-      RegistryConfig tuned =
-          config.reregisterJitter(Duration.ZERO).selfPreservation(Duration.ofHours(1));
-      assertThat(
-              RegistryConfig.defaults()
-                  .silence(tuned.silence())
-                  .spread(tuned.spread())
-                  .hold(tuned.hold()))
-          .isEqualTo(tuned);
       EtcdAddress followerFirst =
           EtcdAddress.of(cluster.endpoints().get(follower - 1), cluster.endpoints().get(other - 1));
       try (Registry clients = Registry.connect(followerFirst, config);

@@ -12,7 +12,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PolicyConfigTest {
 
   @Test
-  @SuppressWarnings("deprecation") // Also tests the former option names.
   void parsed_text_equals_the_same_settings_from_the_builder() {
     PolicyConfig written =
         PolicyConfig.parse(
@@ -31,7 +30,11 @@ class PolicyConfigTest {
                 .attempts(2)
                 .retryBudget(0.1)
                 .build());
+  }
 
+  @Test
+  @SuppressWarnings("deprecation")
+  void deprecated_options_are_aliases_of_their_replacements() {
     PolicyConfig renamed = PolicyConfig.parse("backoff=1s, backoffMax=3s, retryBudget=0.5");
     assertThat(PolicyConfig.parse("pauseFirst=1s, pauseMax=3s, retryShare=0.5")).isEqualTo(renamed);
     assertThat(

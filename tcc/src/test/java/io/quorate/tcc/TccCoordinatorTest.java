@@ -218,7 +218,6 @@ class TccCoordinatorTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Also tests the former option names.
   void a_pending_outcome_reports_the_decision_and_the_outstanding_branches() throws Exception {
     CountDownLatch decided = new CountDownLatch(1);
     CountDownLatch back = new CountDownLatch(1);
@@ -231,8 +230,6 @@ class TccCoordinatorTest {
           return null;
         });
     TccConfig noExtraWait = TccConfig.defaults().withOutcomeWait(Duration.ZERO);
-    assertThat(TccConfig.defaults().withPatience(Duration.ZERO)).isEqualTo(noExtraWait);
-    assertThat(noExtraWait.patience()).isZero();
     // The log's clock is frozen, so the transaction's deadline never passes.
     try (var other = SimTransactionLog.on(() -> Instant.EPOCH);
         var impatient =
@@ -250,6 +247,14 @@ class TccCoordinatorTest {
               impatient.runAsync(TRIP, short_, flights.with("LIS"), hotels.with("Avenida")).get())
           .isInstanceOf(Outcome.Done.class);
     }
+  }
+
+  @Test
+  @SuppressWarnings("deprecation")
+  void deprecated_patience_is_an_alias_of_outcome_wait() {
+    TccConfig noExtraWait = TccConfig.defaults().withOutcomeWait(Duration.ZERO);
+    assertThat(TccConfig.defaults().withPatience(Duration.ZERO)).isEqualTo(noExtraWait);
+    assertThat(noExtraWait.patience()).isZero();
   }
 
   @Test

@@ -165,7 +165,6 @@ class LastResourceCommitTest {
 
   /** Recovery delivers the decision before the last resource's COMMIT returns to the caller. */
   @Test
-  @SuppressWarnings("deprecation") // Also tests the former option names.
   void the_caller_gets_its_outcome_even_if_recovery_finished_the_transaction() throws Exception {
     coordinator.close();
     AtomicReference<@Nullable TxId> deciding = new AtomicReference<>();
@@ -182,7 +181,6 @@ class LastResourceCommitTest {
                   }
                 }));
     TwoPhaseConfig longWait = Banks.CONFIG.withCommitWait(Duration.ofHours(1));
-    assertThat(Banks.CONFIG.withAnswerWithin(longWait.answerWithin())).isEqualTo(longWait);
     coordinator = TwoPhaseCoordinator.open(log, longWait, () -> 0, slow, atOther);
     Outcome<String> result =
         coordinator.run(

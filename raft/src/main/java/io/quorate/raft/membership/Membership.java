@@ -68,7 +68,9 @@ public record Membership(
     }
     for (long soon : promoting.toArray()) {
       if (!learners.contains(soon) && !learnersNext.contains(soon)) {
-        throw new IllegalArgumentException("promoting: %s (expected: a learner)".formatted(soon));
+        throw new IllegalArgumentException(
+            "promoting: %s is not a learner (expected: a node in learners or learnersNext)"
+                .formatted(soon));
       }
     }
     if (outgoing.isEmpty() && autoLeave) {

@@ -204,7 +204,7 @@ public final class SessionClient {
     return switch (SessionReply.of(reply)) {
       case APPLIED -> Arrays.copyOfRange(reply, 1, reply.length);
       case NO_SESSION -> throw new SessionExpiredException(session, known.repeated);
-      case OPENED, FORGOTTEN, SENSELESS, WINDOW_FULL ->
+      case OPENED, FORGOTTEN, INVALID, WINDOW_FULL ->
           throw new IllegalStateException(
               "the session replied %s instead of APPLIED; check that only one client uses it"
                   .formatted(SessionReply.of(reply)));

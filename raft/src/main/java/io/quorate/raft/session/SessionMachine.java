@@ -128,7 +128,7 @@ public final class SessionMachine implements StateMachine {
   public byte[] apply(long index, long term, ByteBuffer command) {
     SessionCommand decoded = SessionCommand.decode(command);
     return switch (decoded) {
-      case null -> SessionReply.SENSELESS.withoutPayload();
+      case null -> SessionReply.INVALID.withoutPayload();
       case SessionCommand.Plain plain ->
           SessionReply.APPLIED.with(applyInner(index, term, plain.command()));
       case SessionCommand.Open open -> open(index);
@@ -177,7 +177,7 @@ public final class SessionMachine implements StateMachine {
       session.results.headMap(call.known(), true).clear();
     }
     if (call.number() <= session.known) {
-      return SessionReply.SENSELESS.withoutPayload();
+      return SessionReply.INVALID.withoutPayload();
     }
     if (session.results.size() >= ANSWERS_MAX) {
       return SessionReply.WINDOW_FULL.withoutPayload();

@@ -19,7 +19,7 @@ enum SessionReply {
   OPENED,
   NO_SESSION,
   FORGOTTEN,
-  SENSELESS,
+  INVALID,
   WINDOW_FULL;
 
   /** Returns the byte that encodes this kind of reply. */
@@ -29,7 +29,7 @@ enum SessionReply {
       case OPENED -> 1;
       case NO_SESSION -> 2;
       case FORGOTTEN -> 3;
-      case SENSELESS -> 4;
+      case INVALID -> 4;
       case WINDOW_FULL -> 5;
     };
   }
@@ -46,10 +46,7 @@ enum SessionReply {
     return ByteBuffer.allocate(9).put(OPENED.code()).putLong(session).array();
   }
 
-  /**
-   * Decodes a reply. An unknown code from a newer release maps to {@link #SENSELESS}, which means
-   * invalid.
-   */
+  /** Decodes a reply. An unknown code from a newer release maps to {@link #INVALID}. */
   static SessionReply of(byte[] reply) {
     if (reply.length > 0) {
       for (SessionReply each : values()) {
@@ -58,6 +55,6 @@ enum SessionReply {
         }
       }
     }
-    return SENSELESS;
+    return INVALID;
   }
 }

@@ -7,9 +7,9 @@ import io.quorate.raft.txlog.TableReply.Done;
 import io.quorate.raft.txlog.TableReply.Fenced;
 import io.quorate.raft.txlog.TableReply.Full;
 import io.quorate.raft.txlog.TableReply.Held;
+import io.quorate.raft.txlog.TableReply.Invalid;
 import io.quorate.raft.txlog.TableReply.Locked;
 import io.quorate.raft.txlog.TableReply.Outcome;
-import io.quorate.raft.txlog.TableReply.Senseless;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,7 +17,7 @@ import java.time.Instant;
 /**
  * Encodes and decodes replies; the format is in the package description.
  *
- * <p>The outcome {@code Senseless} means that the command could not be decoded.
+ * <p>The outcome {@code Invalid} means that the command could not be decoded.
  */
 final class ReplyCodec {
   private static final int VERSION = 1;
@@ -43,7 +43,7 @@ final class ReplyCodec {
       }
       case Full full -> out.putLong(full.liveBytes());
       case Done done -> {}
-      case Senseless senseless -> {}
+      case Invalid invalid -> {}
     }
     return out.array();
   }
@@ -57,7 +57,7 @@ final class ReplyCodec {
       case Locked locked -> Bytes.size(locked.holder().value()) + Bytes.lockSize(locked.lock());
       case Full full -> Long.BYTES;
       case Done done -> 0;
-      case Senseless senseless -> 0;
+      case Invalid invalid -> 0;
     };
   }
 
@@ -70,7 +70,7 @@ final class ReplyCodec {
       case Conflict conflict -> 5;
       case Locked locked -> 6;
       case Full full -> 7;
-      case Senseless senseless -> 8;
+      case Invalid invalid -> 8;
     };
   }
 
@@ -102,7 +102,7 @@ final class ReplyCodec {
             yield new Locked(holder, Bytes.lock(in));
           }
           case 7 -> new Full(in.getLong());
-          case 8 -> new Senseless();
+          case 8 -> new Invalid();
           default -> throw new IllegalArgumentException("type: " + type + " (expected: 1..8)");
         };
     return new TableReply(latest, outcome);

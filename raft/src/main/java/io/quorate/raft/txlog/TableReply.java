@@ -49,5 +49,5 @@ record TableReply(Instant latest, Outcome outcome) {
   /**
    * Refused: the command cannot be decoded, because it is malformed or comes from a newer release.
    */
-  record Senseless() implements Outcome {}
+  record Invalid() implements Outcome {}
 }

@@ -4,7 +4,7 @@ import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.TxHead;
 import io.quorate.raft.StateMachine;
-import io.quorate.raft.txlog.TableReply.Senseless;
+import io.quorate.raft.txlog.TableReply.Invalid;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -44,7 +44,7 @@ public final class TransactionTable implements StateMachine {
     try {
       decoded = CommandCodec.decode(command);
     } catch (TableFormatException e) {
-      return ReplyCodec.encode(new TableReply(state.latest(), new Senseless()));
+      return ReplyCodec.encode(new TableReply(state.latest(), new Invalid()));
     }
     return ReplyCodec.encode(state.apply(decoded));
   }

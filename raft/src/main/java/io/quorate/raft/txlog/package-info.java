@@ -17,8 +17,8 @@
  *
  * Numbers are big-endian, and the sizes below are in bytes. A time is 8 bytes of seconds and 4
  * bytes of nanoseconds. A name is a one-byte length followed by ASCII characters, and a lock is a
- * one-byte length followed by UTF-16 code units. Trailing bytes are invalid. {@code SENSELESS} is
- * the reply to a command that cannot be decoded.
+ * one-byte length followed by UTF-16 code units. Trailing bytes are invalid. {@code INVALID} is the
+ * reply to a command that cannot be decoded.
  *
  * <pre>
  *   command: 1 format version, 1
@@ -44,7 +44,7 @@
  *      2 HELD     remaining 12, holder: name
  *      3 DONE                      6 LOCKED   holder: name, lock
  *      4 FENCED   newest 8         7 FULL     bytes 8
- *                                  8 SENSELESS
+ *                                  8 INVALID
  *
  *   state:   4 format version, 1
  *           12 the log's time

@@ -20,9 +20,9 @@ import io.quorate.raft.txlog.TableReply.Done;
 import io.quorate.raft.txlog.TableReply.Fenced;
 import io.quorate.raft.txlog.TableReply.Full;
 import io.quorate.raft.txlog.TableReply.Held;
+import io.quorate.raft.txlog.TableReply.Invalid;
 import io.quorate.raft.txlog.TableReply.Locked;
 import io.quorate.raft.txlog.TableReply.Outcome;
-import io.quorate.raft.txlog.TableReply.Senseless;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -220,7 +220,7 @@ final class TransactionTableTest {
 
   private void assertUndecodable(byte[] command) {
     assertThat(ReplyCodec.decode(table.apply(++index, ByteBuffer.wrap(command))).outcome())
-        .isEqualTo(new Senseless());
+        .isEqualTo(new Invalid());
   }
 
   @Test

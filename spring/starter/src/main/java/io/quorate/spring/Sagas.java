@@ -82,7 +82,9 @@ public interface Sagas {
    * @return false if the saga is unknown or has expired
    */
   default boolean reply(BranchReply reply) {
-    throw new UnsupportedOperationException(getClass().getName() + " does not pass on replies");
+    throw new UnsupportedOperationException(
+        getClass().getName()
+            + " does not implement Sagas.reply(BranchReply); override it to deliver replies");
   }
 
   /** Returns the recorded outcome of a saga, or empty if its id is unknown or has expired. */

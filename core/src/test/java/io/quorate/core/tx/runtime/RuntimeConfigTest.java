@@ -106,7 +106,6 @@ class RuntimeConfigTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Also tests the former option names.
   void each_wither_changes_its_own_field_and_no_other() {
     Map<String, RuntimeConfig> changed = new HashMap<>();
     changed.put("owner", CONFIG.withOwner("orders"));
@@ -128,7 +127,11 @@ class RuntimeConfigTest {
                             entry -> !entry.getValue().equals(fields(CONFIG).get(entry.getKey())))
                         .map(Map.Entry::getKey))
                 .containsExactly(field));
+  }
 
+  @Test
+  @SuppressWarnings("deprecation")
+  void deprecated_options_are_aliases_of_their_replacements() {
     TxObserver observer = event -> {};
     CoordinatorListener listener = state -> {};
     assertThat(CONFIG.withPutAsideAfter(NANO).observedBy(observer).watchedBy(listener))

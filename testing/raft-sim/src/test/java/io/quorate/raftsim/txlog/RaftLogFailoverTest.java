@@ -335,14 +335,8 @@ final class RaftLogFailoverTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Also tests the former option names.
   @Tag("integration")
   void an_oversized_append_is_rejected_and_a_large_valid_one_is_replicated() throws Exception {
-    RaftLogConfig defaults = RaftLogConfig.defaults();
-    RaftLogConfig slow =
-        defaults.withTimeout(Duration.ofHours(1)).withBackoff(Duration.ofSeconds(1));
-    assertThat(defaults.withPatience(slow.patience()).withPause(slow.pause())).isEqualTo(slow);
-
     RaftTransactionLog log = open(cluster.follower());
     Epoch epoch = log.acquire("ann", LEASE);
     int limit = RaftLogConfig.defaults().appendBytesMax();

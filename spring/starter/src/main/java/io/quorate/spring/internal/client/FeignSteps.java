@@ -50,7 +50,7 @@ public record FeignSteps(boolean isEnabled) implements Capability {
       Attempt step, Client client, Request request, Request.Options options) throws IOException {
     Map<String, Collection<String>> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     headers.putAll(request.headers());
-    StepRequest contract =
+    StepRequest stepRequest =
         new StepRequest(
             step,
             ClientKind.FEIGN,
@@ -60,7 +60,7 @@ public record FeignSteps(boolean isEnabled) implements Capability {
             headers.containsKey(TxHeaders.IDEMPOTENCY_KEY)
                 ? String.join(",", headers.get(TxHeaders.IDEMPOTENCY_KEY))
                 : null);
-    contract.headers().forEach((name, value) -> headers.put(name, List.of(value)));
+    stepRequest.headers().forEach((name, value) -> headers.put(name, List.of(value)));
     byte[] body = request.body();
     Client sender = client;
     if ((body == null || body.length == 0)
@@ -68,7 +68,7 @@ public record FeignSteps(boolean isEnabled) implements Capability {
         && !step.check().hasKeys()) {
       body = new byte[0];
       // A streamed request cannot follow a redirect.
-      sender = contract.isUsual() ? client : EmptyPosts.streamedBy(client);
+      sender = stepRequest.usesClientDefaults() ? client : EmptyPosts.streamedBy(client);
     }
     Response response;
     try {
@@ -86,34 +86,35 @@ public record FeignSteps(boolean isEnabled) implements Capability {
                   options.connectTimeoutUnit(),
                   options.readTimeout(),
                   options.readTimeoutUnit(),
-                  contract.isUsual() && options.isFollowRedirects()));
+                  stepRequest.usesClientDefaults() && options.isFollowRedirects()));
     } catch (IOException failed) {
-      throw contract.toUsualException(failed);
+      throw stepRequest.toIoException(failed);
     }
-    return record(contract, response);
+    return record(stepRequest, response);
   }
 
-  private static Response record(StepRequest contract, Response response) throws IOException {
+  private static Response record(StepRequest stepRequest, Response response) throws IOException {
     int status = response.status();
-    Response.Body body = contract.needsBody(status) ? response.body() : null;
+    Response.Body body = stepRequest.needsBody(status) ? response.body() : null;
     InputStream content = body == null ? InputStream.nullInputStream() : body.asInputStream();
     byte[] error = StepRequest.read(() -> content);
-    StepRequest.Response meaning =
-        contract.record(
+    StepRequest.Response classified =
+        stepRequest.record(
             status,
             name ->
                 response.headers().getOrDefault(name, List.of()).stream().findFirst().orElse(null),
             error,
-            thrown -> thrown instanceof FeignException usual && usual.status() == status);
-    if (meaning.handling() == StepRequest.Handling.PASS) {
+            thrown -> thrown instanceof FeignException httpError && httpError.status() == status);
+    if (classified.handling() == StepRequest.Handling.PASS) {
       return body == null
           ? response
           : response.toBuilder().body(StepRequest.rejoin(error, content), body.length()).build();
     }
     try (response) {
-      throw meaning.handling() == StepRequest.Handling.FAIL
-          ? FeignException.errorStatus(contract.service(), response.toBuilder().body(error).build())
-          : meaning.exception();
+      throw classified.handling() == StepRequest.Handling.FAIL
+          ? FeignException.errorStatus(
+              stepRequest.service(), response.toBuilder().body(error).build())
+          : classified.exception();
     }
   }
 }

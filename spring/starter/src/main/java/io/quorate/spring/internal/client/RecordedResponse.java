@@ -8,21 +8,22 @@ import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.web.client.RestClientResponseException;
 
 /** A response of Spring's blocking clients that has been recorded, and can still be read whole. */
-record RecordedResponse(ClientHttpResponse original, StepRequest.Response meaning, byte[] beginning)
+record RecordedResponse(
+    ClientHttpResponse original, StepRequest.Response classified, byte[] beginning)
     implements ClientHttpResponse {
   static RecordedResponse of(StepRequest request, ClientHttpResponse response) throws IOException {
     int status = response.getStatusCode().value();
     byte[] beginning =
         request.needsBody(status) ? StepRequest.read(response::getBody) : new byte[0];
-    StepRequest.Response meaning =
+    StepRequest.Response classified =
         request.record(
             status,
             response.getHeaders()::getFirst,
             beginning,
             thrown ->
-                thrown instanceof RestClientResponseException usual
-                    && usual.getStatusCode().value() == status);
-    return new RecordedResponse(response, meaning, beginning);
+                thrown instanceof RestClientResponseException httpError
+                    && httpError.getStatusCode().value() == status);
+    return new RecordedResponse(response, classified, beginning);
   }
 
   /** Returns the response for the client: the original one, unless a part of it has been read. */

@@ -26,7 +26,7 @@ import org.springframework.util.function.SingletonSupplier;
  * Keeps the clients that Spring Boot builds from following redirects within steps. An interceptor
  * sees only the last response, so a login page would pass for the participant's result.
  *
- * <p>Redirects are a setting of the whole client. Each client therefore gets a twin with the same
+ * <p>Redirects are a setting of the whole client. Each client therefore gets a copy with the same
  * settings but without redirects and retries, which is built when a step first needs it. The types
  * of these settings differ between Spring Boot 3 and 4, so they are changed by reflection.
  */
@@ -36,7 +36,7 @@ final class Redirects {
   /**
    * Wraps a builder of request factories or connectors.
    *
-   * @param combine returns a client that chooses between the usual one and its twin
+   * @param combine returns a client that chooses between the original client and its copy for steps
    */
   static Object wrap(
       Class<?> builderType, Object builder, BiFunction<Object, Supplier<Object>, Object> combine) {
@@ -64,20 +64,22 @@ final class Redirects {
         });
   }
 
-  static Object combineFactories(Object usual, Supplier<Object> twin) {
+  static Object combineFactories(Object original, Supplier<Object> forSteps) {
     return switching(
-        (ClientHttpRequestFactory) usual, () -> ServiceCall.factory(usual, twin), twin);
+        (ClientHttpRequestFactory) original,
+        () -> ServiceCall.factory(original, forSteps),
+        forSteps);
   }
 
   /**
    * Returns a factory that asks {@code choice} for each request. Where possible it has the class of
-   * the usual one, because applications cast it to set timeouts, which the twin then gets too.
+   * the original, because applications cast it to set timeouts, which the copy then gets too.
    */
   static ClientHttpRequestFactory switching(
-      ClientHttpRequestFactory usual,
+      ClientHttpRequestFactory original,
       Supplier<ClientHttpRequestFactory> choice,
-      @Nullable Supplier<Object> twin) {
-    Class<?> type = ClassUtils.getUserClass(usual);
+      @Nullable Supplier<Object> forSteps) {
+    Class<?> type = ClassUtils.getUserClass(original);
     int modifiers =
         type.getModifiers()
             | ClassUtils.getMethod(type, "createRequest", URI.class, HttpMethod.class)
@@ -86,13 +88,13 @@ final class Redirects {
       return (url, method) -> choice.get().createRequest(url, method);
     }
     ProxyFactory proxy = new ProxyFactory();
-    proxy.setTarget(usual);
+    proxy.setTarget(original);
     proxy.setProxyTargetClass(true);
     proxy.addAdvice(
         (MethodBeforeAdvice)
             (method, arguments, target) -> {
-              if (twin != null && method.getName().startsWith("set")) {
-                ReflectionUtils.invokeMethod(method, twin.get(), arguments);
+              if (forSteps != null && method.getName().startsWith("set")) {
+                ReflectionUtils.invokeMethod(method, forSteps.get(), arguments);
               }
             });
     proxy.addAdvice(

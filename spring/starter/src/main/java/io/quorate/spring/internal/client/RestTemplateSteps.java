@@ -33,19 +33,19 @@ final class RestTemplateSteps {
     var interceptors = new ArrayList<>(template.getInterceptors());
     // With interceptors, getRequestFactory would return a wrapper.
     template.getInterceptors().clear();
-    ClientHttpRequestFactory usual = template.getRequestFactory();
+    ClientHttpRequestFactory original = template.getRequestFactory();
     template.getInterceptors().addAll(interceptors);
-    if (usual != null) { // A mocked template has no factory.
+    if (original != null) { // A mocked template has no factory.
       var forSteps =
           new InterceptingClientHttpRequestFactory(
-              usual,
+              original,
               List.of(
                   (request, body, execution) ->
                       send(request, body, execution, template.getErrorHandler())));
       template.setRequestFactory(
           Redirects.switching(
-              usual,
-              () -> Attempt.current() == null || ServiceCall.isSending() ? usual : forSteps,
+              original,
+              () -> Attempt.current() == null || ServiceCall.isSending() ? original : forSteps,
               null));
       template
           .getClientHttpRequestInitializers()
@@ -65,7 +65,7 @@ final class RestTemplateSteps {
       ResponseErrorHandler errors)
       throws IOException {
     URI url = (URI) request.getAttributes().getOrDefault(URL, request.getURI());
-    StepRequest contract =
+    StepRequest stepRequest =
         new StepRequest(
             requireNonNull(Attempt.current()),
             ClientKind.REST_TEMPLATE,
@@ -73,23 +73,23 @@ final class RestTemplateSteps {
             url,
             body,
             ServiceInterceptor.key(request));
-    contract.headers().forEach(request.getHeaders()::set);
+    stepRequest.headers().forEach(request.getHeaders()::set);
     RecordedResponse response;
     try {
       var call =
-          new ServiceCall(request, body, execution, ServiceInterceptor.Locator.NONE, contract);
-      response = RecordedResponse.of(contract, call.call());
+          new ServiceCall(request, body, execution, ServiceInterceptor.Locator.NONE, stepRequest);
+      response = RecordedResponse.of(stepRequest, call.call());
     } catch (IOException failed) {
-      throw contract.toUsualException(failed);
+      throw stepRequest.toIoException(failed);
     }
-    if (response.meaning().handling() == StepRequest.Handling.PASS) {
+    if (response.classified().handling() == StepRequest.Handling.PASS) {
       return response.forClient();
     }
     try (response) {
-      if (response.meaning().handling() == StepRequest.Handling.FAIL) {
+      if (response.classified().handling() == StepRequest.Handling.FAIL) {
         errors.handleError(request.getURI(), request.getMethod(), response);
       }
-      throw response.meaning().exception();
+      throw response.classified().exception();
     }
   }
 }

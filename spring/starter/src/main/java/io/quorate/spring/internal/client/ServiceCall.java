@@ -37,7 +37,7 @@ public final class ServiceCall implements Callable<ClientHttpResponse> {
    */
   private static final ThreadLocal<@Nullable ServiceCall> SENDING = new ThreadLocal<>();
 
-  private final @Nullable StepRequest contract;
+  private final @Nullable StepRequest stepRequest;
   private final HttpRequest request;
   private final byte[] body;
   private final ClientHttpRequestExecution execution;
@@ -50,8 +50,8 @@ public final class ServiceCall implements Callable<ClientHttpResponse> {
       byte[] body,
       ClientHttpRequestExecution execution,
       ServiceInterceptor.Locator locator,
-      @Nullable StepRequest contract) {
-    this.contract = contract;
+      @Nullable StepRequest stepRequest) {
+    this.stepRequest = stepRequest;
     this.request = request;
     this.body = body;
     this.execution = execution;
@@ -59,13 +59,13 @@ public final class ServiceCall implements Callable<ClientHttpResponse> {
   }
 
   /** Chooses the factory for this thread's request. */
-  static ClientHttpRequestFactory factory(Object usual, Supplier<Object> forSteps) {
+  static ClientHttpRequestFactory factory(Object original, Supplier<Object> forSteps) {
     ServiceCall call = SENDING.get();
-    if (call == null || call.contract == null || call.contract.isUsual()) {
-      return (ClientHttpRequestFactory) usual;
+    if (call == null || call.stepRequest == null || call.stepRequest.usesClientDefaults()) {
+      return (ClientHttpRequestFactory) original;
     }
     var factory = (ClientHttpRequestFactory) forSteps.get();
-    return call.contract.needsStableKey()
+    return call.stepRequest.needsStableKey()
         ? new InterceptingClientHttpRequestFactory(factory, List.of(call::sendLast))
         : factory;
   }
@@ -73,7 +73,7 @@ public final class ServiceCall implements Callable<ClientHttpResponse> {
   /** Runs below the application's interceptors, which may have replaced the key or may retry. */
   private ClientHttpResponse sendLast(
       HttpRequest last, byte[] content, ClientHttpRequestExecution wire) throws IOException {
-    StepRequest step = requireNonNull(contract);
+    StepRequest step = requireNonNull(stepRequest);
     step.useKey(ServiceInterceptor.key(last));
     if (mayHaveApplied) {
       step.markRepeated();
@@ -156,8 +156,8 @@ public final class ServiceCall implements Callable<ClientHttpResponse> {
   /** With the application's own factory, a key that was replaced shows only afterwards. */
   private void noteKey(HttpRequest sent) {
     try {
-      if (contract != null) {
-        contract.useKey(ServiceInterceptor.key(sent));
+      if (stepRequest != null) {
+        stepRequest.useKey(ServiceInterceptor.key(sent));
       }
     } catch (IllegalStateException changed) {
       // The attempt's verdict reports it.

@@ -80,23 +80,23 @@ public record ServiceInterceptor(Supplier<Locator> locator, Supplier<Guard> guar
     String method = request.getMethod().name();
     InsideBranch.onRequest(method);
     Attempt step = Attempt.current();
-    StepRequest contract =
+    StepRequest stepRequest =
         step == null
             ? null
             : new StepRequest(
                 step, ClientKind.REST_CLIENT, method, original.getURI(), body, key(request));
-    ServiceCall call = new ServiceCall(request, body, execution, locator.get(), contract);
+    ServiceCall call = new ServiceCall(request, body, execution, locator.get(), stepRequest);
     boolean isIdempotent = !SingleUse.isChange(method) || IDEMPOTENT.contains(method);
-    if (step == null || contract == null) {
+    if (step == null || stepRequest == null) {
       return guard.get().call(service, false, isIdempotent, call);
     }
-    contract.headers().forEach(request.getHeaders()::set);
+    stepRequest.headers().forEach(request.getHeaders()::set);
     if (step.isHeadersOnly()) {
-      return RecordedResponse.of(contract, guard.get().call(service, false, isIdempotent, call))
+      return RecordedResponse.of(stepRequest, guard.get().call(service, false, isIdempotent, call))
           .forClient();
     }
     return inStep(
-        contract, call, guard.get(), step.check().hasKeys() || !SingleUse.isChange(method));
+        stepRequest, call, guard.get(), step.check().hasKeys() || !SingleUse.isChange(method));
   }
 
   static @Nullable String key(HttpRequest request) {
@@ -104,28 +104,30 @@ public record ServiceInterceptor(Supplier<Locator> locator, Supplier<Guard> guar
   }
 
   private static ClientHttpResponse inStep(
-      StepRequest contract, ServiceCall call, Guard guard, boolean mayRepeat) throws IOException {
+      StepRequest stepRequest, ServiceCall call, Guard guard, boolean mayRepeat)
+      throws IOException {
     RecordedResponse response;
     try {
-      ClientHttpResponse received = guard.call(contract.service(), true, mayRepeat, call);
+      ClientHttpResponse received = guard.call(stepRequest.service(), true, mayRepeat, call);
       if (call.sends() != 1) {
-        contract.markRepeated();
+        stepRequest.markRepeated();
       }
-      response = RecordedResponse.of(contract, received);
+      response = RecordedResponse.of(stepRequest, received);
     } catch (IOException | RuntimeException failed) {
-      RuntimeException unavailable = contract.unavailable(failed, call.sends() > 0);
+      RuntimeException unavailable = stepRequest.unavailable(failed, call.sends() > 0);
       if (Thread.currentThread().isInterrupted()
           || (failed instanceof RuntimeException other && !guard.isUnavailable(other))) {
         throw failed;
       }
       throw unavailable;
     }
-    if (response.meaning().handling() == StepRequest.Handling.PASS
-        && (contract.isUsual() || !contract.needsBody(response.getStatusCode().value()))) {
+    if (response.classified().handling() == StepRequest.Handling.PASS
+        && (stepRequest.usesClientDefaults()
+            || !stepRequest.needsBody(response.getStatusCode().value()))) {
       return response.forClient();
     }
     try (response) {
-      throw response.meaning().exception();
+      throw response.classified().exception();
     }
   }
 }

@@ -49,7 +49,7 @@ final class StepRequest {
   private final ExchangeLog.Entry entry;
 
   /** Whether the client behaves as it does outside a step. */
-  private final boolean isUsual;
+  private final boolean usesClientDefaults;
 
   /** Whether the participant cannot have received this request, or another change, before. */
   private boolean isFirst;
@@ -71,7 +71,7 @@ final class StepRequest {
     boolean hasOwnKey = ownKey != null;
     this.step = step;
     this.service = ServiceInterceptor.host(url);
-    this.isUsual = isUsual(step, client, method);
+    this.usesClientDefaults = usesClientDefaults(step, client, method);
     String target = target(url);
     String operation = method + " " + url.getRawPath();
     Object payload = payload(url, body);
@@ -145,14 +145,14 @@ final class StepRequest {
   }
 
   /** Returns whether a request follows redirects, and leaves its errors to the client. */
-  static boolean isUsual(Attempt step, ClientKind client, String method) {
+  static boolean usesClientDefaults(Attempt step, ClientKind client, String method) {
     return step.isHeadersOnly()
         || (!SingleUse.isChange(method)
             && (client != ClientKind.REST_CLIENT || !step.check().isUnchecked()));
   }
 
-  boolean isUsual() {
-    return isUsual;
+  boolean usesClientDefaults() {
+    return usesClientDefaults;
   }
 
   String service() {
@@ -182,12 +182,12 @@ final class StepRequest {
     }
   }
 
-  /** Returns whether a response with this status has a meaning that needs its body. */
+  /** Returns whether a response with this status needs its body to be classified. */
   boolean needsBody(int status) {
     return !step.isHeadersOnly()
         && status / 100 != 2
         && status != 304
-        && !(isUsual && status / 100 == 3)
+        && !(usesClientDefaults && status / 100 == 3)
         && (status / 100 != 4 || status == 409 || status == 425 || status == 429);
   }
 
@@ -195,7 +195,7 @@ final class StepRequest {
   enum Handling {
     /** It gets the response, and its error handler decides. */
     PASS,
-    /** It throws its usual exception for the status, whatever its error handler would do. */
+    /** It throws its own exception for the status, whatever its error handler would do. */
     FAIL,
     /** It throws {@link Response#exception}. */
     VERDICT
@@ -214,7 +214,7 @@ final class StepRequest {
    * Records the response.
    *
    * @param body its beginning if it is {@linkplain #needsBody needed}, and otherwise empty
-   * @param isReportedBy recognizes the client's usual exception for this status
+   * @param isReportedBy recognizes the client's own exception for this status
    */
   Response record(
       int status,
@@ -254,7 +254,8 @@ final class StepRequest {
       return new Response(Handling.VERDICT, verdict);
     }
     boolean isPlainConflict = status == 409 && !(verdict instanceof Verdict.Conflict);
-    return new Response(isUsual || isPlainConflict ? Handling.PASS : Handling.FAIL, verdict);
+    return new Response(
+        usesClientDefaults || isPlainConflict ? Handling.PASS : Handling.FAIL, verdict);
   }
 
   /**
@@ -289,7 +290,7 @@ final class StepRequest {
   }
 
   /** Like {@link #unavailable}, for a client that wraps I/O failures in its own exception. */
-  IOException toUsualException(IOException failure) {
+  IOException toIoException(IOException failure) {
     RuntimeException unavailable = unavailable(failure, !HttpVerdicts.isNotConnected(failure));
     return Thread.currentThread().isInterrupted() || step.isHeadersOnly()
         ? failure

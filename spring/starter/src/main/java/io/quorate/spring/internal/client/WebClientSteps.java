@@ -53,12 +53,12 @@ public final class WebClientSteps implements ExchangeFilterFunction {
     return bean;
   }
 
-  static Object combineConnectors(Object usual, Supplier<Object> twin) {
+  static Object combineConnectors(Object original, Supplier<Object> forSteps) {
     return (ClientHttpConnector)
         (method, url, writer) ->
             Mono.deferContextual(
                 context ->
-                    ((ClientHttpConnector) (context.hasKey(STEP) ? twin.get() : usual))
+                    ((ClientHttpConnector) (context.hasKey(STEP) ? forSteps.get() : original))
                         .connect(method, url, writer));
   }
 
@@ -69,7 +69,7 @@ public final class WebClientSteps implements ExchangeFilterFunction {
       return next.exchange(request);
     }
     String method = request.method().name();
-    var contract = new AtomicReference<@Nullable StepRequest>();
+    var stepRequest = new AtomicReference<@Nullable StepRequest>();
     ClientRequest keyed =
         ClientRequest.from(request)
             .body(
@@ -89,16 +89,17 @@ public final class WebClientSteps implements ExchangeFilterFunction {
                                           body,
                                           out.getHeaders().getFirst(TxHeaders.IDEMPOTENCY_KEY));
                                   sent.headers().forEach(out.getHeaders()::set);
-                                  contract.set(sent);
+                                  stepRequest.set(sent);
                                 }),
                             codecs))
             .build();
-    boolean isUsual = StepRequest.isUsual(step, ClientKind.WEB_CLIENT, method);
+    boolean usesClientDefaults =
+        StepRequest.usesClientDefaults(step, ClientKind.WEB_CLIENT, method);
     return next.exchange(keyed)
-        .contextWrite(context -> isUsual ? context : context.put(STEP, step))
+        .contextWrite(context -> usesClientDefaults ? context : context.put(STEP, step))
         .onErrorMap(
-            WebClientRequestException.class, failed -> unavailable(step, contract.get(), failed))
-        .flatMap(response -> check(contract.get(), response));
+            WebClientRequestException.class, failed -> unavailable(step, stepRequest.get(), failed))
+        .flatMap(response -> check(stepRequest.get(), response));
   }
 
   /**
@@ -156,31 +157,31 @@ public final class WebClientSteps implements ExchangeFilterFunction {
   }
 
   private static Mono<ClientResponse> check(
-      @Nullable StepRequest contract, ClientResponse response) {
-    if (contract == null) {
+      @Nullable StepRequest stepRequest, ClientResponse response) {
+    if (stepRequest == null) {
       return Mono.just(response); // A later filter has responded by itself.
     }
     int status = response.statusCode().value();
     Function<byte[], StepRequest.Response> record =
         body ->
-            contract.record(
+            stepRequest.record(
                 status,
                 response.headers().asHttpHeaders()::getFirst,
                 body,
                 thrown ->
-                    thrown instanceof WebClientResponseException usual
-                        && usual.getStatusCode().value() == status);
-    if (!contract.needsBody(status)) {
+                    thrown instanceof WebClientResponseException httpError
+                        && httpError.getStatusCode().value() == status);
+    if (!stepRequest.needsBody(status)) {
       StepRequest.Response unused = record.apply(new byte[0]);
       return Mono.just(response);
     }
     return response
         .createException()
         .flatMap(
-            usual -> {
-              byte[] body = usual.getResponseBodyAsByteArray();
-              StepRequest.Response meaning = record.apply(body);
-              return switch (meaning.handling()) {
+            httpError -> {
+              byte[] body = httpError.getResponseBodyAsByteArray();
+              StepRequest.Response classified = record.apply(body);
+              return switch (classified.handling()) {
                 case PASS ->
                     Mono.just(
                         response
@@ -190,8 +191,8 @@ public final class WebClientSteps implements ExchangeFilterFunction {
                                     Flux.just(body)
                                         .map(DefaultDataBufferFactory.sharedInstance::wrap))
                             .build());
-                case FAIL -> Mono.error(usual);
-                case VERDICT -> Mono.error(meaning.exception());
+                case FAIL -> Mono.error(httpError);
+                case VERDICT -> Mono.error(classified.exception());
               };
             });
   }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the retry window, in which unsent and in-progress calls use no attempts. */
-class PatienceTest {
+class RetryWindowTest {
   private static final Verdict NOT_SENT = Verdict.Unknown.notSent("the circuit breaker is open");
   private static final Verdict IN_PROGRESS = Verdict.Unknown.inProgress("HTTP 409");
 
@@ -138,7 +138,6 @@ class PatienceTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // Also tests the former option names.
   void a_step_sets_its_own_retry_window() {
     var hasty = shop.hold.retryWindow(Duration.ofSeconds(3));
     var saga = SagaDriver.begin(shop.named("s").then(hasty).build(), ORDER);
@@ -148,8 +147,14 @@ class PatienceTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> shop.hold.retryWindow(Duration.ofSeconds(-1)))
         .withMessageContaining("step hold: retryWindow: PT-1S");
-    assertThat(hasty.patience()).hasSeconds(3);
-    assertThat(hasty.patience(Duration.ZERO).retryWindow()).isZero();
+  }
+
+  @Test
+  @SuppressWarnings("deprecation")
+  void deprecated_patience_is_an_alias_of_retry_window() {
+    var step = shop.hold.retryWindow(Duration.ofSeconds(3));
+    assertThat(step.patience()).hasSeconds(3);
+    assertThat(step.patience(Duration.ZERO).retryWindow()).isZero();
   }
 
   @Test

@@ -13,13 +13,14 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which failed tries are retried, in both planned and interactive transactions. */
 @Timeout(300)
-class TccPatienceTest {
+class TccRetryTest {
   private static final Duration LONG = Duration.ofMinutes(5);
   private static final TxId TRIP = new TxId("trip/1");
   private static final Terms ONCE = new Terms(LONG, Retry.never(), Retry.forever());
@@ -64,13 +65,17 @@ class TccPatienceTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @SuppressWarnings("deprecation") // Also tests the former option names.
   void a_participant_can_configure_the_retry_window_for_unsent_calls(boolean isInteractive)
       throws Exception {
     assertThat(run(rejectedTwice().retryWindow(Duration.ZERO), isInteractive))
         .asString()
         .contains("Undone", "rejected before it was sent");
     assertThat(tries).hasValue(1);
+  }
+
+  @Test
+  @SuppressWarnings("deprecation")
+  void deprecated_patience_is_an_alias_of_retry_window() {
     assertThat(rejectedTwice().patience(Duration.ZERO).retryWindow()).isZero();
   }
 
