@@ -3,7 +3,6 @@ package io.quorate.saga;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.codec.Codec;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +26,9 @@ final class InputChanges<I> {
 
   private final SagaDefinition<I> definition;
   private final Map<String, Integer> calls = new ConcurrentHashMap<>();
-  private final Set<String> reported = ConcurrentHashMap.newKeySet();
+
+  /** A map, because TeaVM, which compiles the playground, has no concurrent set. */
+  private final Map<String, Boolean> reported = new ConcurrentHashMap<>();
 
   /** The object that a step receives: the saga's input, or the item of a list. */
   record Input<T>(Codec<T> codec, T value) {
@@ -65,7 +66,7 @@ final class InputChanges<I> {
     try {
       return call.call();
     } finally {
-      if (before != null && input.differsFrom(before) && reported.add(step.queue())) {
+      if (before != null && input.differsFrom(before) && reported.put(step.queue(), true) == null) {
         LOG.warn(
             "input changed during a step definition={} step={}: the change is not stored, and is"
                 + " lost after a wait or a restart; return such values as a step's result",
@@ -77,7 +78,7 @@ final class InputChanges<I> {
 
   private boolean isDue(String step) {
     return calls.getOrDefault(step, 0) < CALLS_CHECKED
-        && !reported.contains(step)
+        && !reported.containsKey(step)
         && calls.merge(step, 1, Integer::sum) <= CALLS_CHECKED;
   }
 }
