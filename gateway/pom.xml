@@ -423,6 +423,9 @@
         <property>
           <name>quorate.vectors</name>
         </property>
+        <file>
+          <exists>${quorate.vectors}/transcoding/protos</exists>
+        </file>
       </activation>
       <build>
         <plugins>
