@@ -7,7 +7,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Path;
@@ -56,7 +57,12 @@ public final class Ports {
         FileLock lock = LOCKS.tryLock(port, 1, false);
         if (lock != null) {
           RESERVED.add(lock);
-          new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+          // The probe must not listen. A child process that is starting holds a copy of the socket
+          // for a moment, and a listening copy would make the caller's bind fail.
+          try (Socket probe = new Socket()) {
+            probe.setReuseAddress(true);
+            probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+          }
           return port;
         }
       } catch (BindException inUse) {
