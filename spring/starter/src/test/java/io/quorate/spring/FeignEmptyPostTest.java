@@ -1,8 +1,11 @@
 package io.quorate.spring;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import feign.Client;
 import feign.Feign;
 import feign.Request;
@@ -15,29 +18,67 @@ import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.Step;
 import io.quorate.saga.TestSagas;
 import io.quorate.spring.internal.client.FeignSteps;
+import io.quorate.testkit.tls.Certificates;
+import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 
 /** A step sends a POST without a body through the default client of each tested Feign version. */
 @Tag("integration")
 @Timeout(300)
 class FeignEmptyPostTest {
+  private static SSLContext tls;
+
+  private final List<String> requests = new CopyOnWriteArrayList<>();
+  private HttpServer server;
+
+  @BeforeAll
+  static void makeCertificate(@TempDir Path folder) throws Exception {
+    Certificates.make(folder, "provider", "ip:127.0.0.1");
+    var certificate =
+        PemSslStoreDetails.forCertificate(Files.readString(folder.resolve("provider.crt")));
+    var key = certificate.withPrivateKey(Files.readString(folder.resolve("provider.key")));
+    tls = SslBundle.of(new PemSslStoreBundle(key, certificate)).createSslContext();
+  }
+
+  @AfterEach
+  void stopProvider() {
+    server.stop(0);
+  }
+
   /** Runs the step in a class loader with the chosen version, and returns the outcome's type. */
-  public static final class Capture implements BiFunction<String, String, String> {
+  public record Capture(SSLSocketFactory sockets, Proxy proxy)
+      implements BiFunction<String, String, String> {
     interface Provider {
       @RequestLine("POST")
       String capture();
@@ -47,8 +88,10 @@ class FeignEmptyPostTest {
     public String apply(String url, String setup) {
       Client client =
           !setup.equals("subclass")
-              ? new Client.Default(null, null)
-              : new Client.Default(null, null) {
+              ? (proxy == null
+                  ? new Client.Default(sockets, null)
+                  : new Client.Proxied(sockets, null, proxy))
+              : new Client.Default(sockets, null) {
                 @Override
                 public Response execute(Request request, Request.Options options)
                     throws IOException {
@@ -59,6 +102,12 @@ class FeignEmptyPostTest {
       Provider provider =
           Feign.builder()
               .client(client)
+              .requestInterceptor(
+                  request -> {
+                    if (setup.equals("typed")) {
+                      request.header("content-type", "application/json");
+                    }
+                  })
               .retryer(Retryer.NEVER_RETRY)
               .addCapability(new FeignSteps(true))
               .target(Provider.class, url);
@@ -77,7 +126,6 @@ class FeignEmptyPostTest {
     }
   }
 
-  /** The status 0 closes the connection. A streamed request is recognized by its content type. */
   @ParameterizedTest
   @CsvSource({
     "13.6,  keyless,  0 200,   Parked, streamed",
@@ -91,11 +139,68 @@ class FeignEmptyPostTest {
     "13.17, keys,     200,     Done,   plain",
     "13.17, subclass, 200,     Done,   signed",
   })
-  @SuppressWarnings("unchecked")
   void only_a_rejected_request_is_sent_again(
       String version, String setup, String statuses, String outcome, String sent) throws Exception {
-    List<String> requests = new CopyOnWriteArrayList<>();
-    var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    startProvider(HttpServer.create(), statuses);
+
+    assertThat(capture(version, setup, null)).isEqualTo(outcome);
+    assertThat(String.join(" ", requests)).isEqualTo(sent);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "13.6,  keyless, 0 200, Parked, streamed",
+    "13.17, keyless, 0 200, Parked, plain",
+    "13.17, keyless, 200,   Done,   plain",
+    "13.17, keyless, 402,   Undone, plain",
+    "13.17, typed,   0 200, Parked, streamed",
+    "13.17, keys,    0 200, Done,   plain plain",
+  })
+  void over_https_a_request_gains_no_content_type(
+      String version, String setup, String statuses, String outcome, String sent) throws Exception {
+    startProvider(https(), statuses);
+
+    assertThat(capture(version, setup, null)).isEqualTo(outcome);
+    assertThat(String.join(" ", requests)).isEqualTo(sent);
+  }
+
+  @Test
+  void a_request_counts_as_sent_although_the_proxy_refuses_the_next_connection() throws Exception {
+    startProvider(https(), "0");
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor();
+        var listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      var proxy = new Proxy(Proxy.Type.HTTP, listener.getLocalSocketAddress());
+      var unused = threads.submit(() -> tunnelOnce(listener, threads));
+
+      assertThat(capture("13.17", "keyless", proxy)).isEqualTo("Parked");
+      assertThat(requests).containsExactly("plain");
+    }
+  }
+
+  private long tunnelOnce(ServerSocket listener, ExecutorService threads) throws IOException {
+    try (Socket client = listener.accept();
+        Socket provider = new Socket()) {
+      listener.close();
+      provider.connect(server.getAddress());
+      var head = new BufferedReader(new InputStreamReader(client.getInputStream(), US_ASCII));
+      assertThat(head.lines().takeWhile(line -> !line.isEmpty())).isNotEmpty();
+      client.getOutputStream().write("HTTP/1.1 200 OK\r\n\r\n".getBytes(US_ASCII));
+      var unused =
+          threads.submit(() -> client.getInputStream().transferTo(provider.getOutputStream()));
+      return provider.getInputStream().transferTo(client.getOutputStream());
+    }
+  }
+
+  private static HttpsServer https() throws IOException {
+    HttpsServer https = HttpsServer.create();
+    https.setHttpsConfigurator(new HttpsConfigurator(tls));
+    return https;
+  }
+
+  /** The status 0 closes the connection. A streamed request is recognized by its content type. */
+  private void startProvider(HttpServer unbound, String statuses) throws IOException {
+    server = unbound;
+    server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
         "/",
         exchange -> {
@@ -113,16 +218,19 @@ class FeignEmptyPostTest {
           }
         });
     server.start();
+  }
+
+  @SuppressWarnings("unchecked")
+  private String capture(String version, String setup, Proxy proxy) throws Exception {
     try (URLClassLoader loader = withFeign(version)) {
       var capture =
           (BiFunction<String, String, String>)
-              loader.loadClass(Capture.class.getName()).getConstructor().newInstance();
-
-      assertThat(capture.apply("http://127.0.0.1:" + server.getAddress().getPort(), setup))
-          .isEqualTo(outcome);
-      assertThat(String.join(" ", requests)).isEqualTo(sent);
-    } finally {
-      server.stop(0);
+              loader
+                  .loadClass(Capture.class.getName())
+                  .getConstructor(SSLSocketFactory.class, Proxy.class)
+                  .newInstance(tls.getSocketFactory(), proxy);
+      String scheme = server instanceof HttpsServer ? "https" : "http";
+      return capture.apply(scheme + "://127.0.0.1:" + server.getAddress().getPort(), setup);
     }
   }
 

@@ -8,13 +8,16 @@ import feign.Response;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
+import java.net.Authenticator;
 import java.net.HttpURLConnection;
 import java.util.Set;
+import javax.net.ssl.HttpsURLConnection;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Makes Feign's default client stream the empty body of a POST. Otherwise {@link HttpURLConnection}
- * silently sends the request again if the connection closes before the response.
+ * Makes Feign's default client send a POST with an empty body only once. Unless a request is
+ * streamed or limited to a {@link SingleConnection}, {@link HttpURLConnection} silently sends it
+ * again if the connection closes before the response.
  *
  * <p>Feign 13.6 streams an empty body, but 13.17 ignores it. This class therefore calls the two
  * halves of the client's {@code execute}, between which such a request has not been sent yet.
@@ -27,7 +30,7 @@ record EmptyPosts(Client client, Method convertAndSend, Method convertResponse) 
   private static final Set<Integer> REJECTS_STREAMING = Set.of(401, 407, 415);
 
   /** Returns a client for POSTs with an empty body. Any but the default client stays as it is. */
-  static Client streamedBy(Client client) {
+  static Client sentOnceBy(Client client) {
     Class<?> type = client.getClass();
     Method execute =
         ReflectionUtils.findMethod(type, "execute", Request.class, Request.Options.class);
@@ -49,7 +52,9 @@ record EmptyPosts(Client client, Method convertAndSend, Method convertResponse) 
   @Override
   public Response execute(Request request, Request.Options options) throws IOException {
     var connection = (HttpURLConnection) invoke(convertAndSend, request, options);
-    if (!connection.getDoOutput()) {
+    if (connection instanceof HttpsURLConnection https && avoidsStreaming(https)) {
+      SingleConnection.send(https);
+    } else if (!connection.getDoOutput()) {
       connection.setDoOutput(true);
       connection.setFixedLengthStreamingMode(0);
       connection.getOutputStream().close();
@@ -59,6 +64,16 @@ record EmptyPosts(Client client, Method convertAndSend, Method convertResponse) 
       }
     }
     return (Response) invoke(convertResponse, connection, request);
+  }
+
+  /**
+   * Streaming would give an untyped request a content type, and some servers reject each possible
+   * one. But an {@code Authenticator} may need the connection to stay open, as for NTLM.
+   */
+  private static boolean avoidsStreaming(HttpsURLConnection connection) {
+    return !connection.getDoOutput()
+        && connection.getRequestProperty("Content-Type") == null
+        && Authenticator.getDefault() == null;
   }
 
   private Object invoke(Method method, Object... arguments) throws IOException {

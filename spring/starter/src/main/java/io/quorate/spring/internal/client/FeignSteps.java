@@ -68,7 +68,7 @@ public record FeignSteps(boolean isEnabled) implements Capability {
         && !step.check().hasKeys()) {
       body = new byte[0];
       // A streamed request cannot follow a redirect.
-      sender = stepRequest.usesClientDefaults() ? client : EmptyPosts.streamedBy(client);
+      sender = stepRequest.usesClientDefaults() ? client : EmptyPosts.sentOnceBy(client);
     }
     Response response;
     try {
