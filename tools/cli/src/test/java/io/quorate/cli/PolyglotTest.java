@@ -57,6 +57,12 @@ final class PolyglotTest {
   }
 
   @Test
+  void the_go_participant_passes_its_unit_tests() throws Exception {
+    assertThat(Installed.command("go", "test", ".").in(EXAMPLE.resolve("go")).run().output())
+        .startsWith("ok");
+  }
+
+  @Test
   void the_rust_participant_conforms() throws Exception {
     Installed.command("cargo", "build", "--offline", "--locked", "--target-dir", build)
         .in(EXAMPLE.resolve("rust"))
