@@ -1,7 +1,6 @@
 package com.example.kv;
 
 import static com.example.kv.Processes.check;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import com.google.protobuf.ByteString;
@@ -13,13 +12,13 @@ import io.quorate.testkit.linearizability.Model;
 import io.quorate.testkit.linearizability.Objection;
 import io.quorate.testkit.linearizability.Operation;
 import io.quorate.testkit.linearizability.Verdict;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Kills nodes under load and checks the clients' history. The seed determines the operations and
@@ -101,7 +100,7 @@ public final class KillRun {
     return count;
   }
 
-  private void call(KvClient client, int number, Random random) {
+  private void call(KvClient client, int number, Random random) throws InterruptedException {
     int index = random.nextInt(KEYS);
     // Counters are never overwritten, so that a duplicate increment cannot be hidden.
     boolean isCounter = random.nextBoolean();
@@ -119,7 +118,7 @@ public final class KillRun {
       call.ok(null);
     }
     calls.incrementAndGet();
-    LockSupport.parkNanos(MILLISECONDS.toNanos(2)); // Bounds the size of the history.
+    Thread.sleep(Duration.ofMillis(2)); // Bounds the size of the history.
   }
 
   private long get(KvClient client, int number, String key) {

@@ -1,7 +1,6 @@
 package com.example.kv;
 
 import static com.example.kv.Processes.check;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.FileSystems;
@@ -18,7 +17,6 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import jdk.jfr.consumer.RecordingFile;
 
@@ -144,7 +142,7 @@ public final class SizeRun {
             (client, number) -> {
               int index = next.getAndIncrement();
               client.put(key(index), value(index));
-              LockSupport.parkNanos(MILLISECONDS.toNanos(20));
+              Thread.sleep(Duration.ofMillis(20));
             });
     try (load) {
       cluster.kill(node);

@@ -10,7 +10,6 @@ import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +41,11 @@ record SlowSnapshots(Transport transport, AtomicLong pauseMillis) implements Inv
       implements SnapshotBytes {
     @Override
     public int read(ByteBuffer target, long offset) throws IOException {
-      LockSupport.parkNanos(Duration.ofMillis(pauseMillis.get()).toNanos());
+      try {
+        Thread.sleep(Duration.ofMillis(pauseMillis.get()));
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
       return bytes.read(target, offset);
     }
 
