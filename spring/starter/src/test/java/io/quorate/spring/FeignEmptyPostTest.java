@@ -3,8 +3,10 @@ package io.quorate.spring;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import feign.Client;
 import feign.Feign;
@@ -23,8 +25,10 @@ import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.Authenticator;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.PasswordAuthentication;
 import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -38,6 +42,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
@@ -49,6 +54,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.postgresql.ssl.WrappedFactory;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
@@ -60,6 +66,9 @@ class FeignEmptyPostTest {
   private static SSLContext tls;
 
   private final List<String> requests = new CopyOnWriteArrayList<>();
+  private final Headers headersToSend = new Headers();
+  private byte[] bodyToSend = {};
+  private SSLSocketFactory sockets = tls.getSocketFactory();
   private HttpServer server;
 
   @BeforeAll
@@ -177,6 +186,70 @@ class FeignEmptyPostTest {
     }
   }
 
+  @Test
+  void a_request_counts_as_unsent_if_its_handshake_fails() throws Exception {
+    HttpsServer https = HttpsServer.create();
+    var handshakes = new AtomicInteger();
+    https.setHttpsConfigurator(
+        new HttpsConfigurator(tls) {
+          @Override
+          public void configure(HttpsParameters parameters) {
+            if (handshakes.incrementAndGet() == 1) {
+              throw new IllegalStateException("drops the first connection");
+            }
+            super.configure(parameters);
+          }
+        });
+    startProvider(https, "200");
+
+    assertThat(capture("13.17", "keyless", null)).isEqualTo("Done");
+    assertThat(handshakes).hasValue(2);
+    assertThat(requests).containsExactly("plain");
+  }
+
+  @Test
+  void the_default_authenticator_answers_a_challenge_over_https() throws Exception {
+    headersToSend.add("WWW-Authenticate", "Basic realm=\"provider\"");
+    startProvider(https(), "401 200");
+    Authenticator.setDefault(
+        new Authenticator() {
+          @Override
+          protected PasswordAuthentication getPasswordAuthentication() {
+            return new PasswordAuthentication("shop", "secret".toCharArray());
+          }
+        });
+    try {
+      assertThat(capture("13.17", "keyless", null)).isEqualTo("Done");
+      assertThat(requests).containsExactly("plain", "plain");
+    } finally {
+      Authenticator.setDefault(null);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"200, ''", "200, captured", "402, ''", "402, declined", "500, failed"})
+  void the_socket_closes_although_the_provider_offers_to_keep_it(String status, String body)
+      throws Exception {
+    headersToSend.add("Connection", "keep-alive");
+    headersToSend.add("Keep-Alive", "timeout=600");
+    bodyToSend = body.getBytes(US_ASCII);
+    startProvider(https(), status);
+    List<Socket> created = new CopyOnWriteArrayList<>();
+    sockets =
+        new WrappedFactory() {
+          @Override
+          public Socket createSocket() throws IOException {
+            created.add(tls.getSocketFactory().createSocket());
+            return created.getLast();
+          }
+        };
+
+    capture("13.17", "keyless", null);
+
+    assertThat(requests).containsExactly("plain");
+    assertThat(created).singleElement().matches(Socket::isClosed, "closed");
+  }
+
   private long tunnelOnce(ServerSocket listener, ExecutorService threads) throws IOException {
     try (Socket client = listener.accept();
         Socket provider = new Socket()) {
@@ -213,7 +286,11 @@ class FeignEmptyPostTest {
             exchange.getRequestBody().readAllBytes();
             int status = Integer.parseInt(statuses.split(" ", -1)[requests.size() - 1]);
             if (status != 0) {
-              exchange.sendResponseHeaders(status, -1);
+              exchange.getResponseHeaders().putAll(headersToSend);
+              exchange.sendResponseHeaders(status, bodyToSend.length == 0 ? -1 : bodyToSend.length);
+              if (bodyToSend.length > 0) {
+                exchange.getResponseBody().write(bodyToSend);
+              }
             }
           }
         });
@@ -228,7 +305,7 @@ class FeignEmptyPostTest {
               loader
                   .loadClass(Capture.class.getName())
                   .getConstructor(SSLSocketFactory.class, Proxy.class)
-                  .newInstance(tls.getSocketFactory(), proxy);
+                  .newInstance(sockets, proxy);
       String scheme = server instanceof HttpsServer ? "https" : "http";
       return capture.apply(scheme + "://127.0.0.1:" + server.getAddress().getPort(), setup);
     }

@@ -8,7 +8,6 @@ import feign.Response;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
-import java.net.Authenticator;
 import java.net.HttpURLConnection;
 import java.util.Set;
 import javax.net.ssl.HttpsURLConnection;
@@ -52,9 +51,13 @@ record EmptyPosts(Client client, Method convertAndSend, Method convertResponse) 
   @Override
   public Response execute(Request request, Request.Options options) throws IOException {
     var connection = (HttpURLConnection) invoke(convertAndSend, request, options);
-    if (connection instanceof HttpsURLConnection https && avoidsStreaming(https)) {
-      SingleConnection.send(https);
-    } else if (!connection.getDoOutput()) {
+    if (!connection.getDoOutput()) {
+      // Streaming would add a content type, and there is none that all servers accept.
+      if (connection instanceof HttpsURLConnection https
+          && https.getRequestProperty("Content-Type") == null) {
+        return SingleConnection.send(
+            https, () -> (Response) invoke(convertResponse, https, request));
+      }
       connection.setDoOutput(true);
       connection.setFixedLengthStreamingMode(0);
       connection.getOutputStream().close();
@@ -64,16 +67,6 @@ record EmptyPosts(Client client, Method convertAndSend, Method convertResponse) 
       }
     }
     return (Response) invoke(convertResponse, connection, request);
-  }
-
-  /**
-   * Streaming would give an untyped request a content type, and some servers reject each possible
-   * one. But an {@code Authenticator} may need the connection to stay open, as for NTLM.
-   */
-  private static boolean avoidsStreaming(HttpsURLConnection connection) {
-    return !connection.getDoOutput()
-        && connection.getRequestProperty("Content-Type") == null
-        && Authenticator.getDefault() == null;
   }
 
   private Object invoke(Method method, Object... arguments) throws IOException {
