@@ -165,7 +165,7 @@ class FeignEmptyPostTest {
     "13.17, typed,   0 200, Parked, streamed",
     "13.17, keys,    0 200, Done,   plain plain",
   })
-  void over_https_a_request_gains_no_content_type(
+  void over_https_a_keyless_request_is_sent_once_with_the_type_that_feign_gives_it(
       String version, String setup, String statuses, String outcome, String sent) throws Exception {
     startProvider(https(), statuses);
 

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps the JDK from resending an HTTPS request, by refusing the second socket that it would need.
  *
- * <p>The JDK pools connections by socket factory, so the request gets a new one. It needs that,
- * because it could not be repeated if the server had closed a pooled connection.
+ * <p>The JDK pools connections by socket factory, so each request gets a new connection. That is
+ * intended: the server may have closed a pooled one, which would look like a lost response.
  */
 final class SingleConnection extends SSLSocketFactory {
   /** Converts the response whose headers have arrived. */
@@ -64,7 +64,7 @@ final class SingleConnection extends SSLSocketFactory {
       throw unsent;
     }
     isConnected = true;
-    // A resend uses the open connection's factory, but the answer to a 401 uses this one.
+    // Lets the JDK reconnect to authenticate after a 401. A resend still asks this factory.
     request.setSSLSocketFactory(configured);
   }
 
