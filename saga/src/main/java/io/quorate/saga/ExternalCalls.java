@@ -4,6 +4,7 @@ import io.quorate.core.internal.tx.call.Check;
 import io.quorate.core.internal.tx.protocol.Deferral;
 import io.quorate.core.tx.ExternalApi;
 import io.quorate.core.tx.Phase;
+import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,15 @@ record ExternalCalls<I>(
             && api.keyLifetime().compareTo(step.timeout()) > 0
         ? since.plus(api.keyLifetime())
         : null;
+  }
+
+  /** Returns whether a step has a {@link #keyExpiry}, and half of the key's lifetime has passed. */
+  static <I> boolean isKeyHalfExpired(SagaState<I> state, Step<I, ?> step, Instant now) {
+    Instant since = state.ledger().flow(step.name()).evidence().keyUsedSince();
+    Instant expiry = keyExpiry(state, step);
+    return since != null
+        && expiry != null
+        && !now.plus(Duration.between(since, now)).isBefore(expiry);
   }
 
   void call(Phase phase) {

@@ -6,13 +6,13 @@ import static java.util.Objects.requireNonNullElseGet;
 import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.internal.tx.call.CallRules;
 import io.quorate.core.internal.tx.call.Check;
-import io.quorate.core.internal.tx.call.CountedLimit;
 import io.quorate.core.internal.tx.call.DescribedChecks;
 import io.quorate.core.internal.tx.call.DueTimes;
 import io.quorate.core.internal.tx.call.ExpiringCalls;
 import io.quorate.core.internal.tx.call.OwnKeys;
 import io.quorate.core.internal.tx.call.QueuedCalls;
 import io.quorate.core.internal.tx.call.UnstorableResultException;
+import io.quorate.core.internal.tx.overload.CountedLimit;
 import io.quorate.core.internal.tx.protocol.MessageModel;
 import io.quorate.core.internal.tx.protocol.MigratingProtocol;
 import io.quorate.core.internal.tx.protocol.SignalTarget;
@@ -477,7 +477,19 @@ final class SagaProtocol<I>
   @Override
   public @Nullable String queue(SagaState<I> state, Call call) {
     Step<I, ?> step = state.definitionOf(call.ref().branch());
-    return step.role().hasEffect() && state.ledger().forward(step.name()) ? step.queue() : null;
+    return step.role().hasEffect() ? step.queue() : null;
+  }
+
+  @Override
+  public boolean isAction(SagaState<I> state, Call call) {
+    return state.ledger().forward(call.ref().branch());
+  }
+
+  @Override
+  public boolean mayMissTurn(SagaState<I> state, Call call, Instant now) {
+    Step<I, ?> step = state.definitionOf(call.ref().branch());
+    return step.undoRetry().allowsAfter(call.ref().attempt())
+        && !ExternalCalls.isKeyHalfExpired(state, step, now);
   }
 
   @Override
@@ -486,6 +498,12 @@ final class SagaProtocol<I>
     Instant saga = step.kind() == StepKind.RETRIABLE ? null : state.ledger().began().deadline();
     Instant key = ExternalCalls.keyExpiry(state, step);
     return key == null ? saga : SagaPlan.earlier(saga, key);
+  }
+
+  @Override
+  public boolean isCancelledAtDeadline(SagaState<I> state, Call call) {
+    return state.definitionOf(call.ref().branch()).kind() == StepKind.COMPENSATABLE
+        && Objects.equals(deadline(state, call), state.ledger().began().deadline());
   }
 
   @Override

@@ -95,6 +95,8 @@ final class SagaTransitionBuilder<I> {
     // An action that fails while it is being settled parks its compensation.
     boolean isUnsettled = state.needsSettling(step);
     String why = isUnsettled ? Causes.Mark.UNSETTLED.with(cause) : cause;
+    // A poll that stayed due would wake the saga forever, and keep it from counting as parked.
+    state = state.with(state.inFlight(), state.lockWaits(), without(state.polls(), step));
     note(new SagaFact.Parked(step, isUnsettled ? Phase.CANCEL : phase, attempts, why));
     emit(new TxEvent.Parked(tx(), step, why, attempts));
   }

@@ -3,7 +3,7 @@ package io.quorate.saga;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.tx.call.Check;
-import io.quorate.core.internal.tx.call.CountedLimit;
+import io.quorate.core.internal.tx.overload.CountedLimit;
 import io.quorate.core.internal.tx.protocol.Deferral;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.BranchRef;

@@ -1,7 +1,7 @@
 package io.quorate.saga;
 
 import io.quorate.core.internal.tx.call.Check;
-import io.quorate.core.internal.tx.call.CountedLimit;
+import io.quorate.core.internal.tx.overload.CountedLimit;
 import io.quorate.core.internal.tx.protocol.Deferral;
 import io.quorate.core.retry.Retry;
 import java.time.Duration;

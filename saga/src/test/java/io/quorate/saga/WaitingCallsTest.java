@@ -274,13 +274,40 @@ final class WaitingCallsTest extends Running {
     assertThat(calls).containsOnlyOnce("lost order", "undo lost order");
   }
 
-  @Test
-  void under_a_deadline_a_call_waits_for_half_of_its_spare_time() throws Exception {
+  private void openWithDeadline(Step<String, ?> step) throws Exception {
     openWith(
         SagaDefinition.named("order", 1, String.class)
-            .then(charge)
+            .then(step)
             .deadline(Duration.ofHours(25))
             .build());
+  }
+
+  @Test
+  void half_of_its_spare_time_sends_no_call_to_a_participant_that_falls_behind() throws Exception {
+    openWithDeadline(charge);
+    var outcome = waitingFirstCall(Limit.SLOW_START);
+    long before = waiting();
+
+    fireTimers(Duration.ofHours(12));
+    var later = sagas.runAsync(saga, new TxId("later"), "new");
+
+    await().until(() -> waiting() == before + 1);
+    assertThat(calls).doesNotContain("new");
+    finishOthers();
+    assertThat(List.of(outcome.get(), later.get())).hasOnlyElementsOfType(Outcome.Done.class);
+  }
+
+  @Test
+  void half_of_its_spare_time_sends_a_call_to_a_participant_that_keeps_up() throws Exception {
+    openWithDeadline(charge);
+    assertThat(sagas.run(saga, new TxId("instant"), "new")).isInstanceOf(Outcome.Done.class);
+    calls.clear();
+    assertSentAfterTwelveHours();
+  }
+
+  @Test
+  void a_pivot_is_sent_after_half_of_its_spare_time() throws Exception {
+    openWithDeadline(steps.pivot("charge", this::act).retry(THRICE).timeout(TIMEOUT));
     assertSentAfterTwelveHours();
   }
 

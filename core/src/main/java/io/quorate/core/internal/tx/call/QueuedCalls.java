@@ -1,5 +1,6 @@
 package io.quorate.core.internal.tx.call;
 
+import io.quorate.core.internal.tx.overload.CountedLimit;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.machine.Call;
 import io.quorate.core.tx.machine.TransactionProtocol;
@@ -21,8 +22,20 @@ public interface QueuedCalls<S> extends TransactionProtocol<S> {
   /** Returns the name of a call's queue, or {@code null} if the call neither waits nor counts. */
   @Nullable String queue(S state, Call call);
 
+  /** Returns whether a call is an action, rather than a compensation or a settling call. */
+  boolean isAction(S state, Call call);
+
+  /**
+   * Returns whether a compensation or settling call can afford to miss its turn, because it has
+   * attempts left, and more than half of its key's lifetime.
+   */
+  boolean mayMissTurn(S state, Call call, Instant now);
+
   /** Returns the time by which a call and its retries should have ended, if there is one. */
   @Nullable Instant deadline(S state, Call call);
+
+  /** Returns whether the {@link #deadline} cancels the call, and thereby ends its wait. */
+  boolean isCancelledAtDeadline(S state, Call call);
 
   /** Returns whether a wait of this call is recorded, with {@link #markQueued}. */
   boolean mayMarkQueued(S state, Call call);

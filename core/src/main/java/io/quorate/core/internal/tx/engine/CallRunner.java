@@ -241,6 +241,10 @@ final class CallRunner {
     }
 
     private @Nullable Verdict sendAfterWait(Runnable onStart) {
+      if (wait.hasMissedTurn()) {
+        return Verdict.Unknown.notSent(
+            "no turn within " + call.timeout() + "; an earlier attempt may have arrived");
+      }
       if (handler instanceof Requester<?> requester) {
         if (requester.isEvicted()) {
           return null; // Once reloaded, the transaction may already have compensated this call.
@@ -308,6 +312,9 @@ final class CallRunner {
       completionLock.lock();
       try {
         if (!completed) {
+          if (!cancelled) {
+            wait.onCancelled();
+          }
           cancelled = true;
           interruptThread();
         }

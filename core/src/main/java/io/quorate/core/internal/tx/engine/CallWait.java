@@ -1,7 +1,7 @@
 package io.quorate.core.internal.tx.engine;
 
-import io.quorate.core.internal.tx.call.CountedLimit;
 import io.quorate.core.internal.tx.call.QueuedCalls;
+import io.quorate.core.internal.tx.overload.CountedLimit;
 import io.quorate.core.internal.tx.overload.StepQueues;
 import io.quorate.core.time.Timers;
 import io.quorate.core.tx.CallLimit;
@@ -34,11 +34,13 @@ final class CallWait<S> {
 
   private final Collaborators with;
   private final TransactionProtocol<S> protocol;
+  private final @Nullable QueuedCalls<S> calls;
   private final S state;
   private final Call call;
   private final @Nullable Requester<S> requester;
 
   private Runnable releaseSlot = () -> {};
+  private volatile Runnable countCancellation = () -> {};
   private volatile @Nullable CompletableFuture<?> mark;
 
   /** Held until the verdict, so an abandoned call frees it, unlike a slot of {@code atMost}. */
@@ -52,6 +54,7 @@ final class CallWait<S> {
       @Nullable Requester<S> requester) {
     this.with = with;
     this.protocol = protocol;
+    this.calls = protocol instanceof QueuedCalls<S> queued ? queued : null;
     this.state = state;
     this.call = call;
     this.requester = requester;
@@ -59,13 +62,15 @@ final class CallWait<S> {
 
   /** Blocks until the limit admits the call, and returns whether it may have waited. */
   boolean await() throws InterruptedException {
-    if (protocol instanceof QueuedCalls<S> calls) {
+    if (calls != null) {
       CountedLimit atMost = calls.atMost(state, call);
       if (atMost == null) {
         return awaitTurn(calls);
       }
-      countWhile(() -> atMost.acquire(this::markQueued));
-      releaseSlot = atMost::release;
+      CountedLimit.Turn turn = atMost.newTurn(calls.isAction(state, call));
+      countCancellation = turn::onCancelled;
+      countWhile(() -> turn.acquire(this::markQueued));
+      releaseSlot = turn::release;
       return true;
     }
     CallLimit slots = protocol.slots(state, call).orElse(null);
@@ -81,26 +86,52 @@ final class CallWait<S> {
     if (step == null || requester == null) {
       return false;
     }
-    StepQueues.Place entered =
-        with.queues().apply(protocol.id()).enter(step, call.timeout(), requester.isFresh());
+    StepQueues.Place entered = enter(calls, requester, step);
+    if (entered == null) {
+      return false;
+    }
     place = entered;
+    countCancellation = entered::onCancelled;
     if (!entered.mustWait()) {
       return false;
     }
     markQueued();
-    Instant deadline = calls.deadline(state, call);
-    Timers.Timer waitMax = () -> {};
-    if (deadline != null) {
-      // The other half is left for retries and later steps.
-      Duration spare = Duration.between(requester.now(), deadline).minus(call.timeout());
-      waitMax = with.after().apply(spare.dividedBy(2), entered::stopWaiting);
-    }
+    Timers.Timer waitMax = boundWait(calls, requester, entered);
     try {
       countWhile(entered::await);
     } finally {
       waitMax.cancel();
     }
     return true;
+  }
+
+  /** Returns the call's place in a slow start, or {@code null} if it neither waits nor counts. */
+  private StepQueues.@Nullable Place enter(
+      QueuedCalls<S> calls, Requester<S> requester, String step) {
+    StepQueues queues = with.queues().apply(protocol.id());
+    if (calls.isAction(state, call)) {
+      return queues.enter(step, call.timeout(), requester.isFresh());
+    }
+    return !requester.isFresh() && calls.mayMissTurn(state, call, requester.now())
+        ? queues.enterCompensation(step, call.timeout(), call.ref().attempt())
+        : null;
+  }
+
+  /** Starts the timer that ends or shortens the wait for a slow start, if the call has one. */
+  private Timers.Timer boundWait(
+      QueuedCalls<S> calls, Requester<S> requester, StepQueues.Place entered) {
+    if (!calls.isAction(state, call)) {
+      // Without a bound, sagas at a hanging participant would stay in memory for days, unparked.
+      return with.after().apply(call.timeout(), entered::missTurn);
+    }
+    Instant deadline = calls.deadline(state, call);
+    if (deadline == null) {
+      return () -> {};
+    }
+    // The other half is left for retries and later steps.
+    Duration spare = Duration.between(requester.now(), deadline).minus(call.timeout());
+    Runnable end = calls.isCancelledAtDeadline(state, call) ? entered::hurry : entered::stopWaiting;
+    return with.after().apply(spare.dividedBy(2), end);
   }
 
   private void countWhile(Wait wait) throws InterruptedException {
@@ -114,10 +145,7 @@ final class CallWait<S> {
 
   /** Has the call recorded as unsent, at most once. Does not block. */
   void markQueued() {
-    if (mark == null
-        && requester != null
-        && protocol instanceof QueuedCalls<S> calls
-        && calls.mayMarkQueued(state, call)) {
+    if (mark == null && requester != null && calls != null && calls.mayMarkQueued(state, call)) {
       mark = requester.markQueued(calls);
     }
   }
@@ -132,25 +160,33 @@ final class CallWait<S> {
 
   /** Returns whether the log may show the call as unsent, so that it needs {@link #markSent}. */
   boolean isMarked() {
-    return mark != null
-        || (protocol instanceof QueuedCalls<S> calls && calls.isMarkedQueued(state, call));
+    return mark != null || (calls != null && calls.isMarkedQueued(state, call));
   }
 
   /** Blocks for the result of {@link Requester#markSent}. */
   @Nullable S markSent() {
-    return requester != null && protocol instanceof QueuedCalls<S> calls
-        ? requester.markSent(calls).join()
-        : state;
+    return requester != null && calls != null ? requester.markSent(calls).join() : state;
   }
 
   /** Returns whether this call could be marked, and its end may let a queued one be sent. */
   boolean mayPrecedeQueuedCalls() {
-    if (!(protocol instanceof QueuedCalls<S> calls)) {
+    if (calls == null) {
       return false;
     }
     CountedLimit atMost = calls.atMost(state, call);
     return (isMarked() || calls.mayMarkQueued(state, call))
         && (atMost == null || atMost.hasWaiting());
+  }
+
+  /** Returns whether the wait has ended without a turn, so that the call must not be sent. */
+  boolean hasMissedTurn() {
+    StepQueues.Place held = place;
+    return held != null && held.hasMissedTurn();
+  }
+
+  /** Reports, at most once, that the transaction has cancelled this call. */
+  void onCancelled() {
+    countCancellation.run();
   }
 
   /** Frees the slot of {@code atMost}, if the call holds one. */

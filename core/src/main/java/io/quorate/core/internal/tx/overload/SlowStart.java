@@ -1,14 +1,9 @@
 package io.quorate.core.internal.tx.overload;
 
-import java.util.HashSet;
-import java.util.LinkedHashSet;
-import java.util.SequencedSet;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
-
 /**
- * Limits the concurrent calls of one saga step after they have overloaded its participant. Without
- * a limit, retries queue behind abandoned requests and time out too (congestion collapse).
+ * Computes the concurrency limit of one saga step after its calls have overloaded its participant.
+ * Without a limit, retries queue behind abandoned requests and time out too (congestion collapse).
+ * {@link Admission} decides which calls wait for the limit, and in which order they are sent.
  *
  * <p><b>Detecting an overload.</b> A step starts without a limit, and counts two kinds of result.
  *
@@ -34,23 +29,19 @@ import org.jspecify.annotations.Nullable;
  *   <li>The limit ends at a known verdict that leaves fewer calls than it allows.
  * </ul>
  *
- * <p><b>Admitting calls.</b> A call is <i>fresh</i> unless it is a retry of a saga that may already
- * have timed out; see {@link StepQueues#enter}. A step can have several destinations, such as
- * tenants, and the retries for one that hangs must not block the calls to the others.
+ * <p><b>Exceeding the limit.</b> A call whose saga is about to expire is sent above the limit only
+ * if the participant <i>keeps up</i>: answers outnumber losses and fewer than 8 in a row were slow,
+ * or a known verdict took at most 5 ms during the last timeout. Otherwise such calls would keep
+ * timing out, and prolong the overload.
  *
- * <ul>
- *   <li>Fresh calls are admitted before the others, and each kind in order of arrival.
- *   <li>While fewer than 8 fresh calls are in flight, one is admitted even above the limit. It
- *       counts as in flight, but its verdict is ignored: a healthy destination would otherwise
- *       raise the limit for the overloaded one.
- * </ul>
+ * <p><b>Repeated compensations and settling calls</b> have a separate limit. It counts a loss even
+ * without evidence of a queue, because their many attempts pile up at a participant that hangs, and
+ * keep it overloaded when it resumes. Its {@code loss} is always the step's timeout.
  *
  * <p>Pure, and not thread-safe. Times are nanoseconds, and {@code now} must not be negative or
  * decrease.
- *
- * @param <C> a call, which must not equal another call that is waiting or in flight
  */
-final class SlowStart<C> {
+final class SlowStart {
   /** The limit after a fallback, which is also the minimum. */
   static final int FIRST_LIMIT = 8;
 
@@ -62,9 +53,6 @@ final class SlowStart<C> {
 
   /** The margin of losses over answers, so that a few timeouts cause no fallback. */
   private static final int EXCESS_LOSSES = 32;
-
-  /** The fresh calls that may always be in flight. Bounded, because a new batch is fresh too. */
-  private static final int FRESH_PLACES = 8;
 
   /** The slow answers in a row that leave the limit unchanged, because they may be outliers. */
   private static final int SLOW_ANSWERS_TOLERATED = 8;
@@ -146,20 +134,9 @@ final class SlowStart<C> {
   private final Evidence projected = new Evidence();
 
   private final long timeout;
-  private final SequencedSet<C> waitingFresh = new LinkedHashSet<>();
-  private final SequencedSet<C> waitingRetries = new LinkedHashSet<>();
-
-  /** The fresh calls in flight, including those that were sent before the fallback. */
-  private final Set<C> freshInFlight = new HashSet<>();
-
-  /** The subset of {@link #freshInFlight} that was admitted above the limit. */
-  private final Set<C> aboveLimit = new HashSet<>();
+  private final boolean needsEvidence;
 
   private int limit = UNLIMITED;
-
-  /** Can exceed the limit: after it falls, through fresh calls and through {@link #stopWaiting}. */
-  private int inFlight;
-
   private double answers;
   private double losses;
   private long decayedAt;
@@ -170,86 +147,74 @@ final class SlowStart<C> {
   /** The moving average of the time by which answers exceed the baseline. */
   private long recentDelay;
 
-  SlowStart(Evidence shared, long timeout) {
+  private long lastAnswerAt = Long.MIN_VALUE;
+
+  /** The time of the last known verdict that was too quick to count as an answer. */
+  private long lastInstantVerdictAt = Long.MIN_VALUE;
+
+  private SlowStart(Evidence shared, long timeout, boolean needsEvidence) {
     this.shared = shared;
     this.timeout = timeout;
+    this.needsEvidence = needsEvidence;
+  }
+
+  /** Returns the slow start of a step's actions, which shares evidence with the other steps. */
+  static SlowStart forActions(Evidence shared, long timeout) {
+    return new SlowStart(shared, timeout, /* needsEvidence= */ true);
+  }
+
+  /** Returns the slow start of a step's repeated compensations and settling calls. */
+  static SlowStart forCompensations(long timeout) {
+    return new SlowStart(new Evidence(), timeout, /* needsEvidence= */ false);
+  }
+
+  int limit() {
+    return limit;
   }
 
   boolean isLimited() {
     return limit != UNLIMITED;
   }
 
-  /** Counts a call as in flight and returns true, or else queues it for {@link #admitNext}. */
-  boolean admit(C call, boolean isFresh) {
-    if (!hasPlace(isFresh)) {
-      (isFresh ? waitingFresh : waitingRetries).add(call);
-      return false;
-    }
-    start(call, isFresh);
-    return true;
+  /** Returns whether a call above the limit is likely to be answered. */
+  boolean keepsUp(long now) {
+    return (answers > losses && slowAnswersInARow < SLOW_ANSWERS_TOLERATED)
+        || lastInstantVerdictAt > now - timeout;
   }
 
-  /** Admits the next waiting call if it fits. After each ended call, repeat this until null. */
-  @Nullable C admitNext() {
-    boolean isFresh = !waitingFresh.isEmpty();
-    SequencedSet<C> waiting = isFresh ? waitingFresh : waitingRetries;
-    if (waiting.isEmpty() || !hasPlace(isFresh)) {
-      return null;
-    }
-    C call = waiting.removeFirst();
-    start(call, isFresh);
-    return call;
+  /** Returns whether a known verdict was counted during the last timeout. */
+  boolean hasRecentVerdict(long now) {
+    return Math.max(lastAnswerAt, lastInstantVerdictAt) > now - timeout;
   }
 
-  /** Admits a call regardless of the limit, if it is still waiting. It takes no fresh place. */
-  void stopWaiting(C call) {
-    if (waitingFresh.remove(call) || waitingRetries.remove(call)) {
-      inFlight++;
-    }
-  }
-
-  private boolean hasPlace(boolean isFresh) {
-    return inFlight < limit || (isFresh && freshInFlight.size() < FRESH_PLACES);
-  }
-
-  private void start(C call, boolean isFresh) {
-    if (isFresh) {
-      freshInFlight.add(call);
-      if (inFlight >= limit) {
-        aboveLimit.add(call);
-      }
-    }
-    inFlight++;
-  }
-
-  /** Frees the place of a call, and returns whether its verdict counts. */
-  private boolean end(C call) {
-    inFlight--;
-    freshInFlight.remove(call);
-    return !aboveLimit.remove(call);
-  }
-
-  /** Ends an admitted call that was cancelled or never sent, and so is no evidence. */
-  void onDropped(C call) {
-    end(call);
-  }
-
-  /** Ends an admitted call that has any verdict but {@code Unknown}. */
-  void onKnown(C call, long duration, long now) {
-    if (!end(call)) {
-      return;
-    }
+  /**
+   * Counts any verdict but {@code Unknown}.
+   *
+   * @param inFlight the step's other calls in flight
+   * @param waiting the step's calls that wait for the limit
+   */
+  void onKnown(long duration, long now, int inFlight, int waiting) {
     if (duration > ANSWER_NANOS_MIN) {
-      onAnswer(duration, now);
+      onAnswer(duration, now, inFlight);
+    } else {
+      lastInstantVerdictAt = now;
     }
-    if (inFlight + waitingFresh.size() + waitingRetries.size() < limit) {
+    if (inFlight + waiting < limit) {
       limit = UNLIMITED;
     }
   }
 
-  private void onAnswer(long duration, long now) {
+  /** Counts a known verdict that must not change the limit. */
+  void onKnownAboveLimit(long duration, long now) {
+    if (duration <= ANSWER_NANOS_MIN) {
+      lastInstantVerdictAt = now;
+    }
+  }
+
+  private void onAnswer(long duration, long now, int inFlight) {
     decay(now);
     answers++;
+    lastAnswerAt = now;
     long unqueued = baseline.add(duration);
     long delay = duration - unqueued;
     recentDelay += (delay - recentDelay) / DELAY_SMOOTHING;
@@ -276,16 +241,13 @@ final class SlowStart<C> {
     }
   }
 
-  /** Ends an admitted call whose verdict is {@code Unknown}. */
-  void onUnknown(C call, long duration, long now) {
-    if (!end(call)) {
-      return;
-    }
+  /** Counts an {@code Unknown} verdict. */
+  void onUnknown(long duration, long now) {
     // A call that ignores its interrupt ends only after a grace period.
     long loss = Math.min(duration, timeout);
     long own = Math.max(slowest.at(now), projected.at(now));
     if (duration < LOSS_NANOS_MIN
-        || Math.max(own, shared.at(now)) <= loss / LOSS_EVIDENCE_DIVISOR) {
+        || (needsEvidence && Math.max(own, shared.at(now)) <= loss / LOSS_EVIDENCE_DIVISOR)) {
       return;
     }
     decay(now);
@@ -294,7 +256,8 @@ final class SlowStart<C> {
       limit = FIRST_LIMIT;
       losses = 0;
       shared.raise(own, now);
-      fallbackLoss = loss;
+      // Without evidence, the loss may be a failure that is quicker than any answer.
+      fallbackLoss = needsEvidence ? loss : timeout;
       baseline = new Baseline();
     }
   }

@@ -11,10 +11,17 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Applies {@link SlowStart} to the threads that call the steps of one definition. Thread-safe. */
+/** Applies {@link Admission} to the threads that call the steps of one definition. Thread-safe. */
 public final class StepQueues {
   /** The minimum duration of a call whose unknown verdict may be a timeout in a queue: 1 s. */
   public static final long LOSS_NANOS_MIN = SlowStart.LOSS_NANOS_MIN;
+
+  /**
+   * The attempts of a compensation that skip its limit while the step's actions get verdicts, so
+   * that one hanging tenant does not delay the others' refunds. If all attempts did, a single
+   * verdict would let them overload the participant again.
+   */
+  private static final int EARLY_ATTEMPTS = 3;
 
   private final ProtocolId definition;
   private final Ticker ticker;
@@ -25,7 +32,8 @@ public final class StepQueues {
   private final ReentrantLock lock = new ReentrantLock();
 
   private final SlowStart.Evidence shared = new SlowStart.Evidence();
-  private final Map<String, SlowStart<Place>> steps = new HashMap<>();
+  private final Map<String, Admission<Place>> actions = new HashMap<>();
+  private final Map<String, Admission<Place>> compensations = new HashMap<>();
 
   public StepQueues(ProtocolId definition, Ticker ticker, Logger logger) {
     this.logger = logger;
@@ -35,7 +43,7 @@ public final class StepQueues {
   }
 
   /**
-   * Returns the place of a new call, which must {@linkplain Place#leave leave} it exactly once.
+   * Returns the place of a new action, which must {@linkplain Place#leave leave} it exactly once.
    *
    * @param isFresh whether the call has priority; false only for a retry whose saga has had an
    *     unknown verdict after at least {@link #LOSS_NANOS_MIN}, or was loaded with a retry due
@@ -43,29 +51,64 @@ public final class StepQueues {
   public Place enter(String step, Duration timeout, boolean isFresh) {
     lock.lock();
     try {
-      SlowStart<Place> rule =
-          steps.computeIfAbsent(step, name -> new SlowStart<>(shared, timeout.toNanos()));
-      Place place = new Place(step, rule);
-      if (!rule.admit(place, isFresh)) {
-        place.turn = new CountDownLatch(1);
-      }
-      return place;
+      Admission<Place> admission =
+          actions.computeIfAbsent(
+              step, name -> new Admission<>(SlowStart.forActions(shared, timeout.toNanos())));
+      return new Place(step, admission, /* isAction= */ true).enter(isFresh);
     } finally {
       lock.unlock();
     }
   }
 
+  /**
+   * Works like {@link #enter} for a compensation or settling call that is not fresh.
+   *
+   * @return {@code null} if the call neither waits nor counts; see {@link #EARLY_ATTEMPTS}
+   */
+  public @Nullable Place enterCompensation(String step, Duration timeout, int attempt) {
+    lock.lock();
+    try {
+      Admission<Place> ofActions = actions.get(step);
+      if (attempt <= EARLY_ATTEMPTS
+          && ofActions != null
+          && ofActions.slowStart().hasRecentVerdict(now())) {
+        return null;
+      }
+      Admission<Place> admission =
+          compensations.computeIfAbsent(
+              step, name -> new Admission<>(SlowStart.forCompensations(timeout.toNanos())));
+      return new Place(step, admission, /* isAction= */ false).enter(/* isFresh= */ false);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private long now() {
+    return ticker.nanos() - originNanos;
+  }
+
   /** The place of one call: first in the queue, if the step is limited, and then in flight. */
   public final class Place {
     private final String step;
-    private final SlowStart<Place> rule;
+    private final Admission<Place> admission;
+    private final boolean isAction;
 
     /** Null if the call was admitted immediately. */
     private @Nullable CountDownLatch turn;
 
-    private Place(String step, SlowStart<Place> rule) {
+    private volatile boolean hasMissedTurn;
+
+    private Place(String step, Admission<Place> admission, boolean isAction) {
       this.step = step;
-      this.rule = rule;
+      this.admission = admission;
+      this.isAction = isAction;
+    }
+
+    private Place enter(boolean isFresh) {
+      if (!admission.admit(this, isFresh)) {
+        turn = new CountDownLatch(1);
+      }
+      return this;
     }
 
     /** Returns whether the call was queued. */
@@ -73,7 +116,7 @@ public final class StepQueues {
       return turn != null;
     }
 
-    /** Blocks until it is this call's turn, or until {@link #stopWaiting}. */
+    /** Blocks until it is this call's turn, or until another method ends its wait. */
     public void await() throws InterruptedException {
       if (turn != null) {
         turn.await();
@@ -82,15 +125,38 @@ public final class StepQueues {
 
     /** Lets the call proceed, even above the limit. */
     public void stopWaiting() {
-      lock.lock();
-      try {
-        rule.stopWaiting(this);
-        if (turn != null) {
-          turn.countDown();
-        }
-      } finally {
-        lock.unlock();
-      }
+      update(this::proceed);
+    }
+
+    /** Lets the call proceed if the participant keeps up, and otherwise makes it fresh. */
+    public void hurry() {
+      update(
+          () -> {
+            if (admission.slowStart().keepsUp(now())) {
+              proceed();
+            } else {
+              admission.makeFresh(this);
+            }
+          });
+    }
+
+    /** Ends the wait without a turn, unless the call has already been admitted. */
+    public void missTurn() {
+      update(
+          () -> {
+            hasMissedTurn = admission.stopWaiting(this);
+            wake();
+          });
+    }
+
+    /** Returns whether {@link #missTurn} has ended the wait, so that the call must not be sent. */
+    public boolean hasMissedTurn() {
+      return hasMissedTurn;
+    }
+
+    /** Reports, at most once, that the call is no longer wanted. */
+    public void onCancelled() {
+      update(() -> admission.onCancelled(this));
     }
 
     /**
@@ -105,36 +171,69 @@ public final class StepQueues {
       lock.lock();
       try {
         if (turn != null) {
-          rule.stopWaiting(this);
+          admission.stopWaiting(this);
         }
-        wasLimited = rule.isLimited();
-        count(verdict, durationNanos, ticker.nanos() - originNanos);
-        isLimited = rule.isLimited();
-        for (Place next = rule.admitNext(); next != null; next = rule.admitNext()) {
-          next.stopWaiting();
-        }
+        wasLimited = admission.slowStart().isLimited();
+        count(verdict, durationNanos);
+        isLimited = admission.slowStart().isLimited();
+        admitWaiting();
       } finally {
         lock.unlock();
       }
-      if (isLimited && !wasLimited) {
+      // The limit of compensations is no evidence of an overload. Each missed turn is logged.
+      if (isAction && isLimited != wasLimited) {
+        logChange(isLimited);
+      }
+    }
+
+    private void logChange(boolean isLimited) {
+      if (isLimited) {
         logger.warn(
             "participant overloaded definition={} branch={}; the step falls back to {}"
                 + " concurrent calls, and the others wait. Set atMost on it to prevent this",
             definition,
             step,
             SlowStart.FIRST_LIMIT);
-      } else if (wasLimited && !isLimited) {
+      } else {
         logger.info("call limit ended definition={} branch={}", definition, step);
       }
     }
 
-    private void count(@Nullable Verdict verdict, long duration, long now) {
+    private void count(@Nullable Verdict verdict, long duration) {
       if (verdict == null) {
-        rule.onDropped(this);
+        admission.onDropped(this);
       } else if (verdict instanceof Verdict.Unknown) {
-        rule.onUnknown(this, duration, now);
+        admission.onUnknown(this, duration, now());
       } else {
-        rule.onKnown(this, duration, now);
+        admission.onKnown(this, duration, now());
+      }
+    }
+
+    /** Applies a change under the lock, and then admits the calls that fit. */
+    private void update(Runnable change) {
+      lock.lock();
+      try {
+        change.run();
+        admitWaiting();
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    private void admitWaiting() {
+      for (Place next = admission.admitNext(); next != null; next = admission.admitNext()) {
+        next.wake();
+      }
+    }
+
+    private void proceed() {
+      admission.stopWaiting(this);
+      wake();
+    }
+
+    private void wake() {
+      if (turn != null) {
+        turn.countDown();
       }
     }
   }

@@ -1,6 +1,8 @@
 /**
- * Limits the calls of a saga step that has overloaded its participant. {@code SlowStart} is the
- * pure rule, and {@code StepQueues} makes the engine's threads wait for it.
+ * Limits the concurrent calls of a saga step. {@code CountedLimit} is the fixed limit of {@code
+ * atMost}. Without one, {@code SlowStart} computes a limit after an overload, {@code Admission}
+ * chooses the calls that it admits, and {@code StepQueues} makes the engine's threads wait for
+ * them. Under both limits, a {@code WaitingLine} orders the waiting calls.
  *
  * <p>For terminology, see {@link io.quorate.core.tx}.
  */

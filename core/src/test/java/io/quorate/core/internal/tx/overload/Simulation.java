@@ -41,7 +41,7 @@ final class Simulation {
   private final boolean hasRule;
   private final Retry retry;
   private final double clientTimeout;
-  private final Map<Integer, SlowStart<Attempt>> replicas = new HashMap<>();
+  private final Map<Integer, Admission<Attempt>> replicas = new HashMap<>();
   private final Queue<Event> events =
       new PriorityQueue<>(Comparator.comparingDouble(Event::at).thenComparingLong(Event::number));
   private final List<Saga> ended = new ArrayList<>();
@@ -61,9 +61,10 @@ final class Simulation {
   }
 
   void start(double at, int replica, Participant participant) {
-    SlowStart<Attempt> rule =
+    Admission<Attempt> rule =
         replicas.computeIfAbsent(
-            replica, any -> new SlowStart<>(new SlowStart.Evidence(), nanos(TIMEOUT)));
+            replica,
+            any -> new Admission<>(SlowStart.forActions(new SlowStart.Evidence(), nanos(TIMEOUT))));
     started++;
     after(at, new Attempt(rule, participant, at, 1)::begin);
   }
@@ -91,7 +92,7 @@ final class Simulation {
   }
 
   final class Attempt {
-    private final SlowStart<Attempt> rule;
+    private final Admission<Attempt> rule;
     private final Participant participant;
     private final double startedAt;
     private final int number;
@@ -99,7 +100,7 @@ final class Simulation {
     private boolean hasEnded;
 
     private Attempt(
-        SlowStart<Attempt> rule, Participant participant, double startedAt, int number) {
+        Admission<Attempt> rule, Participant participant, double startedAt, int number) {
       this.rule = rule;
       this.participant = participant;
       this.startedAt = startedAt;
@@ -139,7 +140,7 @@ final class Simulation {
       } else {
         rule.onUnknown(this, nanos(now - sentAt), nanos(now));
       }
-      wasLimited |= rule.isLimited();
+      wasLimited |= rule.slowStart().isLimited();
       for (Attempt next = rule.admitNext(); next != null; next = rule.admitNext()) {
         next.send();
       }

@@ -24,9 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests each rule, and then whole batches in virtual time. */
 class SlowStartTest {
   private final SlowStart.Evidence shared = new SlowStart.Evidence();
-  private final SlowStart<Integer> step = new SlowStart<>(shared, nanos(30));
+  private final Admission<Integer> step = new Admission<>(SlowStart.forActions(shared, nanos(30)));
 
-  private static void answer(SlowStart<Integer> rule, int calls, double duration, double at) {
+  private static void answer(Admission<Integer> rule, int calls, double duration, double at) {
     for (int i = 0; i < calls; i++) {
       assertThat(rule.admit(i, false)).isTrue();
       rule.onKnown(i, nanos(duration), nanos(at));
@@ -88,7 +88,7 @@ class SlowStartTest {
     answer(step, 1_000, 0.005, 30);
     lose(losses, after, at);
 
-    assertThat(step.isLimited()).as(name).isEqualTo(falls);
+    assertThat(step.slowStart().isLimited()).as(name).isEqualTo(falls);
   }
 
   @Test
@@ -105,20 +105,20 @@ class SlowStartTest {
     step.onKnown(3, nanos(20), nanos(50));
     assertThat(admitted()).containsExactly(13);
     step.onUnknown(4, nanos(30), nanos(60));
-    assertThat(step.isLimited()).isTrue();
+    assertThat(step.slowStart().isLimited()).isTrue();
     step.onKnown(5, nanos(20), nanos(60));
-    assertThat(step.isLimited()).isFalse();
+    assertThat(step.slowStart().isLimited()).isFalse();
   }
 
   @ParameterizedTest
   @CsvSource({"0.4, true", "29, false"})
   void another_step_is_evidence_only_if_its_answers_have_slowed(double usual, boolean falls) {
-    var earlier = new SlowStart<Integer>(shared, nanos(30));
+    var earlier = new Admission<Integer>(SlowStart.forActions(shared, nanos(30)));
     answer(earlier, 8, usual, 29);
     answer(earlier, 8, 29, 30);
     lose(32, 30, 30);
 
-    assertThat(step.isLimited()).isEqualTo(falls);
+    assertThat(step.slowStart().isLimited()).isEqualTo(falls);
   }
 
   @Test
@@ -128,7 +128,7 @@ class SlowStartTest {
     answer(step, 5, 0.05, 30);
     lose(150, 30, 30);
 
-    assertThat(step.isLimited()).isFalse();
+    assertThat(step.slowStart().isLimited()).isFalse();
   }
 
   @Test
@@ -233,6 +233,67 @@ class SlowStartTest {
     assertThat(admittedByAnswers(16, 24, 20)).as("the limit falls from 16 to 8").isZero();
     assertThat(admittedByAnswers(24, 25, 20)).as("it stays at 8").isOne();
     assertThat(admittedByAnswers(25, 26, 20)).as("20 s is now quick").isEqualTo(2);
+  }
+
+  @Test
+  void a_participant_keeps_up_until_eight_answers_in_a_row_are_slow() {
+    fallBack();
+    offerRetries(0, 100);
+    admittedByAnswers(0, 8, 1);
+
+    admittedByAnswers(8, 15, 20);
+    assertThat(step.slowStart().keepsUp(nanos(60))).isTrue();
+    admittedByAnswers(15, 16, 20);
+    assertThat(step.slowStart().keepsUp(nanos(60))).isFalse();
+  }
+
+  @Test
+  void after_losses_only_a_recent_instant_verdict_shows_that_a_participant_keeps_up() {
+    fallBack();
+    lose(2, 30, 30);
+    assertThat(step.slowStart().keepsUp(nanos(30))).isFalse();
+
+    offerRetries(0, 20);
+    offerFresh(100, 101);
+    step.onKnown(100, nanos(0.005), nanos(31));
+
+    assertThat(step.slowStart().keepsUp(nanos(60))).isTrue();
+    assertThat(step.slowStart().keepsUp(nanos(61))).isFalse();
+  }
+
+  @Test
+  void a_retry_that_is_made_fresh_passes_the_other_retries() {
+    fallBack();
+    offerRetries(0, 20);
+
+    step.makeFresh(15);
+
+    assertThat(admitted()).containsExactly(15);
+  }
+
+  @Test
+  void only_cancellations_of_fresh_calls_let_the_newest_go_first() {
+    fallBack();
+    offerRetries(0, 20);
+    offerFresh(100, 120);
+
+    IntStream.range(0, 20).forEach(step::onCancelled);
+    step.onDropped(100);
+    assertThat(admitted()).containsExactly(108);
+
+    IntStream.range(101, 105).forEach(step::onCancelled);
+    step.onDropped(101);
+    assertThat(admitted()).containsExactly(119);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"31, 30, false", "32, 30, true", "500, 0.9, false"})
+  void compensations_fall_back_without_evidence_of_a_queue(int lost, double after, boolean falls) {
+    var compensations = SlowStart.forCompensations(nanos(30));
+
+    IntStream.range(0, lost).forEach(call -> compensations.onUnknown(nanos(after), nanos(30)));
+
+    assertThat(compensations.isLimited()).isEqualTo(falls);
   }
 
   record Workload(String name, int sagas, Service service, Consumer<SimulatedBatch> setUp) {
