@@ -322,10 +322,15 @@ public final class Step<I, R> {
 
   /**
    * Limits the concurrent calls of this step in this process, counting actions and compensations
-   * across all sagas that use it. Further calls wait in order of arrival, and their {@link
-   * #timeout(Duration)} starts after the wait. By default there is no limit until the step has
-   * overloaded its participant, so that most calls time out. It then falls back to 8 calls, and
-   * raises that number as responses return quickly. Setting this option turns that slow start off.
+   * across all sagas that use it. Further calls wait, and their {@link #timeout(Duration)} starts
+   * after the wait. They are sent in order of arrival, except that the newest goes first while
+   * callers or deadlines keep cancelling the oldest. Set a limit if the participant runs above
+   * about half of its capacity, because an undone saga costs it an action and a compensation.
+   *
+   * <p>By default there is no limit until the step has overloaded its participant, so that most
+   * calls time out. It then falls back to 8 calls, and adapts that number to the response times.
+   * Repeated compensations and settling calls are limited separately in the same way. Setting this
+   * option turns both of these slow starts off.
    *
    * @param calls the maximum number of concurrent calls, at least 1
    */
