@@ -3,6 +3,7 @@ package io.quorate.twopc;
 import io.quorate.core.internal.DataSources;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.sql.SqlFailures;
+import io.quorate.twopc.RecoveryConnections.Work;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -50,10 +51,12 @@ final class PostgresStore implements ResourceManager {
       "select pg_terminate_backend(pid) from pg_stat_activity where backend_xid = ?::xid8::xid";
 
   private final DataSource source;
+  private final RecoveryConnections recoveryConnections;
   private final ServerIdentity servers = new ServerIdentity();
 
   PostgresStore(DataSource source) {
     this.source = source;
+    recoveryConnections = new RecoveryConnections(source);
   }
 
   @Override
@@ -74,28 +77,26 @@ final class PostgresStore implements ResourceManager {
     return servers;
   }
 
-  private interface Work<T> {
-    T on(Connection connection) throws SQLException;
+  /** Runs work on a recovery connection in autocommit mode, regardless of the pool's settings. */
+  private <T> T withAutoCommit(Work<T> work) throws SQLException {
+    return recoveryConnections.run(connection -> withAutoCommit(connection, work));
   }
 
-  /** Runs work on a borrowed connection in autocommit mode, regardless of the pool's settings. */
-  private <T> T withAutoCommit(Work<T> work) throws SQLException {
-    try (Connection connection = DataSources.connect(source)) {
-      boolean autoCommit = connection.getAutoCommit();
-      connection.setAutoCommit(true);
-      int timeoutMillis = connection.getNetworkTimeout();
-      connection.setNetworkTimeout(
-          Runnable::run, timeoutMillis == 0 ? NETWORK_TIMEOUT_MILLIS : timeoutMillis);
-      try {
-        return work.on(connection);
-      } catch (SQLException failed) {
-        SqlFailures.evictIfReadOnly(connection, failed);
-        throw failed;
-      } finally {
-        if (!connection.isClosed()) {
-          connection.setNetworkTimeout(Runnable::run, timeoutMillis);
-          connection.setAutoCommit(autoCommit);
-        }
+  private static <T> T withAutoCommit(Connection connection, Work<T> work) throws SQLException {
+    boolean autoCommit = connection.getAutoCommit();
+    connection.setAutoCommit(true);
+    int timeoutMillis = connection.getNetworkTimeout();
+    connection.setNetworkTimeout(
+        Runnable::run, timeoutMillis == 0 ? NETWORK_TIMEOUT_MILLIS : timeoutMillis);
+    try {
+      return work.on(connection);
+    } catch (SQLException failed) {
+      SqlFailures.evictIfReadOnly(connection, failed);
+      throw failed;
+    } finally {
+      if (!connection.isClosed()) {
+        connection.setNetworkTimeout(Runnable::run, timeoutMillis);
+        connection.setAutoCommit(autoCommit);
       }
     }
   }

@@ -3,7 +3,7 @@ package io.quorate.core.internal.tx.database;
 import com.zaxxer.hikari.HikariConfig;
 import javax.sql.DataSource;
 
-/** Copies an application's HikariCP pool for the log. This class loads without HikariCP. */
+/** Copies an application's HikariCP pool. This class loads without HikariCP. */
 public final class HikariCopies {
   private HikariCopies() {}
 
