@@ -61,8 +61,7 @@ final class RollbackTableTest {
   @Test
   void the_table_of_previews_maps_each_number_to_its_commit() throws IOException {
     List<String> expected = new ArrayList<>();
-    // Later previews have their number in the manifest.
-    for (String commit : Release.listed().subList(0, 7)) {
+    for (String commit : Release.listed()) {
       expected.add(previewOf(commit) + " `" + commit + "`");
     }
 

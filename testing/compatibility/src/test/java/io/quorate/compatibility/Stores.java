@@ -31,6 +31,7 @@ final class Stores {
   private static final String FOURTH = "8bbf46f1";
   private static final String FIFTH = "3661fcea";
   private static final String SIXTH = "bcf0be03";
+  private static final String EIGHTH = "369961a8";
 
   private Stores() {}
 
@@ -56,6 +57,8 @@ final class Stores {
       all.add(
           new Entry("barrier/" + backend, since(FIRST, backend), () -> new BarrierStore(backend)));
       all.add(new Entry("due-times/" + backend, FIFTH, () -> new AgedSagaStore(backend)));
+      all.add(
+          new Entry("unfinished-work/" + backend, EIGHTH, () -> new UnfinishedWorkStore(backend)));
     }
     for (Backend backend : List.of(Backend.POSTGRESQL, Backend.MYSQL)) {
       all.add(new Entry("indexes/" + backend, FIFTH, () -> new IndexStore(backend)));
@@ -63,6 +66,7 @@ final class Stores {
     all.add(new Entry("receipts", FIFTH, () -> new ReceiptStore()));
     all.add(new Entry("settling", SIXTH, () -> new SettlingSagaStore()));
     all.add(new Entry("shortened-keys", SIXTH, () -> new ShortenedKeyStore()));
+    all.add(new Entry("queued", EIGHTH, () -> new QueuedSagaStore()));
     all.add(new Entry("raft", FIRST, () -> new RaftGroupStore()));
     all.add(new Entry("raft-identity", SECOND, () -> new RaftIdentityStore()));
     all.add(new Entry("raft-durable", FOURTH, () -> new DurableGroupStore()));
