@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -127,9 +128,11 @@ final class IncidentRecoveryTest extends Running {
     arrive(35, 75);
     provider.takes(SERVICE_TIME);
     provider.restart();
-    arrive(70, 75);
+    arrive(30, 75);
 
-    assertServiceHasReturned(75);
+    var late = arrive(5, 75);
+    arrive(32, 75); // They may wait for the backlog until their deadline.
+    assertAll(late, Outcome.Done.class);
   }
 
   @ParameterizedTest
@@ -247,11 +250,63 @@ final class IncidentRecoveryTest extends Running {
     startBatch();
     time.advance(TIMEOUT.multipliedBy(5));
 
-    start("other tenant");
+    var unused = start("other tenant");
     arrive(12, 5);
 
     assertThat(refunds.get("other tenant")).hasSize(3);
     arrive(4, 5);
     assertThat(refunds.get("other tenant")).as("the fourth attempt waits").hasSize(3);
+  }
+
+  @Test
+  void compensations_miss_no_turn_at_a_responsive_participant() throws Exception {
+    openWithHangingRefunds(6, API);
+
+    var orders = startBatch();
+    arrive(50, 5);
+
+    assertAll(orders, Outcome.Parked.class);
+    assertThat(refunds.get("order 99")).hasSize(6);
+  }
+
+  @Test
+  void a_hanging_tenant_behind_at_most_does_not_make_other_orders_expire() throws Exception {
+    var hanging = new CountDownLatch(1);
+    var reserve =
+        steps.compensatable(
+            "reserve",
+            (call, tenant) -> {
+              if (tenant.equals("hanging")) {
+                hanging.await();
+              }
+              provider.request();
+            },
+            (call, tenant) -> {});
+    open(order(reserve.atMost(WORKERS)).deadline(ofSeconds(3)));
+
+    List<CompletableFuture<? extends Outcome<?>>> healthy = new ArrayList<>();
+    for (int second = 0; second < 60; second++) {
+      var unused = start("hanging");
+      healthy.addAll(arrive(1, 15));
+      unused = start("hanging");
+    }
+    time.advance(ofSeconds(3));
+
+    assertAll(healthy, Outcome.Done.class);
+  }
+
+  @Test
+  void a_burst_that_expires_behind_at_most_does_not_take_later_orders_along() throws Exception {
+    open(order(charge.atMost(WORKERS)).deadline(ofSeconds(4)));
+
+    for (int i = 0; i < 90; i++) {
+      var unused = start("burst");
+      time.advance(ofMillis(1));
+    }
+    time.advance(ofMillis(800));
+    var later = arrive(10, 50);
+    time.advance(ofSeconds(4));
+
+    assertAll(later, Outcome.Done.class);
   }
 }

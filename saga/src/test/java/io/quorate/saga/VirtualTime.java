@@ -47,12 +47,18 @@ final class VirtualTime implements Platform, Timers {
 
   private volatile long nanos;
 
-  /** Opens a coordinator that keeps its waiting sagas in memory, where this clock wakes them. */
+  /**
+   * Opens a coordinator that keeps its waiting sagas in memory, where this clock wakes them. Its
+   * polls and lease renewals run in real time, on threads that this clock cannot wait for, so they
+   * are as rare as possible.
+   */
   SagaCoordinator open(SagaDefinition<?> saga) throws Exception {
     RuntimeConfig config =
         RuntimeConfig.defaults()
             .withCloseWait(Duration.ZERO)
             .withEvictAfter(Duration.ofDays(1))
+            .withLease(Duration.ofDays(1))
+            .withPollInterval(Duration.ofMinutes(1))
             .withObserver(new CallThreads());
     return SagaCoordinator.open(
         new MemoryLog(() -> ORIGIN.plusNanos(nanos)), configure(config), saga);

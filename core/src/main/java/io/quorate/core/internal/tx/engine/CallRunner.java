@@ -313,7 +313,7 @@ final class CallRunner {
       try {
         if (!completed) {
           if (!cancelled) {
-            wait.onCancelled();
+            wait.onCancelled(wasSent ? ticker.nanos() - sentNanos : 0);
           }
           cancelled = true;
           interruptThread();

@@ -40,7 +40,7 @@ final class CallWait<S> {
   private final @Nullable Requester<S> requester;
 
   private Runnable releaseSlot = () -> {};
-  private volatile Runnable countCancellation = () -> {};
+  private volatile CountedLimit.@Nullable Turn turn;
   private volatile @Nullable CompletableFuture<?> mark;
 
   /** Held until the verdict, so an abandoned call frees it, unlike a slot of {@code atMost}. */
@@ -67,10 +67,10 @@ final class CallWait<S> {
       if (atMost == null) {
         return awaitTurn(calls);
       }
-      CountedLimit.Turn turn = atMost.newTurn(calls.isAction(state, call));
-      countCancellation = turn::onCancelled;
-      countWhile(() -> turn.acquire(this::markQueued));
-      releaseSlot = turn::release;
+      CountedLimit.Turn own = atMost.newTurn(calls.isAction(state, call));
+      turn = own;
+      countWhile(() -> own.acquire(this::markQueued));
+      releaseSlot = own::release;
       return true;
     }
     CallLimit slots = protocol.slots(state, call).orElse(null);
@@ -87,12 +87,8 @@ final class CallWait<S> {
       return false;
     }
     StepQueues.Place entered = enter(calls, requester, step);
-    if (entered == null) {
-      return false;
-    }
     place = entered;
-    countCancellation = entered::onCancelled;
-    if (!entered.mustWait()) {
+    if (entered == null || !entered.mustWait()) {
       return false;
     }
     markQueued();
@@ -122,7 +118,7 @@ final class CallWait<S> {
       QueuedCalls<S> calls, Requester<S> requester, StepQueues.Place entered) {
     if (!calls.isAction(state, call)) {
       // Without a bound, sagas at a hanging participant would stay in memory for days, unparked.
-      return with.after().apply(call.timeout(), entered::missTurn);
+      return with.after().apply(call.timeout(), entered::timeOut);
     }
     Instant deadline = calls.deadline(state, call);
     if (deadline == null) {
@@ -184,9 +180,19 @@ final class CallWait<S> {
     return held != null && held.hasMissedTurn();
   }
 
-  /** Reports, at most once, that the transaction has cancelled this call. */
-  void onCancelled() {
-    countCancellation.run();
+  /**
+   * Reports, at most once, that the transaction has cancelled this call.
+   *
+   * @param durationNanos the time since the call was sent, or zero
+   */
+  void onCancelled(long durationNanos) {
+    CountedLimit.Turn own = turn;
+    StepQueues.Place held = place;
+    if (own != null) {
+      own.onCancelled(durationNanos);
+    } else if (held != null) {
+      held.onCancelled(durationNanos);
+    }
   }
 
   /** Frees the slot of {@code atMost}, if the call holds one. */
@@ -205,6 +211,10 @@ final class CallWait<S> {
         && verdict instanceof Verdict.Unknown
         && durationNanos >= StepQueues.LOSS_NANOS_MIN) {
       requester.onLoss();
+    }
+    CountedLimit.Turn own = turn;
+    if (own != null && verdict != null && !(verdict instanceof Verdict.Unknown)) {
+      own.onAnswered(durationNanos);
     }
     StepQueues.Place held = place;
     if (held != null) {

@@ -91,9 +91,9 @@ final class Admission<C> {
   }
 
   /** Reports, at most once and before the call ends, that it is no longer wanted. */
-  void onCancelled(C call) {
+  void onCancelled(C call, long duration) {
     if (freshInFlight.contains(call) || waitingFresh.contains(call)) {
-      waitingFresh.onCancelled(call);
+      waitingFresh.onCancelled(call, duration);
     }
   }
 
@@ -104,10 +104,10 @@ final class Admission<C> {
 
   /** Ends an admitted call that has any verdict but {@code Unknown}. */
   void onKnown(C call, long duration, long now) {
+    waitingFresh.onAnswered(duration);
+    slowStart.observeKnown(duration, now);
     if (end(call)) {
       slowStart.onKnown(duration, now, inFlight, waitingFresh.size() + waitingRetries.size());
-    } else {
-      slowStart.onKnownAboveLimit(duration, now);
     }
   }
 
@@ -136,6 +136,7 @@ final class Admission<C> {
   private boolean end(C call) {
     inFlight--;
     freshInFlight.remove(call);
+    waitingFresh.onEnded(call);
     return !aboveLimit.remove(call);
   }
 }

@@ -85,9 +85,16 @@ public final class CountedLimit {
       }
     }
 
-    /** Reports, at most once, that the call is no longer wanted. */
-    public void onCancelled() {
-      update(() -> waiting.onCancelled(this));
+    /** Reports, at most once, that the call is no longer wanted after this time in flight. */
+    public void onCancelled(long durationNanos) {
+      update(() -> waiting.onCancelled(this, durationNanos));
+    }
+
+    /** Reports how long the call took to get a known verdict. */
+    public void onAnswered(long durationNanos) {
+      if (isAction) {
+        update(() -> waiting.onAnswered(durationNanos));
+      }
     }
 
     /** Releases the slot that was obtained with {@link #acquire}. */
@@ -99,6 +106,7 @@ public final class CountedLimit {
     private void leave() {
       if (!waiting.remove(this)) {
         admitted--;
+        waiting.onEnded(this);
       }
     }
   }

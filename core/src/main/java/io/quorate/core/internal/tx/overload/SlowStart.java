@@ -36,7 +36,11 @@ package io.quorate.core.internal.tx.overload;
  *
  * <p><b>Repeated compensations and settling calls</b> have a separate limit. It counts a loss even
  * without evidence of a queue, because their many attempts pile up at a participant that hangs, and
- * keep it overloaded when it resumes. Its {@code loss} is always the step's timeout.
+ * keep it overloaded when it resumes. Its {@code loss} is always the step's timeout. Such a call
+ * waits for at most one timeout. It is then sent if the participant is <i>responsive</i>, and
+ * otherwise misses its turn. Responsive means that the latest known verdict of the step's actions,
+ * or of these calls, came during the last timeout and took at most half of it. Missed turns thus
+ * use up only attempts that would probably have timed out.
  *
  * <p>Pure, and not thread-safe. Times are nanoseconds, and {@code now} must not be negative or
  * decrease.
@@ -147,6 +151,8 @@ final class SlowStart {
   /** The moving average of the time by which answers exceed the baseline. */
   private long recentDelay;
 
+  private long lastKnownAt = Long.MIN_VALUE;
+  private long lastKnownDuration;
   private long lastAnswerAt = Long.MIN_VALUE;
 
   /** The time of the last known verdict that was too quick to count as an answer. */
@@ -187,8 +193,22 @@ final class SlowStart {
     return Math.max(lastAnswerAt, lastInstantVerdictAt) > now - timeout;
   }
 
+  /** Returns whether the latest known verdict is recent, and came too soon to indicate a queue. */
+  boolean isResponsive(long now) {
+    return lastKnownAt > now - timeout && lastKnownDuration <= timeout / LOSS_EVIDENCE_DIVISOR;
+  }
+
+  /** Records any verdict but {@code Unknown}, even of a call that must not change the limit. */
+  void observeKnown(long duration, long now) {
+    lastKnownAt = now;
+    lastKnownDuration = duration;
+    if (duration <= ANSWER_NANOS_MIN) {
+      lastInstantVerdictAt = now;
+    }
+  }
+
   /**
-   * Counts any verdict but {@code Unknown}.
+   * Adjusts the limit to any verdict but {@code Unknown}.
    *
    * @param inFlight the step's other calls in flight
    * @param waiting the step's calls that wait for the limit
@@ -196,18 +216,9 @@ final class SlowStart {
   void onKnown(long duration, long now, int inFlight, int waiting) {
     if (duration > ANSWER_NANOS_MIN) {
       onAnswer(duration, now, inFlight);
-    } else {
-      lastInstantVerdictAt = now;
     }
     if (inFlight + waiting < limit) {
       limit = UNLIMITED;
-    }
-  }
-
-  /** Counts a known verdict that must not change the limit. */
-  void onKnownAboveLimit(long duration, long now) {
-    if (duration <= ANSWER_NANOS_MIN) {
-      lastInstantVerdictAt = now;
     }
   }
 

@@ -140,23 +140,30 @@ public final class StepQueues {
           });
     }
 
-    /** Ends the wait without a turn, unless the call has already been admitted. */
-    public void missTurn() {
+    /** Ends the wait of a compensation, which misses its turn at an unresponsive participant. */
+    public void timeOut() {
       update(
           () -> {
-            hasMissedTurn = admission.stopWaiting(this);
+            hasMissedTurn =
+                admission.stopWaiting(this)
+                    && !isResponsive(admission)
+                    && !isResponsive(actions.get(step));
             wake();
           });
     }
 
-    /** Returns whether {@link #missTurn} has ended the wait, so that the call must not be sent. */
+    private boolean isResponsive(@Nullable Admission<Place> calls) {
+      return calls != null && calls.slowStart().isResponsive(now());
+    }
+
+    /** Returns whether the call has missed its turn, so that it must not be sent. */
     public boolean hasMissedTurn() {
       return hasMissedTurn;
     }
 
-    /** Reports, at most once, that the call is no longer wanted. */
-    public void onCancelled() {
-      update(() -> admission.onCancelled(this));
+    /** Reports, at most once, that the call is no longer wanted after this time in flight. */
+    public void onCancelled(long durationNanos) {
+      update(() -> admission.onCancelled(this, durationNanos));
     }
 
     /**

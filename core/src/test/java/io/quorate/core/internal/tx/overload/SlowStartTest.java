@@ -271,19 +271,28 @@ class SlowStartTest {
     assertThat(admitted()).containsExactly(15);
   }
 
-  @Test
-  void only_cancellations_of_fresh_calls_let_the_newest_go_first() {
+  @ParameterizedTest
+  @CsvSource({"0, 109", "100, 119"})
+  void only_cancellations_of_fresh_calls_let_the_newest_go_first(int firstCancelled, int next) {
     fallBack();
     offerRetries(0, 20);
-    offerFresh(100, 120);
+    offerFresh(100, 109);
 
-    IntStream.range(0, 20).forEach(step::onCancelled);
+    IntStream.range(firstCancelled, firstCancelled + 5).forEach(call -> step.onCancelled(call, 0));
+    offerFresh(109, 120);
+    step.stopWaiting(108);
     step.onDropped(100);
-    assertThat(admitted()).containsExactly(108);
 
-    IntStream.range(101, 105).forEach(step::onCancelled);
-    step.onDropped(101);
-    assertThat(admitted()).containsExactly(119);
+    assertThat(admitted()).containsExactly(next);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"15, 59, true", "16, 59, false", "15, 60, false"})
+  void a_participant_is_responsive_after_a_recent_quick_verdict(int took, int at, boolean is) {
+    answer(step, 1, 0.1, 29);
+    answer(step, 1, took, 30);
+
+    assertThat(step.slowStart().isResponsive(nanos(at))).isEqualTo(is);
   }
 
   @ParameterizedTest
