@@ -15,11 +15,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +42,10 @@ final class IncidentRecoveryTest extends Running {
 
   private static final class BreakerOpen extends RuntimeException implements NotSent {}
 
+  private interface Refund {
+    void send(String order) throws InterruptedException;
+  }
+
   private final VirtualTime time = new VirtualTime();
   private final QueueingServer provider = new QueueingServer(time, WORKERS, SERVICE_TIME);
   private final Step<String, Void> charge =
@@ -53,6 +59,7 @@ final class IncidentRecoveryTest extends Running {
   /** The times at which each order's compensation was sent. */
   private final Map<String, List<Duration>> refunds = new ConcurrentHashMap<>();
 
+  private Refund refund = order -> provider.request();
   private SagaDefinition<String> saga;
   private SagaCoordinator sagas;
   private int started;
@@ -194,7 +201,7 @@ final class IncidentRecoveryTest extends Running {
               refunds
                   .computeIfAbsent(order, any -> new CopyOnWriteArrayList<>())
                   .add(time.elapsed());
-              provider.request();
+              refund.send(order);
             });
     var retry = Retry.exponential(ofMillis(10), ofMillis(10)).attempts(attempts);
     var ship =
@@ -259,14 +266,40 @@ final class IncidentRecoveryTest extends Running {
   }
 
   @Test
-  void compensations_miss_no_turn_at_a_responsive_participant() throws Exception {
+  void compensations_miss_no_turn_while_some_of_them_get_quick_answers() throws Exception {
+    var requests = new AtomicInteger();
+    Set<String> answered = ConcurrentHashMap.newKeySet();
+    refund =
+        order -> {
+          // Three of four requests are lost.
+          if (requests.incrementAndGet() % 4 != 0) {
+            provider.request();
+          } else {
+            answered.add(order);
+          }
+        };
     openWithHangingRefunds(6, API);
 
     var orders = startBatch();
-    arrive(50, 5);
+    time.advance(TIMEOUT.multipliedBy(12));
+
+    assertThat(orders).allMatch(CompletableFuture::isDone);
+    assertThat(refunds)
+        .allSatisfy(
+            (order, sent) ->
+                assertThat(answered.contains(order) || sent.size() == 6).as(order).isTrue());
+  }
+
+  @Test
+  void answers_to_actions_do_not_release_the_compensations_of_a_stalled_destination()
+      throws Exception {
+    openWithHangingRefunds(12, API);
+
+    var orders = startBatch();
+    arrive(100, 5);
 
     assertAll(orders, Outcome.Parked.class);
-    assertThat(refunds.get("order 99")).hasSize(6);
+    assertThat(refunds.get("order 99")).hasSizeLessThan(9);
   }
 
   @Test

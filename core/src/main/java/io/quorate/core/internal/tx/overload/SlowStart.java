@@ -38,9 +38,9 @@ package io.quorate.core.internal.tx.overload;
  * without evidence of a queue, because their many attempts pile up at a participant that hangs, and
  * keep it overloaded when it resumes. Its {@code loss} is always the step's timeout. Such a call
  * waits for at most one timeout. It is then sent if the participant is <i>responsive</i>, and
- * otherwise misses its turn. Responsive means that the latest known verdict of the step's actions,
- * or of these calls, came during the last timeout and took at most half of it. Missed turns thus
- * use up only attempts that would probably have timed out.
+ * otherwise misses its turn. Responsive means that the latest known verdict of these calls came
+ * during the last timeout, and took at most half of it. Verdicts of actions do not count, because
+ * one healthy destination would let all calls flood an overloaded one.
  *
  * <p>Pure, and not thread-safe. Times are nanoseconds, and {@code now} must not be negative or
  * decrease.

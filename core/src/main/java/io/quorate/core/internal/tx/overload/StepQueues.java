@@ -145,15 +145,9 @@ public final class StepQueues {
       update(
           () -> {
             hasMissedTurn =
-                admission.stopWaiting(this)
-                    && !isResponsive(admission)
-                    && !isResponsive(actions.get(step));
+                admission.stopWaiting(this) && !admission.slowStart().isResponsive(now());
             wake();
           });
-    }
-
-    private boolean isResponsive(@Nullable Admission<Place> calls) {
-      return calls != null && calls.slowStart().isResponsive(now());
     }
 
     /** Returns whether the call has missed its turn, so that it must not be sent. */
