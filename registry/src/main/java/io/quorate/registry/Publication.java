@@ -407,16 +407,14 @@ final class Publication {
   }
 
   private CompletableFuture<Void> markDraining() {
-    Instance leaving = instance.status(Instance.Status.DRAINING);
+    ByteString leaving =
+        StoredInstance.of(instance.status(Instance.Status.DRAINING), owner, epoch).write();
     return applyIfOwner(
             RequestOp.newBuilder()
                 .setRequestPut(
-                    PutRequest.newBuilder()
-                        .setKey(key)
-                        .setValue(StoredInstance.of(leaving, owner, epoch).write())
-                        .setIgnoreLease(true))
+                    PutRequest.newBuilder().setKey(key).setValue(leaving).setIgnoreLease(true))
                 .build())
-        .thenAccept(hasResponse -> {});
+        .thenAccept(hasResponse -> value = leaving); // The deletion compares with it.
   }
 
   private RequestOp deletion() {

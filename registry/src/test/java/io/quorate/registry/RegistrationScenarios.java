@@ -149,6 +149,20 @@ abstract class RegistrationScenarios {
   }
 
   @Test
+  void deregistration_sends_only_the_draining_mark_and_the_deletion() {
+    Registration registration = register(1);
+    long before = faults.count(KVGrpc.getTxnMethod());
+
+    CompletableFuture<Void> ended = registration.end();
+
+    world.await(() -> assertThat(ended).isCompleted());
+    assertThat(world.all(KEYS)).isEmpty();
+    if (kind == World.Kind.VIRTUAL) { // In real time, a slow request can add probes and retries.
+      assertThat(faults.count(KVGrpc.getTxnMethod()) - before).isEqualTo(2);
+    }
+  }
+
+  @Test
   void deregistration_survives_a_lost_response_and_an_outage() {
     Registration registration = register(1);
     faults.loseResponse(KVGrpc.getTxnMethod());
