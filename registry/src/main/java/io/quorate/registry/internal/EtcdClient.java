@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,6 +77,9 @@ public final class EtcdClient {
   private static final Status CLOSED = Status.CANCELLED.withDescription("closed");
   private static final Duration ELECTION_POLL = Duration.ofMillis(200);
 
+  /** Well below the five minutes after which a member forgets an unused token, by default. */
+  private static final Duration TOKEN_KEEP_ALIVE_INTERVAL = Duration.ofMinutes(1);
+
   private final EventLoop loop;
   private final List<Endpoint> members = new ArrayList<>();
   private final @Nullable User user;
@@ -89,11 +93,8 @@ public final class EtcdClient {
   /** When a unary request last succeeded. */
   private long lastResponseNanos;
 
-  /** The authentication that all requests share; replaced when etcd rejects its token. */
-  private @Nullable CompletableFuture<Metadata> login;
-
-  private long logins;
-  private Metadata latestHeaders = new Metadata();
+  private final SharedLogin login = new SharedLogin(this::authenticate);
+  private long tokenKeptAliveNanos;
   private final Revisions revisions = new Revisions();
   private long interruptions;
   private boolean hasTimedOutWrite;
@@ -129,6 +130,7 @@ public final class EtcdClient {
     this.reports = reports;
     states = new Members(loop, members, timeout, this::probe);
     lastResponseNanos = loop.nanos();
+    tokenKeptAliveNanos = loop.nanos();
   }
 
   /** Formats a URL for the log without its user info, which may contain a password. */
@@ -188,17 +190,9 @@ public final class EtcdClient {
   }
 
   private CompletableFuture<Member> authenticated(int number) {
-    CompletableFuture<Metadata> present = login;
-    if (present == null) {
-      present = authenticate(number);
-      login = present.isCompletedExceptionally() ? null : present;
-    }
-    long used = logins;
-    return present.thenApply(
-        headers -> {
-          latestHeaders = headers;
-          return member(number, headers, used);
-        });
+    CompletableFuture<Metadata> present = login.headers(number);
+    long used = login.number();
+    return present.thenApply(headers -> member(number, headers, used));
   }
 
   private Member member(int number, Metadata headers, long loginNumber) {
@@ -214,7 +208,6 @@ public final class EtcdClient {
   }
 
   private CompletableFuture<Metadata> authenticate(int number) {
-    logins++;
     Metadata headers = new Metadata();
     headers.put(HAS_LEADER, "true");
     if (user == null) {
@@ -222,7 +215,7 @@ public final class EtcdClient {
     }
     AuthenticateRequest request =
         AuthenticateRequest.newBuilder().setName(user.name()).setPassword(user.password()).build();
-    Member member = member(number, new Metadata(), logins);
+    Member member = member(number, new Metadata(), login.number());
     CompletableFuture<AuthenticateResponse> response =
         send(member, AuthGrpc.getAuthenticateMethod(), request);
     return response.handle(
@@ -230,7 +223,6 @@ public final class EtcdClient {
           if (failed == null) {
             headers.put(TOKEN, done.getToken());
           } else if (!isAuthenticationOff(failed)) {
-            login = null;
             Status status = Status.fromThrowable(failed);
             failed(member, AuthGrpc.getAuthenticateMethod(), status);
             throw new CompletionException(failed);
@@ -286,14 +278,49 @@ public final class EtcdClient {
 
   /**
    * Sends an idempotent request, and hedges it to all members after each {@code delay} without a
-   * response.
+   * response. A hedge whose token is rejected causes no login, because all processes would then log
+   * in together, just when a member has failed.
    */
   <Q, R> CompletableFuture<R> hedged(MethodDescriptor<Q, R> method, Q request, Duration delay) {
     CompletableFuture<R> result = call(method, request);
     if (members.size() > 1) {
       hedgeLater(result, method, request, delay);
+      var unused = result.thenRun(this::keepTokenAlive);
     }
     return result;
+  }
+
+  /**
+   * Sends the token to every member in an empty transaction, if that is due. Each member forgets a
+   * simple token that it has not seen for a while. After a failover, all processes would then have
+   * to log in before they could renew their leases, and logins are slow.
+   */
+  private void keepTokenAlive() {
+    if (user == null
+        || !login.isSettled()
+        || loop.nanos() - tokenKeptAliveNanos < TOKEN_KEEP_ALIVE_INTERVAL.toNanos()) {
+      return;
+    }
+    tokenKeptAliveNanos = loop.nanos();
+    for (Member member : ownMembers()) {
+      var unused =
+          exchange(member, KVGrpc.getTxnMethod(), TxnRequest.getDefaultInstance())
+              .exceptionally(
+                  failed -> {
+                    if (Status.fromThrowable(failed).getCode() == Status.Code.UNAUTHENTICATED) {
+                      login.refresh(member.login, member.number);
+                    }
+                    return null;
+                  });
+    }
+  }
+
+  /** Returns all members but those of another cluster, with the latest token. */
+  private List<Member> ownMembers() {
+    return IntStream.range(0, members.size())
+        .filter(number -> members.get(number).state != Endpoint.State.FOREIGN)
+        .mapToObj(number -> member(number, login.latestHeaders(), login.number()))
+        .toList();
   }
 
   private <Q, R> void hedgeLater(
@@ -302,12 +329,8 @@ public final class EtcdClient {
         delay,
         () -> {
           if (!result.isDone()) {
-            for (int number = 0; number < members.size(); number++) {
-              if (members.get(number).state != Endpoint.State.FOREIGN) {
-                var unused =
-                    send(member(number, latestHeaders, logins), method, request)
-                        .thenAccept(result::complete);
-              }
+            for (Member member : ownMembers()) {
+              var unused = send(member, method, request).thenAccept(result::complete);
             }
             hedgeLater(result, method, request, delay);
           }
@@ -408,8 +431,8 @@ public final class EtcdClient {
                 || (status.getCode() == Status.Code.INVALID_ARGUMENT
                     && (why.contains("revision of auth store is old")
                         || why.contains("user name is empty"))));
-    if (isExpired && member.login == logins) {
-      login = null;
+    if (isExpired) {
+      login.drop(member.login);
     }
     return isExpired;
   }
@@ -477,7 +500,7 @@ public final class EtcdClient {
       headers.put(HAS_LEADER, "true");
     }
     return exchange(
-            member(members.indexOf(endpoint), headers, logins),
+            member(members.indexOf(endpoint), headers, login.number()),
             KVGrpc.getTxnMethod(),
             TxnRequest.getDefaultInstance())
         .thenApply(response -> response.getHeader().getClusterId())
