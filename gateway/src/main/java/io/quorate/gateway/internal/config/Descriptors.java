@@ -52,6 +52,7 @@ final class Descriptors {
   /**
    * Returns the descriptor of a service, or null if it is not known yet.
    *
+   * @param lookups must have started the lookup of a route that uses reflection
    * @param unknown receives the reason if the lookup fails
    * @param types receives all files of the service's descriptor set
    * @throws IllegalArgumentException if the descriptor is in a file that cannot be used
@@ -60,9 +61,10 @@ final class Descriptors {
       ServiceRoute route,
       Optional<RegistryAccess> etcd,
       Backend backend,
+      ReflectionLookups lookups,
       Map<String, String> unknown,
       List<FileDescriptor> types) {
-    DescriptorFiles.Service service = load(route, etcd, backend, unknown);
+    DescriptorFiles.Service service = load(route, etcd, backend, lookups, unknown);
     if (service == null) {
       return null;
     }
@@ -79,6 +81,7 @@ final class Descriptors {
       ServiceRoute route,
       Optional<RegistryAccess> etcd,
       Backend backend,
+      ReflectionLookups lookups,
       Map<String, String> unknown) {
     String place = route.descriptors().orElse(route.target());
     if (route.descriptors().isPresent() && !place.startsWith(GatewayFile.REGISTRY)) {
@@ -94,7 +97,7 @@ final class Descriptors {
           shared(
               route.descriptors().isPresent()
                   ? DescriptorFiles.ofSet(upstreams.configured(etcd, place))
-                  : ReflectionClient.filesOf(backend.channel(), route.name()));
+                  : lookups.filesOf(route));
       // Validate the descriptor before accepting it: its annotations may be invalid, or it may
       // have dropped a method or field that the route's rules use.
       List<HttpRule> rules = known.containsKey(key) ? route.rules() : List.of();

@@ -226,15 +226,24 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
     var known = new IdentityHashMap<ServiceRoute, ServiceDescriptor>();
     List<FileDescriptor> types = new ArrayList<>();
     for (ServiceRoute route : file.services()) {
-      Backend backend = checked(route, () -> backend(route, file, keys));
-      backends.put(route, backend);
-      if (route.isTranscoded()) {
-        Channel channel = open(route.target(), route.policy(), route, file, keys);
-        Backend direct = new Backend(channel, backend.guard());
+      backends.put(route, checked(route, () -> backend(route, file, keys)));
+    }
+    List<ServiceRoute> transcoded =
+        file.services().stream().filter(ServiceRoute::isTranscoded).toList();
+    Function<ServiceRoute, Channel> channel =
+        route -> open(route.target(), route.policy(), route, file, keys);
+    try (ReflectionLookups lookups = new ReflectionLookups()) {
+      transcoded.stream()
+          .filter(route -> route.descriptors().isEmpty())
+          .forEach(route -> lookups.start(route, channel.apply(route)));
+      for (ServiceRoute route : transcoded) {
+        Backend direct =
+            new Backend(channel.apply(route), requireNonNull(backends.get(route)).guard());
         checked(
                 route,
                 () ->
-                    Optional.ofNullable(descriptors.of(route, file.etcd(), direct, unknown, types)))
+                    Optional.ofNullable(
+                        descriptors.of(route, file.etcd(), direct, lookups, unknown, types)))
             .ifPresent(descriptor -> known.put(route, descriptor));
       }
     }
