@@ -88,7 +88,9 @@ final class Endpoint {
     UpstreamConnection connection = pool(loop).pollFirst();
     // Only a new connection shows that an endpoint is up again.
     if (connection != null && (health.isEjected() || connection.idleNanos() > idleNanosMax)) {
-      connection.close();
+      // Closed after this turn. The caller's new socket would otherwise get the same file
+      // descriptor, and with it the epoll events that are still pending for the old one.
+      loop.execute(connection::close);
       return null;
     }
     return connection;
