@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -12,28 +13,61 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * The server reflection calls for one revision of the routes. Different targets are queried
  * concurrently, so that the timeouts of unresponsive servers do not add up.
  *
+ * <p>Each target begins when the previous one has responded, or has had a short head start. If all
+ * connected at once, their TLS handshakes could use up the timeouts of healthy servers.
+ *
  * <p>A target gets one lookup at a time, because a burst could exceed its limit on concurrent
  * calls. Once one has timed out, its remaining lookups start together. Not thread-safe.
  */
 final class ReflectionLookups implements AutoCloseable {
+  private static final Duration HEAD_START = Duration.ofMillis(200);
+
+  private final Duration headStart;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final Map<String, Future<DescriptorFiles>> byService = new HashMap<>();
 
   /** Completes when a target's next lookup may start, with whether that target has timed out. */
   private final Map<String, CompletableFuture<Boolean>> nextTurns = new HashMap<>();
 
-  /** Starts the lookup of a service in the background. */
+  /** The first lookup of the target that began last. */
+  private Future<?> latestTarget = CompletableFuture.completedFuture(false);
+
+  ReflectionLookups() {
+    this(HEAD_START);
+  }
+
+  ReflectionLookups(Duration headStart) {
+    this.headStart = headStart;
+  }
+
+  /** Starts the lookup of a service in the background. Blocks briefly if its target is new. */
   void start(ServiceRoute route, Channel channel) {
+    CompletableFuture<Boolean> nextTurn = new CompletableFuture<>();
+    if (!nextTurns.containsKey(route.target())) {
+      awaitHeadStart();
+      latestTarget = nextTurn;
+    }
     Future<Boolean> turn =
         nextTurns.getOrDefault(route.target(), CompletableFuture.completedFuture(false));
-    CompletableFuture<Boolean> nextTurn = new CompletableFuture<>();
     nextTurns.put(route.target(), nextTurn);
     byService.put(route.name(), threads.submit(() -> lookUp(route, channel, turn, nextTurn)));
+  }
+
+  private void awaitHeadStart() {
+    try {
+      latestTarget.get(headStart.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException | ExecutionException slow) {
+      // That target continues beside the next one.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private static DescriptorFiles lookUp(

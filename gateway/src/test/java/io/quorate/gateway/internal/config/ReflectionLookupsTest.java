@@ -14,6 +14,7 @@ import io.grpc.StatusException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
@@ -116,6 +117,23 @@ class ReflectionLookupsTest {
     assertThatThrownBy(() -> lookups.filesOf(routes.getLast()))
         .isInstanceOf(StatusException.class)
         .hasMessage("UNAVAILABLE");
+  }
+
+  @Test
+  void a_target_begins_only_after_the_response_of_one_that_has_a_head_start() throws Exception {
+    Target earlier = new Target();
+    Target later = new Target();
+    try (ReflectionLookups paced = new ReflectionLookups(Duration.ofDays(1))) {
+      paced.start(routes.getFirst(), earlier);
+      Thread starting = Thread.startVirtualThread(() -> paced.start(routes.getLast(), later));
+      await().until(() -> starting.getState() == Thread.State.TIMED_WAITING);
+      assertThat(later.started).isEmpty();
+
+      earlier.started.take().end(Status.UNAVAILABLE);
+
+      starting.join();
+      await().untilAsserted(() -> assertThat(later.open).hasValue(1));
+    }
   }
 
   @Test
