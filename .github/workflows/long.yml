@@ -40,6 +40,7 @@ jobs:
         with:
           path: target/releases
           key: releases-${{ hashFiles('.ci/releases') }}
+          restore-keys: releases-
       - uses: actions/setup-java@v5
         with:
           distribution: temurin

@@ -15,7 +15,6 @@ const schema = z.strictObject({
       collapsed: z.boolean().default(false),
       pages: z.array(z.strictObject({ page: z.string(), title: both.optional(), keywords: names.default([]) })),
       folder: z.string().optional(),
-      unlisted: names.default([]),
     }),
   ),
   chapters: z.array(z.strictObject({ id: z.string(), area: z.string(), name: both, summary: both })),
@@ -62,8 +61,7 @@ export function parseBook(yaml: string): Book {
 /** Returns the group of the navigation that a file belongs to. */
 export function groupOf(book: Book, file: string): Book['navigation'][number] | undefined {
   return book.navigation.find(
-    ({ pages, folder, unlisted }) =>
-      pages.some(({ page }) => page === file) || unlisted.includes(file) || (folder && file.startsWith(folder)),
+    ({ pages, folder }) => pages.some(({ page }) => page === file) || (folder && file.startsWith(folder)),
   );
 }
 

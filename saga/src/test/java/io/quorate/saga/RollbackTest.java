@@ -29,7 +29,7 @@ class RollbackTest {
   @Test
   void an_earlier_release_finishes_tagged_sagas_and_purges_their_tags() throws Exception {
     var saga = RolledBackProcess.builder().tag("item", item -> item).build();
-    for (Release release : Release.earlier(RolledBackProcess.class)) {
+    for (Release release : Release.firstAndLast("33e62f3", RolledBackProcess.class)) {
       var database = Postgres.shared().newDatabase();
       try (var log =
           JdbcTransactionLog.open(JdbcLogConfig.builder(database).createTables(true).build())) {
@@ -68,7 +68,7 @@ class RollbackTest {
   @Test
   void sagas_with_a_trace_or_a_crash_count_survive_a_rollback(@TempDir Path root) throws Exception {
     var saga = RolledBackProcess.definition();
-    for (Release release : Release.earlier(RolledBackProcess.class)) {
+    for (Release release : Release.firstAndLast("33e62f3", RolledBackProcess.class)) {
       Path directory = root.resolve(release.name());
       try (var log = FileTransactionLog.open(directory)) {
         Epoch epoch = log.acquire("new-release", Duration.ofSeconds(1));

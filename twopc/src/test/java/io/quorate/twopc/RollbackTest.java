@@ -26,7 +26,7 @@ class RollbackTest {
   @Test
   void an_earlier_release_recovers_branches_whose_ids_end_with_the_log_identity(@TempDir Path root)
       throws Exception {
-    for (Release release : Release.earlier(RolledBackProcess.class)) {
+    for (Release release : Release.firstAndLast("33e62f3", RolledBackProcess.class)) {
       var a = Postgres.shared().newDatabase();
       var b = Postgres.shared().newDatabase();
       for (var bank : List.of(a, b)) {

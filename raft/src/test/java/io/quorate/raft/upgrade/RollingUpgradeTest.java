@@ -29,7 +29,7 @@ final class RollingUpgradeTest {
   @TempDir Path directory;
 
   static List<Release> earlier() throws IOException, URISyntaxException {
-    return Release.earlier(UpgradeNode.class);
+    return Release.firstAndLast("33e62f3", UpgradeNode.class);
   }
 
   private interface Step {
@@ -114,7 +114,7 @@ final class RollingUpgradeTest {
   }
 
   static List<Release> withWireVersion3() throws IOException, URISyntaxException {
-    return Release.since("8bbf46f1", UpgradeNode.class);
+    return Release.firstAndLast("8bbf46f1", UpgradeNode.class);
   }
 
   /** A group gets no identity if its members have negotiated an older wire version. */

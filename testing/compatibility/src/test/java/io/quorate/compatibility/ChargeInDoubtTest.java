@@ -69,7 +69,7 @@ final class ChargeInDoubtTest {
   @CsvSource(delimiter = '|', textBlock = WITH_SETTLING)
   void either_release_settles_the_action_before_it_compensates(String runs, String expected)
       throws Exception {
-    List<Release> withSettling = Release.since("bcf0be03", ChargeInDoubt.class);
+    List<Release> withSettling = Release.firstAndLast("bcf0be03", ChargeInDoubt.class);
     assertThat(withSettling).isNotEmpty();
 
     for (Release earlier : withSettling) {

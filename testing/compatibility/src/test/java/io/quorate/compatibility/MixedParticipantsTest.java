@@ -22,7 +22,7 @@ final class MixedParticipantsTest {
   @TempDir Path directory;
 
   static List<Release> releases() throws Exception {
-    return Release.since("8bbf46f1", MixedParticipants.class);
+    return Release.firstAndLast("8bbf46f1", MixedParticipants.class);
   }
 
   @ParameterizedTest

@@ -31,7 +31,7 @@ final class QueuedChargeTest {
   @ValueSource(booleans = {true, false})
   void a_charge_that_an_earlier_release_sent_before_a_kill_is_refunded(boolean isExternalThere)
       throws Exception {
-    List<Release> withExternalSteps = Release.since("3661fcea", QueuedCharge.class);
+    List<Release> withExternalSteps = Release.firstAndLast("3661fcea", QueuedCharge.class);
     assertThat(withExternalSteps).isNotEmpty();
 
     for (Release earlier : withExternalSteps) {

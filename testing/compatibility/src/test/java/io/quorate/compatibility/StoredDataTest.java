@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks that the current classes read all data that earlier releases have stored.
+ * Checks that the current classes read all data that earlier releases have stored. Each store is
+ * written by the first release that has it, and by the last release.
  *
  * <p>The expected reports are resources in this package, in which {@code ${name}} stands for a
  * value that the writer has {@linkplain Fixture#remember remembered}.
@@ -36,12 +37,9 @@ class StoredDataTest {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{(.+?)}");
 
   static List<Arguments> storesAndReleases() throws Exception {
-    assertThat(Release.earlier(Stores.class))
-        .extracting(Release::name)
-        .containsAll(Release.listed());
     List<Arguments> all = new ArrayList<>();
     for (Stores.Entry store : Stores.all()) {
-      Release.since(store.since(), Stores.class)
+      Release.firstAndLast(store.since(), Stores.class)
           .forEach(release -> all.add(Arguments.of(store, release)));
     }
     return all;

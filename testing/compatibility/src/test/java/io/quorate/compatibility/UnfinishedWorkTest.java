@@ -39,7 +39,7 @@ final class UnfinishedWorkTest {
     }
 
     String url = Postgres.shared().url(database.getDatabaseName());
-    for (Release release : Release.earlier(UnfinishedWork.class)) {
+    for (Release release : Release.firstAndLast("33e62f3", UnfinishedWork.class)) {
       assertThat(ChildJvm.run(release, UnfinishedWork.class, url).lines())
           .as("%s", release)
           .hasSize(9)

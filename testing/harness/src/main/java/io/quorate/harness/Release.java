@@ -68,6 +68,28 @@ public record Release(String name, String classPath) {
     return earlier(main).stream().filter(release -> !older.contains(release.name)).toList();
   }
 
+  /**
+   * Returns the first release with a feature and the last release. Tests that start processes run
+   * on these two, so that their cost does not grow with the number of releases.
+   *
+   * @throws IllegalStateException if the folder lacks either
+   */
+  public static List<Release> firstAndLast(String first, Class<?> main)
+      throws IOException, URISyntaxException {
+    List<String> names = Stream.of(first, listed().getLast()).distinct().toList();
+    List<Release> found = earlier(main).stream().filter(each -> names.contains(each.name)).toList();
+    if (found.size() != names.size()) {
+      throw new IllegalStateException(
+          folder()
+              + ": has the releases "
+              + found
+              + " (expected: "
+              + names
+              + "; run .ci/releases)");
+    }
+    return found;
+  }
+
   /** Returns the names in {@code .ci/releases}, oldest first. */
   public static List<String> listed() throws IOException {
     String script = Files.readString(Path.of(System.getProperty("quorate.root"), ".ci/releases"));

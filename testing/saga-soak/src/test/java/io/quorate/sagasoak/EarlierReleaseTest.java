@@ -37,9 +37,7 @@ class EarlierReleaseTest {
   private final Map<String, CompletableFuture<String>> transfers = new HashMap<>();
 
   private static List<Release> releases() throws Exception {
-    List<Release> releases = Cluster.joinable(Release.earlier(Service.class));
-    assertThat(releases).as("releases with SagaCoordinator.join").isNotEmpty();
-    return releases;
+    return Release.firstAndLast("8c030db5", Service.class); // The first with SagaCoordinator.join.
   }
 
   private Cluster cluster(Release earlier) throws Exception {
