@@ -10,6 +10,7 @@ import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Phase;
+import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
 import io.quorate.harness.Postgres;
 import io.quorate.saga.SagaDefinition;
@@ -27,10 +28,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 
 /** An application with dynamic-datasource's router and transactions. */
 @Isolated
@@ -90,6 +95,62 @@ class RoutedDataSourceTest {
 
     assertThat(output).containsOnlyOnce("does not join @DSTransactional");
     assertThat(Applications.awaitOutcome(sagas, "7")).isInstanceOf(Outcome.Done.class);
+  }
+
+  static class Payments {
+    @Autowired JdbcTemplate jdbc;
+
+    @Branch(Phase.TRY)
+    public void charge(BranchRef ref, RuntimeException failure) {
+      jdbc.update("update account set cents = cents - 900");
+      throw failure;
+    }
+  }
+
+  @Import({Shop.class, Payments.class})
+  static class Bank {}
+
+  /** The wrapper hides the class of dynamic-datasource's connections, as tracing does. */
+  @Import(Bank.class)
+  static class WrappedBank {
+    @Bean
+    static BeanPostProcessor wrapper() {
+      return new BeanPostProcessor() {
+        @Override
+        public Object postProcessAfterInitialization(Object bean, String name) {
+          return bean instanceof DataSource router
+              ? new LazyConnectionDataSourceProxy(router)
+              : bean;
+        }
+      };
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {Bank.class, WrappedBank.class})
+  void work_that_refuses_or_fails_in_its_transaction_is_not_committed_with_it(Class<?> bank)
+      throws Exception {
+    var context = applications.start(bank);
+    var jdbc = context.getBean(JdbcTemplate.class);
+    jdbc.execute("create table account as select 100 as cents");
+
+    for (var failure : List.of(new IllegalStateException("broken"), new Refusal("no funds"))) {
+      var ref =
+          new BranchRef(new TxId("7"), "pay", Phase.TRY, 1, new Epoch("shop", 1), Instant.now());
+      String transaction = LocalTxUtil.startTransaction();
+      try {
+        assertThatThrownBy(() -> context.getBean(Payments.class).charge(ref, failure))
+            .isInstanceOf(failure.getClass())
+            .hasMessage(failure.getMessage());
+      } finally {
+        LocalTxUtil.commit(transaction);
+      }
+
+      assertThat(jdbc.queryForObject("select cents from account", Integer.class)).isEqualTo(100);
+    }
+    assertThat(jdbc.queryForList("select state from tx_barrier", Integer.class))
+        .as("the refusal is stored")
+        .containsExactly(5);
   }
 
   @Test

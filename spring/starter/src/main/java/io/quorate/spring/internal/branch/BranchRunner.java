@@ -18,6 +18,7 @@ import io.quorate.core.tx.barrier.BarrierResult;
 import io.quorate.core.tx.barrier.SqlWork;
 import io.quorate.core.tx.remote.ForeignText;
 import io.quorate.spring.internal.Databases;
+import io.quorate.spring.internal.DsTransactions;
 import io.quorate.spring.internal.InsideBranch;
 import io.quorate.spring.internal.SingleUse;
 import io.quorate.spring.internal.SpringTransactions;
@@ -40,7 +41,8 @@ record BranchRunner(
     Barrier barrier,
     DataSource dataSource,
     PlatformTransactionManager manager,
-    StoredResults results) {
+    StoredResults results,
+    DsTransactions dsTransactions) {
 
   /** Carries the method's failure through the barrier, so that the whole transaction rolls back. */
   private static final class Rollback extends RuntimeException {
@@ -142,9 +144,14 @@ record BranchRunner(
     call.rejection = verdict instanceof Verdict.Ok ? null : verdict;
   }
 
-  private static SoleWork<Optional<Object>> work(
+  /**
+   * Returns work that needs no savepoints, except inside {@code @DSTransactional}, whose connection
+   * ignores every rollback but that to a savepoint.
+   */
+  private SqlWork<Optional<Object>> work(
       BranchCall call, MethodInvocation invocation, TransactionStatus status) {
-    return connection -> proceed(call, invocation, status);
+    SoleWork<Optional<Object>> sole = connection -> proceed(call, invocation, status);
+    return dsTransactions.isActive() ? sole::on : sole;
   }
 
   private static Optional<Object> proceed(

@@ -2,6 +2,7 @@ package io.quorate.spring.internal.branch;
 
 import io.quorate.core.tx.barrier.Barrier;
 import io.quorate.spring.internal.Databases;
+import io.quorate.spring.internal.DsTransactions;
 import io.quorate.spring.internal.SetupException;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
@@ -59,7 +60,8 @@ public final class BranchRunners implements AutoCloseable {
     if (retention != null) {
       cleanups.add(new BarrierCleanup(barrier, dataSource, retention));
     }
-    return new BranchRunner(barrier, dataSource, manager, new StoredResults(beans));
+    return new BranchRunner(
+        barrier, dataSource, manager, new StoredResults(beans), new DsTransactions());
   }
 
   private PlatformTransactionManager manager(String name) {
