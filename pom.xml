@@ -49,6 +49,7 @@
     <module>testing/registry-soak</module>
     <module>testing/saga-soak</module>
     <module>testing/testkit-tests</module>
+    <module>testing/frameworks</module>
     <module>testing/compatibility</module>
     <module>demo</module>
     <module>tools/cli</module>
@@ -1353,6 +1354,7 @@
                 <excludeArtifact>quorate-registry-soak</excludeArtifact>
                 <excludeArtifact>quorate-saga-soak</excludeArtifact>
                 <excludeArtifact>quorate-testkit-tests</excludeArtifact>
+                <excludeArtifact>quorate-frameworks</excludeArtifact>
                 <excludeArtifact>quorate-demo</excludeArtifact>
                 <excludeArtifact>quorate-cli</excludeArtifact>
                 <excludeArtifact>quorate-benchmarks</excludeArtifact>

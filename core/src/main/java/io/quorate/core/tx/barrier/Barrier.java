@@ -3,10 +3,6 @@ package io.quorate.core.tx.barrier;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.tx.call.Attempt;
-import io.quorate.core.internal.tx.call.CallbackFailures;
-import io.quorate.core.internal.tx.call.Exchange;
-import io.quorate.core.internal.tx.call.ExchangeLog;
-import io.quorate.core.internal.tx.call.LostRaces;
 import io.quorate.core.internal.tx.call.SoleWork;
 import io.quorate.core.internal.tx.call.UnfinishedWorkException;
 import io.quorate.core.internal.tx.database.MySqlServer;
@@ -17,7 +13,6 @@ import io.quorate.core.tx.Receipt;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.internal.SqlScript;
-import io.quorate.core.tx.remote.ForeignText;
 import io.quorate.core.tx.sql.SqlFailures;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -185,6 +180,10 @@ public final class Barrier {
    * connection.commit();
    * decision.receipt().issue(ref);
    * }</pre>
+   *
+   * <p><b>Do not use JPA in the work</b>, here or in {@link #run}. A refusal rolls back to a
+   * savepoint, which leaves changed entities in the session, so the commit would write them. Use
+   * {@link #executeIn} or {@link #execute(DataSource, Consumer, BranchRef, SqlWork)} instead.
    */
   public <T> BarrierDecision<T> decide(
       Connection connection,
@@ -248,24 +247,24 @@ public final class Barrier {
    * yields {@link Verdict.Unknown}, including a failure during COMMIT: if the commit did succeed,
    * the next attempt finds the row. Any other exception from the work is rethrown after a rollback.
    *
+   * <p>One call must do all of a step's work on a database. A second call with the same reference
+   * is a duplicate, so its work is skipped. Within one request, that logs a warning; a guarded step
+   * throws instead.
+   *
    * <p>Spring's {@code JdbcClient} and {@code JdbcTemplate} on the same data source join the
-   * transaction. JPA cannot: use {@link #execute(DataSource, Consumer, BranchRef, SqlWork)}, or the
-   * starter's {@code Branch} annotation. Never call this method inside a JTA transaction.
+   * transaction. JPA and other frameworks cannot: use {@link #execute(DataSource, Consumer,
+   * BranchRef, SqlWork)}, {@link #executeIn}, or the starter's {@code Branch} annotation. Never
+   * call this method inside a JTA transaction.
    *
    * @param work performs the changes and returns the encoded result; {@link SqlChanges} needs fewer
    *     round trips than a lambda
    */
   public Verdict execute(DataSource dataSource, BranchRef ref, SqlWork<byte[]> work) {
-    ExchangeLog.Entry entry =
-        Attempt.begin(requireNonNull(ref, "ref"), Exchange.Request.local(dataSource));
+    RecordedCall call = RecordedCall.begin(dataSource, ref);
     try {
-      OwnTransaction.Ended ended = ownTransaction.execute(dataSource, ref, work);
-      entry.end(ended.receipt(), ended.verdict());
-      return ended.verdict();
+      return call.end(ownTransaction.execute(dataSource, ref, work));
     } catch (RuntimeException | Error thrown) {
-      entry.end(
-          Receipt.ROLLED_BACK,
-          new Verdict.Unknown(ForeignText.reason(CallbackFailures.printable(thrown))));
+      call.endRolledBack(thrown);
       throw thrown;
     }
   }
@@ -282,7 +281,8 @@ public final class Barrier {
    * exception from the work or the framework is rethrown. In a guarded step, an optimistic locking
    * failure, deadlock or serialization failure uses the step's retry window instead of an attempt.
    *
-   * @param dataSource joins the framework's transactions, and is in autocommit mode outside them
+   * @param dataSource joins the framework's transactions, and is in autocommit mode outside them;
+   *     with any other, use {@link #executeIn}
    * @param transactions runs its task on this thread in a new transaction, and commits unless the
    *     task throws; for example, {@code QuarkusTransaction.requiringNew()::run}
    * @throws IllegalStateException before the work runs, if autocommit is off beforehand or on
@@ -291,32 +291,55 @@ public final class Barrier {
    */
   public Verdict execute(
       DataSource dataSource, Consumer<Runnable> transactions, BranchRef ref, SqlWork<byte[]> work) {
+    requireNonNull(transactions, "transactions");
+    return executeIn(dataSource, FrameworkTransaction.withoutConnection(transactions), ref, work);
+  }
+
+  /**
+   * Runs the work like {@link #execute(DataSource, Consumer, BranchRef, SqlWork)}, for a framework
+   * that hands out its transaction's connection, such as JDBI, plain Hibernate or Micronaut Data.
+   * Call it outside any transaction, and outside any scope that holds a connection.
+   *
+   * @param dataSource the framework's pool itself, whose connections begin in autocommit mode
+   * @param transactions begins a transaction, passes its connection to the task on this thread,
+   *     commits unless the task throws, and releases the connection; for example, {@code task ->
+   *     jdbi.useTransaction(handle -> task.accept(handle.getConnection()))}
+   * @throws IllegalStateException before the work runs, if autocommit is off in the pool or on in
+   *     the given connection, or if the task runs on another thread; afterwards, if the given
+   *     connection is still open without autocommit
+   */
+  public Verdict executeIn(
+      DataSource dataSource,
+      Consumer<Consumer<Connection>> transactions,
+      BranchRef ref,
+      SqlWork<byte[]> work) {
     requireNonNull(dataSource, "dataSource");
     requireNonNull(transactions, "transactions");
     requireNonNull(work, "work");
-    ExchangeLog.Entry entry =
-        Attempt.begin(requireNonNull(ref, "ref"), Exchange.Request.local(dataSource));
+    RecordedCall call = RecordedCall.begin(dataSource, ref);
     try {
-      OwnTransaction.Ended ended = executeWithin(dataSource, transactions, ref, work);
-      entry.end(ended.receipt(), ended.verdict());
-      return ended.verdict();
+      return call.end(executeWithin(dataSource, transactions, ref, work));
     } catch (UnfinishedWorkException unfinished) {
-      entry.end(null, unfinished.verdict());
-      return unfinished.verdict();
+      return call.end(new OwnTransaction.Ended(unfinished.verdict(), null));
     } catch (SQLException failure) {
-      return endInDoubt(entry, failure);
+      return call.endInDoubt(failure);
     } catch (RuntimeException | Error thrown) {
-      endInDoubt(entry, thrown);
+      call.endInDoubt(thrown);
       throw thrown;
     }
   }
 
   private OwnTransaction.Ended executeWithin(
-      DataSource dataSource, Consumer<Runnable> transactions, BranchRef ref, SqlWork<byte[]> work)
+      DataSource dataSource,
+      Consumer<Consumer<Connection>> transactions,
+      BranchRef ref,
+      SqlWork<byte[]> work)
       throws SQLException {
+    AtomicBoolean hasRun = new AtomicBoolean();
     SqlWork<Boolean> once =
         connection -> {
           boolean mustRun = states.advance(connection, ref).isEmpty();
+          hasRun.set(mustRun);
           if (mustRun) {
             rows.storeResult(connection, ref, work.on(connection));
           }
@@ -340,18 +363,8 @@ public final class Barrier {
     // If the row could not be read, the work may have committed.
     return ended.verdict() instanceof Verdict.Unknown && !isRolledBack.get()
         ? new OwnTransaction.Ended(ended.verdict(), null)
-        : ended;
-  }
-
-  /** Ends a call without a receipt, because only the framework knows whether it has committed. */
-  private static Verdict endInDoubt(ExchangeLog.Entry entry, Throwable failure) {
-    Throwable printable = CallbackFailures.printable(failure);
-    if (LostRaces.isLostRace(printable)) {
-      entry.markLostRace();
-    }
-    Verdict unknown = new Verdict.Unknown(ForeignText.reason(printable));
-    entry.end(null, unknown);
-    return unknown;
+        : new OwnTransaction.Ended(
+            ended.verdict(), ended.receipt(), ended.isDuplicate() && !hasRun.get());
   }
 
   /** Applies the call's state transition to the branch's row, and runs the work if it succeeds. */

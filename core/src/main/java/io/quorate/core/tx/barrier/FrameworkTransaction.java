@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
  * prove a commit, because a framework may roll back without an exception.
  */
 final class FrameworkTransaction {
+  private static final String LEFT_OPEN =
+      "transactions: left its transaction open (expected: a commit or a rollback before it"
+          + " returns); call the barrier outside any transaction, and outside any scope that holds"
+          + " a connection";
+
   private final Thread caller = Thread.currentThread();
   private final DataSource dataSource;
   private final BarrierDialect dialect;
@@ -25,6 +30,7 @@ final class FrameworkTransaction {
   // Only the caller's thread uses these fields.
   private boolean hasRun;
   private @Nullable Throwable failure;
+  private @Nullable Connection given;
   private ServerSession session = ServerSession.NONE;
 
   FrameworkTransaction(DataSource dataSource, BarrierDialect dialect, SqlWork<?> work) {
@@ -33,13 +39,19 @@ final class FrameworkTransaction {
     this.work = work;
   }
 
+  /** Adapts a framework whose transactions the data source joins. */
+  @SuppressWarnings("NullAway") // The task is runTask, which accepts null.
+  static Consumer<Consumer<Connection>> withoutConnection(Consumer<Runnable> transactions) {
+    return task -> transactions.accept(() -> task.accept(null));
+  }
+
   /**
    * Runs the work, and returns its refusal, or {@code null} if it has not refused. In either case
    * the thread is outside any transaction afterwards.
    *
    * @throws IllegalStateException if the framework or the data source breaks its contract
    */
-  @Nullable Refusal runIn(Consumer<Runnable> transactions) throws SQLException {
+  @Nullable Refusal runIn(Consumer<Consumer<Connection>> transactions) throws SQLException {
     requireAutocommit(
         "dataSource: autocommit is off (expected: on); call execute() outside any transaction,"
             + " with a pool whose connections begin in autocommit mode");
@@ -65,9 +77,11 @@ final class FrameworkTransaction {
           default -> throw new CompletionException(failure);
         };
     // Within an open transaction, a later read would take uncommitted changes for committed ones.
-    requireAutocommit(
-        "transactions: left its transaction open (expected: a commit or a rollback before it"
-            + " returns)");
+    // On another connection, it would wait forever for that transaction's row.
+    if (given != null && !given.isClosed() && !given.getAutoCommit()) {
+      throw new IllegalStateException(LEFT_OPEN);
+    }
+    requireAutocommit(LEFT_OPEN);
     return refusal;
   }
 
@@ -85,14 +99,22 @@ final class FrameworkTransaction {
             + " it in a new transaction, such as QuarkusTransaction.requiringNew()::run)");
   }
 
-  private void runTask() {
+  /** Runs the work on the given connection or, without one, on a connection of the data source. */
+  private void runTask(@Nullable Connection connection) {
     if (!Thread.currentThread().equals(caller)) {
       throw notOnThisThread();
     }
     hasRun = true;
     failure = null; // The framework may repeat a task that has failed.
-    try (Connection connection = DataSources.connect(dataSource)) {
-      runOn(connection);
+    given = connection;
+    try {
+      if (connection != null) {
+        runOn(connection);
+      } else {
+        try (Connection joined = DataSources.connect(dataSource)) {
+          runOn(joined);
+        }
+      }
     } catch (RuntimeException | Error thrown) {
       failure = thrown;
       throw thrown;
@@ -105,8 +127,12 @@ final class FrameworkTransaction {
   private void runOn(Connection connection) throws SQLException {
     if (connection.getAutoCommit()) {
       throw new IllegalStateException(
-          "dataSource: autocommit is on inside the transaction (expected: a data source that joins"
-              + " the transaction), so the work and the barrier's row would not commit together");
+          given != null
+              ? "transactions: passed a connection with autocommit on (expected: the connection of"
+                  + " a transaction that has begun)"
+              : "dataSource: autocommit is on inside the transaction (expected: a data source that"
+                  + " joins the transaction), so the work and the barrier's row would not commit"
+                  + " together; if the framework hands out its connection, call executeIn()");
     }
     session = dialect.session(connection);
     try {

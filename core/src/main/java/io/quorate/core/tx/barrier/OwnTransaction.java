@@ -30,8 +30,16 @@ record OwnTransaction(BranchRows rows, BranchStates states, BarrierDialect diale
    */
   private static final Duration BLOCKED_MAX = Duration.ofSeconds(30);
 
-  /** The result of a transaction that has ended. One whose commit is in doubt has no receipt. */
-  record Ended(Verdict verdict, @Nullable Receipt receipt) {
+  /**
+   * The result of a transaction that has ended. One whose commit is in doubt has no receipt.
+   *
+   * @param isDuplicate whether an earlier call's result was returned instead of running the work
+   */
+  record Ended(Verdict verdict, @Nullable Receipt receipt, boolean isDuplicate) {
+    Ended(Verdict verdict, @Nullable Receipt receipt) {
+      this(verdict, receipt, false);
+    }
+
     static Ended notDone(@Nullable String why) {
       return new Ended(new Verdict.Unknown("not done: " + why), Receipt.ROLLED_BACK);
     }
@@ -146,7 +154,10 @@ record OwnTransaction(BranchRows rows, BranchStates states, BarrierDialect diale
       Barrier.rollBack(connection, failure);
       return unknownCommitOutcome(failure);
     }
-    return new Ended(result.toVerdict(Function.identity()), decision.receipt());
+    return new Ended(
+        result.toVerdict(Function.identity()),
+        decision.receipt(),
+        result instanceof BarrierResult.Duplicate);
   }
 
   /**

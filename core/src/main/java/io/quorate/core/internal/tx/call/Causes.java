@@ -28,6 +28,9 @@ public final class Causes {
   private static final String UNCONFIRMED = "success was not confirmed: ";
   private static final String PARTLY_REFUSED = "refused after a possible change: ";
 
+  /** Not a kind of {@link Failure}, because only a guarded step treats it differently. */
+  private static final String LOST_RACE = "lost a race: ";
+
   static final String UNFINISHED = " committed before it finished";
 
   private record Prefix(String text, Function<String, Failure> failure) {}
@@ -128,6 +131,16 @@ public final class Causes {
   /** Returns whether a barrier has reported an {@link UnfinishedWorkException}. */
   public static boolean reportsUnfinishedWork(String cause) {
     return cause.contains(UNFINISHED);
+  }
+
+  /** Returns the cause with which an HTTP participant reports a lost race. */
+  public static String lostRace(String detail) {
+    return LOST_RACE + detail;
+  }
+
+  /** Returns whether a response has reported a {@link #lostRace}. */
+  static boolean reportsLostRace(String cause) {
+    return cause.startsWith("HTTP 500: " + LOST_RACE);
   }
 
   /** Adds a requested delay to a cause, in whole seconds and at most one hour. */

@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
 public final class LostRaces {
   private static final int CAUSES_MAX = 10;
 
-  /** Matched by name, because core depends on neither JPA nor Spring. */
+  /** Matched by name, because core depends on none of these frameworks. */
   private static final Set<String> CONFLICTS =
       Set.of(
+          "io.micronaut.data.exceptions.OptimisticLockException",
           "jakarta.persistence.OptimisticLockException",
           "org.springframework.dao.ConcurrencyFailureException");
 

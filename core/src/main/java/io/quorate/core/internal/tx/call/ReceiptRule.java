@@ -124,7 +124,7 @@ final class ReceiptRule {
       case Verdict.Unknown unknown when api != null && !change.mayHaveArrived() ->
           Verdict.Unknown.notSent(Failure.of(unknown).detail());
       // Never "not sent": the step's code has run, and a failed commit proves no rollback.
-      case Verdict.Unknown unknown when change.isLostRace() && defersLostRace() ->
+      case Verdict.Unknown unknown when isLostRace(change) && defersLostRace() ->
           Verdict.Unknown.inProgress(unknown.cause());
       case Verdict.Unknown unknown -> unknown;
       case Verdict.Ongoing ongoing -> ongoing;
@@ -147,8 +147,15 @@ final class ReceiptRule {
         && changes.stream().allMatch(ReceiptRule::usesNoAttempt);
   }
 
-  private static boolean usesNoAttempt(Exchange change) {
+  /** Returns whether a change has lost a race, in this process or at an HTTP participant. */
+  private static boolean isLostRace(Exchange change) {
     return change.isLostRace()
+        || (change.verdict() instanceof Verdict.Unknown unknown
+            && Causes.reportsLostRace(unknown.cause()));
+  }
+
+  private static boolean usesNoAttempt(Exchange change) {
+    return isLostRace(change)
         || (change.receipt() != null && !change.isUndecided())
         || (change.verdict() instanceof Verdict.Unknown unknown && unknown.isInProgress());
   }

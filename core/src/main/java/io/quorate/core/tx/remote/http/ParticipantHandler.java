@@ -7,6 +7,9 @@ import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.propagation.TextMapGetter;
 import io.quorate.core.internal.tx.call.Attempt;
+import io.quorate.core.internal.tx.call.Causes;
+import io.quorate.core.internal.tx.call.Exchange;
+import io.quorate.core.internal.tx.call.Failure;
 import io.quorate.core.internal.tx.call.HttpVerdicts;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Verdict;
@@ -73,7 +76,17 @@ record ParticipantHandler(BranchHandler handler, int bodyBytesMax) implements Ht
         .receipt()
         .ifPresent(
             receipt -> exchange.getResponseHeaders().set(TxHeaders.RECEIPT, receipt.format(ref)));
-    send(exchange, HttpVerdicts.render(verdict));
+    send(exchange, HttpVerdicts.render(markLostRace(verdict, attempt.exchanges())));
+  }
+
+  /** Marks an ordinary failure as a lost race, if the handler's last call has lost one. */
+  private static Verdict markLostRace(Verdict verdict, List<Exchange> calls) {
+    return verdict instanceof Verdict.Unknown unknown
+            && Failure.of(unknown) instanceof Failure.Ordinary
+            && !calls.isEmpty()
+            && calls.getLast().isLostRace()
+        ? new Verdict.Unknown(Causes.lostRace(unknown.cause()))
+        : verdict;
   }
 
   private static void text(HttpExchange exchange, int status, String text) throws IOException {

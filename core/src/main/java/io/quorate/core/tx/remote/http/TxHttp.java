@@ -47,7 +47,9 @@ public final class TxHttp {
    *
    * <p>The response status is 405 for methods other than POST, 400 for missing or invalid branch
    * headers, 413 for an oversized payload, and 500 if {@code handler} throws or returns {@link
-   * io.quorate.core.tx.Verdict.Unknown}.
+   * io.quorate.core.tx.Verdict.Unknown}. If the barrier has lost a race in a framework's
+   * transaction, the body reports that, and a guarded step uses its retry window instead of an
+   * attempt.
    *
    * @param bodyBytesMax the maximum payload size, in bytes; 0 to {@link Codec#BYTES_MAX}
    */

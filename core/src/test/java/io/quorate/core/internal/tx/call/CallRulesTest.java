@@ -1,5 +1,6 @@
 package io.quorate.core.internal.tx.call;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.tx.ExternalApi;
@@ -21,7 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  *
  * <p>An exchange is {@code HOST:STATUS[:RECEIPT]}. The host {@code read} gets a GET, {@code key}
  * and {@code nokey} get changes from a general-purpose client, and {@code local} is a barrier. So
- * is {@code race}, whose transaction loses a race unless it is applied.
+ * is {@code race}, whose transaction loses a race unless it is applied. The host {@code raced}
+ * responds that it has lost one.
  */
 final class CallRulesTest {
   private static final ExternalApi PROVIDER =
@@ -174,6 +176,17 @@ final class CallRulesTest {
       guarded   |                | a:404 race:0                    | throws   | Ordinary
       guarded   |                | race:0 a:200                    | throws   | Unconfirmed
       guarded   |                | race:0 a:409:refused            | throws   | PartlyRefused
+      guarded   |                | raced:500                       | returns  | InProgress
+      guarded   | cancel         | raced:500                       | throws   | InProgress
+      guarded   |                | raced:500 race:0                | throws   | InProgress
+      guarded   |                | raced:500 raced:200:applied     | returns  | Ok
+      guarded   |                | raced:502                       | returns  | Ordinary
+      guarded   |                | raced:500 a:500                 | returns  | Ordinary
+      guarded   |                | raced:500                       | refuses  | Ordinary
+      guarded   | cancel tcc     | raced:500                       | returns  | Ordinary
+      guarded   | once           | raced:500                       | returns  | Ordinary
+      external  |                | raced:500                       | throws   | Ordinary
+      unchecked |                | raced:500                       | throws   | Ordinary
       """;
 
   private static final class OpenBreaker extends RuntimeException implements NotSent {
@@ -252,7 +265,7 @@ final class CallRulesTest {
             : HttpVerdicts.parse(
                 status,
                 header -> Optional.empty(),
-                new byte[0],
+                (parts[0].equals("raced") ? "lost a race: stale" : "").getBytes(UTF_8),
                 status == 409 && !situation.isRepeat());
     boolean isLostRace = parts[0].equals("race") && !List.of(parts).contains("applied");
     return new Exchange(

@@ -24,6 +24,7 @@ final class CausesTest {
           the result cannot be stored: too long                                    | Unstorable
           began before what this participant remembers: look by hand               | TooOld
           HTTP 500: began before what this participant remembers: look by hand     | TooOld
+          HTTP 500: lost a race: OptimisticLockException                           | Ordinary
           out of patience: rejected before it was sent: open                       | Ordinary
           java.io.IOException: rejected before it was sent: by another application | Ordinary
           """)
