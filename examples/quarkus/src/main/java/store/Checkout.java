@@ -2,6 +2,7 @@ package store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.remote.http.HttpParticipant;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.Step;
@@ -34,7 +35,7 @@ class Checkout {
     return SagaDefinition.named("checkout", 1, Order.class)
         .guarded()
         .then(steps.compensatable("reserve", this::reserve, this::release))
-        .then(steps.pivot("charge", this::charge).retryWindow(Duration.ofHours(1)))
+        .then(steps.pivot("charge", this::charge).retry(Retry.forever().attempts(180)))
         .onEnd(this::finish)
         .build();
   }

@@ -1,6 +1,7 @@
 package store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElseGet;
 
 import com.sun.net.httpserver.HttpServer;
 import io.quarkus.runtime.Startup;
@@ -42,11 +43,19 @@ class Payments {
         if (cents > 100_00) {
           throw new Refusal("card declined");
         }
-        entities.persist(new Charge(ref.tx().value(), cents));
+        post(ref, cents);
       }
-      case CANCEL -> entities.persist(new Charge(ref.tx().value(), -cents));
+      case CANCEL -> post(ref, -cents);
       case CONFIRM -> {} // Only TCC confirms.
     }
+  }
+
+  private void post(BranchRef ref, int cents) {
+    Account account =
+        requireNonNullElseGet(entities.find(Account.class, Account.STORE), Account::new);
+    account.cents += cents;
+    entities.persist(account);
+    entities.persist(new Charge(ref.tx().value(), cents));
   }
 
   @PreDestroy

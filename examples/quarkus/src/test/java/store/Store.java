@@ -13,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,13 +33,14 @@ final class Store implements AutoCloseable {
   private Process process;
   private Path log;
   private String url;
+  private volatile int paymentsPort;
 
   Store() throws IOException {}
 
   /** Starts the application, and starts it again if another process took the payments' port. */
-  void start() throws Exception {
+  void start(String... options) throws Exception {
     do {
-      launch();
+      launch(options);
       await().atMost(HANG).until(() -> LISTENING.matcher(log()).find() || !process.isAlive());
     } while (log().contains("java.net.BindException"));
     var listening = LISTENING.matcher(log());
@@ -46,24 +48,28 @@ final class Store implements AutoCloseable {
     url = listening.group(1);
   }
 
-  private void launch() throws IOException {
-    int port;
+  private void launch(String... options) throws IOException {
     try (var free = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
+      paymentsPort = free.getLocalPort();
     }
+    var command = new ArrayList<String>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of(options));
+    command.addAll(
+        List.of(
+            "-Xmx256m",
+            "-Dquarkus.http.port=0",
+            "-Dquarkus.datasource.jdbc.url=" + postgres.getJdbcUrl("postgres", "postgres"),
+            "-Dpayments.port=" + paymentsPort,
+            "-jar",
+            "target/quarkus-app/quarkus-run.jar"));
     log = Files.createTempFile(Path.of("target"), "store-", ".log");
     process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-Dquarkus.http.port=0",
-                "-Dquarkus.datasource.jdbc.url=" + postgres.getJdbcUrl("postgres", "postgres"),
-                "-Dpayments.port=" + port,
-                "-jar",
-                "target/quarkus-app/quarkus-run.jar")
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+  }
+
+  URI payments() {
+    return URI.create("http://127.0.0.1:" + paymentsPort + "/payments");
   }
 
   /** Sends SIGTERM, and waits for the shutdown. */
@@ -91,11 +97,15 @@ final class Store implements AutoCloseable {
     return send("PUT", order.id() + "?item=" + order.item() + "&cents=" + order.cents());
   }
 
+  String outcome(Order order) {
+    return send("GET", order.id()).join().body();
+  }
+
   String awaitOutcome(Order order) {
     return await()
         .atMost(HANG)
         .pollDelay(Duration.ZERO)
-        .until(() -> send("GET", order.id()).join().body(), body -> !body.equals("pending"));
+        .until(() -> outcome(order), body -> !body.equals("pending"));
   }
 
   private CompletableFuture<HttpResponse<String>> send(String method, String order) {
@@ -130,9 +140,13 @@ final class Store implements AutoCloseable {
         .isEqualTo(done ? List.of(Integer.toString(order.cents())) : List.of());
   }
 
+  Connection connect() throws SQLException {
+    return postgres.getPostgresDatabase().getConnection();
+  }
+
   /** Returns the first column of a statement's result. */
   List<String> query(String sql, Object... values) throws SQLException {
-    try (var connection = postgres.getPostgresDatabase().getConnection();
+    try (var connection = connect();
         var statement = connection.prepareStatement(sql)) {
       for (int i = 0; i < values.length; i++) {
         statement.setObject(i + 1, values[i]);
