@@ -150,8 +150,10 @@ record BranchRunner(
    */
   private SqlWork<Optional<Object>> work(
       BranchCall call, MethodInvocation invocation, TransactionStatus status) {
-    SoleWork<Optional<Object>> sole = connection -> proceed(call, invocation, status);
-    return dsTransactions.isActive() ? sole::on : sole;
+    if (dsTransactions.isActive()) {
+      return connection -> proceed(call, invocation, status);
+    }
+    return (SoleWork<Optional<Object>>) connection -> proceed(call, invocation, status);
   }
 
   private static Optional<Object> proceed(
