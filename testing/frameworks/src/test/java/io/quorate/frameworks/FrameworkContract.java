@@ -113,6 +113,20 @@ abstract class FrameworkContract {
   }
 
   @Test
+  void work_that_throws_an_error_is_rolled_back_too() {
+    var error = new NoClassDefFoundError("broken");
+    Runnable fails =
+        () -> {
+          throw error;
+        };
+
+    assertThatThrownBy(() -> change(TRY, -1, fails)).isSameAs(error);
+
+    assertThat(call(TRY)).isInstanceOf(Verdict.Ok.class);
+    assertThat(stock()).isEqualTo(99);
+  }
+
+  @Test
   void refused_work_is_rolled_back_and_stays_refused() {
     Runnable refuses =
         () -> {

@@ -115,9 +115,15 @@ final class FrameworkTransaction {
           runOn(joined);
         }
       }
-    } catch (RuntimeException | Error thrown) {
+    } catch (RuntimeException thrown) {
       failure = thrown;
       throw thrown;
+    } catch (Error error) {
+      failure = error;
+      if (connection != null) {
+        throw new CompletionException(error); // Plain Hibernate would leave its transaction open.
+      }
+      throw error;
     } catch (Exception checked) {
       failure = checked;
       throw new CompletionException(checked);
