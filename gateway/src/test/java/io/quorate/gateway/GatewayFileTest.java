@@ -169,7 +169,6 @@ class GatewayFileTest {
 
   /** The other services are routed while one is unavailable. */
   @Test
-  @Tag("repeat")
   @Tag("integration")
   void service_that_is_down_at_startup_is_discovered_later() throws Exception {
     Shop.Late late = Shop.late();
@@ -230,7 +229,6 @@ class GatewayFileTest {
   }
 
   @Test
-  @Tag("repeat")
   @Tag("integration")
   void no_call_fails_during_reloads() throws Exception {
     writeDescriptors("shop.pb");

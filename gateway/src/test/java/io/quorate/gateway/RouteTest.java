@@ -202,7 +202,6 @@ class RouteTest {
   }
 
   @Test
-  @Tag("repeat")
   @Tag("integration")
   void stalled_request_body_gets_408() throws Exception {
     serve("limits: {idle: 1s}", "");

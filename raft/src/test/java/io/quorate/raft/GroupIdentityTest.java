@@ -30,7 +30,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests that nodes of two groups with the same membership are kept apart, and that an upgraded
  * group acquires an identity.
  */
-@Tag("repeat")
 @Timeout(300)
 @Tag("integration")
 class GroupIdentityTest {

@@ -79,7 +79,6 @@ final class IdentityTest {
     assertThat(identity).content().contains("cluster=green\n");
   }
 
-  @Tag("repeat")
   @Test
   @Tag("integration")
   void a_voter_with_a_wiped_directory_is_readmitted_and_votes() throws Exception {
@@ -222,7 +221,6 @@ final class IdentityTest {
     assertThat(seen.getLast()).as("after close").returns(Role.FOLLOWER, RoleChange::role);
   }
 
-  @Tag("repeat")
   @Test
   @Tag("integration")
   void a_new_voter_that_never_starts_does_not_stop_the_group() throws Exception {

@@ -71,7 +71,6 @@ class EtcdAddressTest {
     }
   }
 
-  @Tag("repeat")
   @Test
   @Tag("integration")
   void a_host_with_an_underscore_is_resolved(@TempDir Path directory) throws Exception {

@@ -21,7 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bounds on the requests that wait for a hung Redis. The test controls when each call returns. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Tag("repeat")
 @Tag("integration")
 class RedisOutageTest {
   private static final int THREADS = 30;

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Long calls, bursts, busy processors, and callers that stop waiting. */
-@Tag("repeat")
 @Tag("integration")
 class LoadTest extends Running {
 

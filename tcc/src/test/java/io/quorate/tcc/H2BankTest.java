@@ -8,7 +8,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the participant scenarios on H2, with the isolation level set in the JDBC URL. */
-@Tag("repeat")
 @Tag("integration")
 final class H2BankTest extends BankScenarios {
   @Override

@@ -138,7 +138,6 @@ class EtcdClusterTest {
     }
   }
 
-  @Tag("repeat")
   @Test
   @Tag("integration")
   void leadership_can_be_moved_by_the_leader_only(@TempDir Path directory) throws Exception {

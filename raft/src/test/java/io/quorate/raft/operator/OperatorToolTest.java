@@ -148,7 +148,6 @@ final class OperatorToolTest {
     return OperatorTool.run(words, Map.of(), out, out) + " " + printed.toString(UTF_8).strip();
   }
 
-  @Tag("repeat")
   @Test
   void commands_that_risk_quorum_or_data_require_an_explicit_flag() {
     startThree();
@@ -242,7 +241,6 @@ final class OperatorToolTest {
     assertThat(runWhileUnresponsive(1, 2, "drop @2")).isEqualTo("0 group 0 is dropped on node 2");
   }
 
-  @Tag("repeat")
   @Test
   void a_wrong_node_is_not_added_and_an_unreachable_one_is_not_promoted() {
     start(1, Membership.of(1));
@@ -263,7 +261,6 @@ final class OperatorToolTest {
     await().until(node(1).service::isReady);
   }
 
-  @Tag("repeat")
   @Test
   void a_node_restarted_at_a_new_address_learns_of_members_added_meanwhile() {
     startThree();

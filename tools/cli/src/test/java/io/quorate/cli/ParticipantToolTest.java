@@ -143,7 +143,6 @@ final class ParticipantToolTest {
     return faults(result).stream().map(line -> line.replaceAll("check-[-\\w]+", "ID")).toList();
   }
 
-  @Tag("repeat")
   @Test
   void the_barrier_passes_as_the_reference_shows_and_one_try_stays_confirmed() throws Exception {
     Result result = check(this::correct, "--payload=1", "--refused-payload=1000");
@@ -157,7 +156,6 @@ final class ParticipantToolTest {
     }
   }
 
-  @Tag("repeat")
   @Test
   void names_a_participant_that_responds_correctly_but_applies_a_try_twice() throws Exception {
     Set<TxId> reserved = ConcurrentHashMap.newKeySet();

@@ -245,7 +245,6 @@ class EtcdProcessTest {
     assertThat(directory.resolve("n0")).doesNotExist();
   }
 
-  @Tag("repeat")
   @Test
   void health_and_metrics_are_served() throws Exception {
     start(0, 1);

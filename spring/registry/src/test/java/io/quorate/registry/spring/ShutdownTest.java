@@ -103,7 +103,6 @@ class ShutdownTest {
   }
 
   @Test
-  @Tag("repeat")
   @Tag("integration")
   void clients_are_drained_before_any_bean_stops_and_deregistration_comes_last()
       throws IOException {

@@ -169,7 +169,6 @@ final class RaftLogFailoverTest {
     return body(plain, (tx + "#" + seq).getBytes(java.nio.charset.StandardCharsets.US_ASCII));
   }
 
-  @Tag("repeat")
   @Test
   @Tag("integration")
   void an_append_retried_after_a_lost_response_does_not_conflict_with_itself() throws Exception {
@@ -206,7 +205,6 @@ final class RaftLogFailoverTest {
     }
   }
 
-  @Tag("repeat")
   @Test
   @Tag("integration")
   void a_coordinator_that_was_cut_off_is_fenced_when_it_comes_back() throws Exception {
@@ -279,7 +277,6 @@ final class RaftLogFailoverTest {
         .until(() -> log.read(tx), records -> true);
   }
 
-  @Tag("repeat")
   @Test
   @Tag("integration")
   void a_lagging_node_catches_up_from_a_snapshot_and_serves_reads() throws Exception {

@@ -43,7 +43,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests that saga, TCC and two-phase coordinators behave alike in each of their modes: their
  * lifecycle state, listeners, {@code Pending} outcomes and operator API.
  */
-@Tag("repeat")
 @Tag("integration")
 class CoordinatorContractTest {
   private static final String ON_A_DATABASE = ".*_(OPEN|JOIN|SHARE)";

@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Test;
  * Tests the log's clock during PostgreSQL outages. The clock may not pass a ceiling that is stored
  * in the database, and which a background write raises.
  */
-@Tag("repeat")
 @Tag("integration")
 final class JdbcLogClockTest {
   /** Long enough to move the clock past its ceiling. */

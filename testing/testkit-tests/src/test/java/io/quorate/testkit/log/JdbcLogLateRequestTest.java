@@ -140,7 +140,6 @@ final class JdbcLogLateRequestTest {
   }
 
   @Test
-  @Tag("repeat")
   void reading_back_waits_for_a_commit_that_is_still_running() throws Exception {
     open(Duration.ZERO, LEASE);
     FutureTask<List<LogRecord>> reading =

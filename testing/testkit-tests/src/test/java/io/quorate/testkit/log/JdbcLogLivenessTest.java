@@ -36,7 +36,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * other instances for long.
  */
 @Timeout(300)
-@Tag("repeat")
 @Tag("integration")
 final class JdbcLogLivenessTest {
   private static final Duration LEASE = Duration.ofSeconds(1);

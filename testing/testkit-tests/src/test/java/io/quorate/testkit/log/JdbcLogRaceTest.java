@@ -42,7 +42,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two instances that write to one shard at the same moment, with SERIALIZABLE as the default. */
 @Timeout(120)
-@Tag("repeat")
 @Tag("integration")
 final class JdbcLogRaceTest {
   private static final Duration LEASE = Duration.ofMinutes(10);

@@ -177,7 +177,6 @@ final class JdbcLogSchemaTest {
 
   @Test
   @Timeout(120)
-  @Tag("repeat")
   @Tag("integration")
   void an_optional_table_is_skipped_while_an_open_transaction_blocks_it() throws Exception {
     String schema = newSchema();
