@@ -29,11 +29,22 @@ record SagaWithTccExample(
               // Repeating the transfer returns its outcome, or runs it if it never started.
               // Either way its id is now used, so a delayed duplicate cannot pay again.
               return switch (transfer(paymentId, order.cents())) {
-                case Verdict.Ok wasPaid -> transfer(new TxId(c.key()), -order.cents());
+                case Verdict.Ok wasPaid -> refund(c.key(), order.cents());
                 case Verdict.No neverPaid -> new Verdict.Ok(new byte[0]);
                 case Verdict notKnownYet -> notKnownYet;
               };
             });
+  }
+
+  /** An undone transaction stays undone, so the next attempt of the refund needs a new id. */
+  private Verdict refund(String key, long cents) throws LogFullException {
+    int number = 1;
+    while (tcc.outcome(new TxId(key + "/" + number)).orElse(null) instanceof Outcome.Undone) {
+      number++;
+    }
+    Verdict refund = transfer(new TxId(key + "/" + number), -cents);
+    // The saga retries a compensation that is unknown, but parks one that is refused.
+    return refund instanceof Verdict.No(String reason) ? new Verdict.Unknown(reason) : refund;
   }
 
   private Verdict transfer(TxId id, long cents) throws LogFullException {

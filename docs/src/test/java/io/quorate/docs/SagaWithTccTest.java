@@ -2,10 +2,13 @@ package io.quorate.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.commitment.Terms;
 import io.quorate.core.tx.log.file.FileTransactionLog;
+import io.quorate.core.tx.machine.Resolution;
 import io.quorate.docs.SagaWithTccExample.Order;
 import io.quorate.saga.SagaCoordinator;
 import io.quorate.saga.SagaDefinition;
@@ -15,13 +18,17 @@ import io.quorate.tcc.Resource;
 import io.quorate.tcc.TccCall;
 import io.quorate.tcc.TccCoordinator;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests a TCC transaction as a saga step, although neither module depends on the other. */
 @Timeout(300)
@@ -34,6 +41,7 @@ final class SagaWithTccTest {
   private static final class Account implements Resource<Long, Long> {
     private final Map<String, Long> held = new ConcurrentHashMap<>();
     private final Map<String, Long> confirmed = new ConcurrentHashMap<>();
+    private final AtomicInteger failuresLeft = new AtomicInteger();
     private final long openingBalance;
 
     Account(long openingBalance) {
@@ -46,6 +54,9 @@ final class SagaWithTccTest {
 
     @Override
     public Long reserve(TccCall<Long> call, Long cents) {
+      if (failuresLeft.getAndDecrement() > 0) {
+        throw new IllegalStateException("the database is unavailable");
+      }
       if (cents() + cents < 0) {
         throw new Refusal("not enough");
       }
@@ -111,6 +122,50 @@ final class SagaWithTccTest {
     }
     assertThat(customer.cents()).isEqualTo(700);
     assertThat(shop.cents()).isEqualTo(300);
+    assertThat(customer.held).isEmpty();
+  }
+
+  /** The saga attempts the refund three times, so only the longer outage needs an operator. */
+  @ParameterizedTest
+  @CsvSource({"2, false", "3, true"})
+  void the_customer_is_refunded_once_after_an_outage_of_the_shop(
+      int failedRefunds, boolean parks, @TempDir Path sagaLog, @TempDir Path tccLog)
+      throws Exception {
+    Account customer = new Account(1000);
+    Account shop = new Account(1000);
+    var oneTry = new Terms(Duration.ofMinutes(1), Retry.never(), Retry.forever());
+    var payer = participant("customer", customer);
+    var payee = participant("shop", shop).on(oneTry);
+    try (var transfers = FileTransactionLog.open(tccLog);
+        var orders = FileTransactionLog.open(sagaLog);
+        var tcc = TccCoordinator.open(transfers, payer, payee)) {
+      var pay = new SagaWithTccExample(tcc, payer, payee).pay();
+      SagaDefinition<Order> order =
+          SagaDefinition.named("order", 1, Order.class)
+              .then(pay.undoRetry(Retry.forever().attempts(3)))
+              .then(
+                  Step.on(Order.class)
+                      .pivot(
+                          "pack",
+                          (c, o) -> {
+                            shop.failuresLeft.set(failedRefunds);
+                            throw new Refusal("nothing left");
+                          }))
+              .build();
+      try (var sagas = SagaCoordinator.open(orders, order)) {
+        var id = new TxId("order/1");
+        Outcome<?> outcome = sagas.run(order, id, new Order("1", 300), Duration.ofMinutes(4));
+        if (parks) {
+          assertThat(outcome).isInstanceOf(Outcome.Parked.class);
+          var retry = new Resolution("pay", Resolution.Action.RETRY, "alice", "the shop is back");
+          sagas.operator().resolve(id, retry);
+          outcome = sagas.run(order, id, new Order("1", 300), Duration.ofMinutes(4));
+        }
+        assertThat(outcome).isInstanceOf(Outcome.Undone.class);
+      }
+    }
+    assertThat(customer.cents()).isEqualTo(1000);
+    assertThat(shop.cents()).isEqualTo(1000);
     assertThat(customer.held).isEmpty();
   }
 }
