@@ -48,21 +48,22 @@ record SagaWithTwoPhaseExample(
   }
 
   private byte[] transfer(TwoPhaseTransaction tx, long cents) throws SQLException {
-    if (add(tx.connection(customer), -cents) == 0) {
-      throw new Refusal("not enough");
-    }
-    int unused = add(tx.connection(shop), cents);
+    add(tx.connection(customer), -cents);
+    add(tx.connection(shop), cents);
     return new byte[0];
   }
 
-  private static int add(Connection bank, long cents) throws SQLException {
+  /** Refuses to overdraw the account: the customer's in a payment, and the shop's in a refund. */
+  private static void add(Connection bank, long cents) throws SQLException {
     try (PreparedStatement update =
         bank.prepareStatement(
             "update account set cents = cents + cast(? as bigint)"
                 + " where cents + cast(? as bigint) >= 0")) {
       update.setLong(1, cents);
       update.setLong(2, cents);
-      return update.executeUpdate();
+      if (update.executeUpdate() == 0) {
+        throw new Refusal("not enough");
+      }
     }
   }
 }

@@ -2,11 +2,13 @@ package io.quorate.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.barrier.Barrier;
 import io.quorate.core.tx.log.file.FileTransactionLog;
+import io.quorate.core.tx.machine.Resolution;
 import io.quorate.docs.SagaWithTwoPhaseExample.Order;
 import io.quorate.saga.SagaCoordinator;
 import io.quorate.saga.SagaDefinition;
@@ -18,6 +20,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
@@ -46,6 +49,13 @@ final class SagaWithTwoPhaseTest {
         ResultSet row = statement.executeQuery("select cents from account")) {
       row.next();
       return row.getLong(1);
+    }
+  }
+
+  private static void setCents(JdbcDataSource bank, long cents) throws SQLException {
+    try (Connection connection = bank.getConnection();
+        Statement statement = connection.createStatement()) {
+      statement.execute("update account set cents = " + cents);
     }
   }
 
@@ -88,5 +98,44 @@ final class SagaWithTwoPhaseTest {
     }
     assertThat(cents(customers)).isEqualTo(700);
     assertThat(cents(shops)).isEqualTo(300);
+  }
+
+  @Test
+  void a_refund_that_the_shop_cannot_cover_changes_neither_database_until_it_is_retried(
+      @TempDir Path sagaLog, @TempDir Path twoPhaseLog) throws Exception {
+    JdbcDataSource customers = bank("refunded-customers", 1000);
+    JdbcDataSource shops = bank("emptied-shops", 0);
+    Participant customer = Participant.xa("customer", customers);
+    Participant shop = Participant.xa("shop", shops);
+    try (var transfers = FileTransactionLog.open(twoPhaseLog);
+        var orders = FileTransactionLog.open(sagaLog);
+        var twoPhase = TwoPhaseCoordinator.open(transfers, "shop", customer, shop)) {
+      var example = new SagaWithTwoPhaseExample(twoPhase, customer, shop, Barrier.h2());
+      SagaDefinition<Order> order =
+          SagaDefinition.named("order", 1, Order.class)
+              .then(example.pay().undoRetry(Retry.never()))
+              .then(
+                  Step.on(Order.class)
+                      .pivot(
+                          "pack",
+                          (c, o) -> {
+                            setCents(shops, 0);
+                            throw new Refusal("nothing left");
+                          }))
+              .build();
+      try (var sagas = SagaCoordinator.open(orders, order)) {
+        var id = new TxId("order/1");
+        assertThat(sagas.run(order, id, new Order("1", 300), Duration.ofMinutes(4)))
+            .isInstanceOf(Outcome.Parked.class);
+        assertThat(cents(customers)).isEqualTo(700);
+        setCents(shops, 300);
+        var retry = new Resolution("pay", Resolution.Action.RETRY, "alice", "the shop has money");
+        sagas.operator().resolve(id, retry);
+        assertThat(sagas.run(order, id, new Order("1", 300), Duration.ofMinutes(4)))
+            .isInstanceOf(Outcome.Undone.class);
+      }
+    }
+    assertThat(cents(customers)).isEqualTo(1000);
+    assertThat(cents(shops)).isZero();
   }
 }
