@@ -37,6 +37,8 @@ import org.slf4j.LoggerFactory;
  * <pre>{@code
  * return coordinator.run(
  *     tx -> {
+ *       // Lock the accounts in the order of their names, or opposite transfers deadlock.
+ *       add(tx.connection(from.name().compareTo(to.name()) < 0 ? from : to), 0);
  *       int balance = add(tx.connection(to), cents);
  *       System.out.println("  " + to + " would have " + balance);
  *       if (add(tx.connection(from), -cents) < 0) {
