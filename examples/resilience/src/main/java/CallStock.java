@@ -13,9 +13,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A service responds with 503, then with 200, and then goes down.
+ * A service responds with 503, then once with 200, and from then on with 503.
  *
- * <p>Once the service is down, calls fail until the circuit breaker opens and rejects them.
+ * <p>During that outage, calls fall back, and the circuit breaker opens and rejects them.
  */
 public class CallStock {
   public static void main(String[] args) throws Exception {
@@ -24,7 +24,7 @@ public class CallStock {
     server.createContext(
         "/",
         exchange -> {
-          exchange.sendResponseHeaders(requests.incrementAndGet() == 1 ? 503 : 200, -1);
+          exchange.sendResponseHeaders(requests.incrementAndGet() == 2 ? 200 : 503, -1);
           exchange.close();
         });
     server.start();
@@ -40,14 +40,14 @@ public class CallStock {
     var response = policy.call(get);
     System.out.println(response.statusCode() + " after " + requests + " requests");
 
-    server.stop(0);
     for (int i = 0; i < 10; i++) {
-      policy.callOrElse(() -> get.call().body(), failure -> "cached");
+      policy.callOrElse(get, failure -> response); // Falls back to the earlier 200.
     }
     try {
       policy.call(get);
     } catch (CallRefusedException refused) {
       System.out.println("not sent: " + refused.reason());
     }
+    server.stop(0);
   }
 }
