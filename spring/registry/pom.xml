@@ -24,6 +24,14 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
+        <!-- Before Spring Boot's BOM, whose older gRPC this module would otherwise bring to applications. -->
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>${grpc.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
         <version>${spring-boot.version}</version>
@@ -210,6 +218,9 @@
             <exclude>org.springframework.boot:spring-boot-actuator</exclude>
             <exclude>org.springframework.boot:spring-boot-actuator-autoconfigure</exclude>
           </classpathDependencyExcludes>
+          <systemPropertyVariables>
+            <quorate.grpc.version>${grpc.version}</quorate.grpc.version>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>

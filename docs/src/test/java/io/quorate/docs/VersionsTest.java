@@ -6,6 +6,7 @@ import io.quorate.core.internal.Minimum;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the minimum library versions agree in the code, the documentation and the build. */
 final class VersionsTest {
@@ -21,6 +22,22 @@ final class VersionsTest {
     assertThat(read("docs/reference/versions.md")).contains(row);
     assertThat(read("docs/reference/versions.zh-CN.md")).contains(row);
     assertThat(read("testing/versions/rows.sh")).contains(minimum.version());
+  }
+
+  /** An older one would downgrade whoever copies it, and the first imported BOM wins. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "docs/reference/versions.md",
+        "docs/reference/versions.zh-CN.md",
+        "examples/registry-spring/pom.xml"
+      })
+  void the_first_imported_bom_is_the_grpc_of_the_build(String file) {
+    String version = read("pom.xml").replaceFirst("(?s).*<grpc.version>(.*?)<.*", "$1");
+    assertThat(read(file).replaceAll("(?s)<!--.*?-->|\\s", ""))
+        .contains(
+            "<dependencyManagement><dependencies><dependency><groupId>io.grpc</groupId>"
+                + "<artifactId>grpc-bom</artifactId><version>%s</version>".formatted(version));
   }
 
   @Test
