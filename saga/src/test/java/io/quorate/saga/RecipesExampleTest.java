@@ -49,7 +49,7 @@ class RecipesExampleTest {
   private final Step<String, String> pickup = steps.await("pickup", String.class, ofDays(2));
 
   // #region saga-child
-  Step<String, Boolean> shipped = steps.await("shipped", Boolean.class, ofDays(3));
+  Step<String, Boolean> shipped = steps.await("shipped", Boolean.class);
   SagaDefinition<String> child =
       SagaDefinition.named("shipment", 1, String.class)
           .then(pickup)
@@ -98,6 +98,7 @@ class RecipesExampleTest {
     test.advance(ofDays(7));
 
     assertThat(results).containsExactly("expire");
+    assertThat(test.outcome(id)).isInstanceOf(Outcome.Done.class);
   }
 
   @Test
@@ -119,6 +120,17 @@ class RecipesExampleTest {
     assertThat(test.run(parent, id, "sofa")).isInstanceOf(Outcome.Pending.class);
 
     assertThat(test.signal(childId, pickup, "van")).isInstanceOf(Outcome.Done.class);
+    assertThat(results).containsExactly(true);
+  }
+
+  @Test
+  void a_parent_waits_for_a_child_whose_timer_an_operator_has_extended() {
+    test.run(parent, id, "sofa");
+    sagas().operator().moveTimer(childId, "pickup", test.now().plus(ofDays(30)), "ann", "strike");
+    test.advance(ofDays(20));
+
+    assertThat(test.signal(childId, pickup, "van")).isInstanceOf(Outcome.Done.class);
+    assertThat(test.outcome(id)).isInstanceOf(Outcome.Done.class);
     assertThat(results).containsExactly(true);
   }
 
