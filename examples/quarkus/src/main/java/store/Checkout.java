@@ -32,10 +32,11 @@ class Checkout {
 
   private SagaDefinition<Order> define() {
     var steps = Step.on(Order.class);
+    var anHour = Retry.forever().attempts(180);
     return SagaDefinition.named("checkout", 1, Order.class)
         .guarded()
-        .then(steps.compensatable("reserve", this::reserve, this::release))
-        .then(steps.pivot("charge", this::charge).retry(Retry.forever().attempts(180)))
+        .then(steps.compensatable("reserve", this::reserve, this::release).retry(anHour))
+        .then(steps.pivot("charge", this::charge).retry(anHour))
         .onEnd(this::finish)
         .build();
   }

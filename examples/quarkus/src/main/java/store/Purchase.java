@@ -7,11 +7,11 @@ import jakarta.persistence.Id;
 @Entity
 class Purchase {
   @Id String id = "";
+  String item = "";
+  int cents;
   String status = "placed";
 
-  Purchase() {}
-
-  Purchase(String id) {
-    this.id = id;
+  Order order() {
+    return new Order(id, item, cents);
   }
 }

@@ -144,6 +144,13 @@ final class Store implements AutoCloseable {
     return postgres.getPostgresDatabase().getConnection();
   }
 
+  void execute(String sql) throws SQLException {
+    try (var connection = connect();
+        var statement = connection.createStatement()) {
+      statement.execute(sql);
+    }
+  }
+
   /** Returns the first column of a statement's result. */
   List<String> query(String sql, Object... values) throws SQLException {
     try (var connection = connect();
