@@ -102,6 +102,18 @@ final class ChaptersTest {
     assertThat(printed).as(folder).containsSubsequence(needed);
   }
 
+  /** An earlier dependency could select a version of slf4j-api that the provider does not fit. */
+  @ParameterizedTest
+  @CsvSource({"core", "saga"})
+  void a_chapter_lists_a_logger_as_its_first_dependency(String folder) {
+    for (String file : LANGUAGES) {
+      assertThat(read(folder, file).lines().filter(line -> line.contains("<artifactId>")))
+          .first()
+          .asString()
+          .contains("slf4j-simple");
+    }
+  }
+
   private static void assertHeadings(String folder, List<List<String>> required) {
     for (String file : LANGUAGES) {
       assertThat(Markdown.parse(file, read(folder, file)).headings())

@@ -1,5 +1,6 @@
 package io.quorate.labs;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
@@ -15,7 +16,9 @@ import io.quorate.tcc.TccConfig;
 import io.quorate.tcc.TccCoordinator;
 import io.quorate.testkit.crash.CrashPoints;
 import io.quorate.testkit.crash.Fault;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -49,18 +52,33 @@ class PrintedParticipantsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {49_00, 899_00})
-  void the_saga_chapters_warehouse(int cents) throws Exception {
+  void the_saga_chapters_services(int cents) throws Exception {
     ClassLoader example = Compilation.of(EXAMPLES.resolve("saga/src/main/java/PlaceOrder.java"));
     Class<?> program = example.loadClass("PlaceOrder");
     @SuppressWarnings("unchecked")
     var saga = (SagaDefinition<Object>) call(program, "placeOrder");
     Object order = create(example.loadClass("PlaceOrder$Order"), "7", "lamp", cents);
-    explore(
-        CrashPoints.of(saga.protocol(), saga.input().encode(order)),
-        () -> ((Map<?, ?>) field(program, "reserved")).clear(),
-        () ->
+    var printed = new ByteArrayOutputStream();
+    PrintStream console = System.out;
+    System.setOut(new PrintStream(printed, true, UTF_8));
+    try {
+      explore(
+          CrashPoints.of(saga.protocol(), saga.input().encode(order)),
+          () -> {
+            ((Map<?, ?>) field(program, "reserved")).clear();
+            ((Set<?>) field(program, "handled")).clear();
+            printed.reset();
+          },
+          () -> {
             assertThat((List<?>) call(program, "stillReserved"))
-                .hasSizeLessThanOrEqualTo(cents > 100_00 ? 0 : 1));
+                .hasSizeLessThanOrEqualTo(cents > 100_00 ? 0 : 1);
+            assertThat(printed.toString(UTF_8).lines())
+                .filteredOn(line -> line.contains("charged") || line.contains("shipped"))
+                .doesNotHaveDuplicates();
+          });
+    } finally {
+      System.setOut(console);
+    }
   }
 
   @Test
