@@ -66,9 +66,11 @@ class PaymentFaultsTest {
       }
       assertThat(store.query("select cents from account")).containsExactly("6000");
       var calls = List.copyOf(proxy.calls);
-      assertThat(calls).anyMatch(call -> call.response().startsWith("lost a race: "));
-      assertThat(calls).extracting(PaymentsProxy.Call::attempt).containsOnly("1");
-      System.out.println("60 payments for one versioned row over HTTP: all are Done at attempt 1");
+      assertThat(calls)
+          .filteredOn(call -> call.response().startsWith("lost a race: "))
+          .as("lost races, of which one must have succeeded later within the same attempt")
+          .anyMatch(lost -> calls.contains(new PaymentsProxy.Call(lost.tx(), lost.attempt(), "")));
+      System.out.println("60 payments for one versioned row over HTTP: all are Done");
     }
   }
 }

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 
 /** A proxy in front of the payment service, which records its calls and can respond with 503. */
 final class PaymentsProxy implements AutoCloseable {
-  record Call(String attempt, String response) {}
+  record Call(String tx, String attempt, String response) {}
 
   final Queue<Call> calls = new ConcurrentLinkedQueue<>();
   volatile boolean isDown;
@@ -63,7 +63,8 @@ final class PaymentsProxy implements AutoCloseable {
         .forEach(name -> request.header(name, headers.getFirst(name)));
     var response = http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray()).join();
     byte[] body = response.body();
-    calls.add(new Call(headers.getFirst("Tx-Attempt"), new String(body, UTF_8)));
+    String text = new String(body, UTF_8);
+    calls.add(new Call(headers.getFirst("Tx-Id"), headers.getFirst("Tx-Attempt"), text));
 
     response.headers().map().keySet().stream()
         .filter(PaymentsProxy::isOfTheProtocol)
