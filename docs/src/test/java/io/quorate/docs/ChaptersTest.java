@@ -104,7 +104,7 @@ final class ChaptersTest {
 
   /** An earlier dependency could select a version of slf4j-api that the provider does not fit. */
   @ParameterizedTest
-  @CsvSource({"core", "saga"})
+  @CsvSource({"core", "saga", "tcc", "twopc", "raft", "etcd", "registry", "resilience", "gateway"})
   void a_chapter_lists_a_logger_as_its_first_dependency(String folder) {
     for (String file : LANGUAGES) {
       assertThat(read(folder, file).lines().filter(line -> line.contains("<artifactId>")))

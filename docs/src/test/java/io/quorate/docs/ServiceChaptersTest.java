@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks the dependencies and the inline calls that readers copy from the service chapters. */
+/** Checks the inline calls that readers copy from the service chapters. */
 final class ServiceChaptersTest {
   private static final Pattern INLINE_CODE = Pattern.compile("`([^`\n]+)`");
 
@@ -23,18 +23,6 @@ final class ServiceChaptersTest {
 
   private static Stream<String> inlineCode(String text) {
     return INLINE_CODE.matcher(text).results().map(found -> found.group(1));
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"registry", "resilience", "gateway", "etcd"})
-  void the_first_dependency_is_the_logger_of_the_example(String folder) {
-    String pom = read("examples/" + folder + "/pom.xml").replaceAll("\\s", "");
-    for (String file : List.of("README.md", "README.zh-CN.md")) {
-      String page = read(folder + "/" + file).replaceAll("\\s", "");
-      String first = page.substring(page.indexOf("<dependency>"), page.indexOf("</dependency>"));
-      assertThat(first).as(file).contains("<artifactId>slf4j-simple<");
-      assertThat(pom).contains("<dependencies>" + first);
-    }
   }
 
   /** A write whose future is dropped is lost silently when its lock or registry is closed. */
