@@ -56,8 +56,8 @@ public final class HeldLock implements AutoCloseable {
   }
 
   /**
-   * Returns a future that completes with the reason when the lock is lost, or is about to be.
-   * Releasing the lock does not complete it.
+   * Returns a future that completes with the reason when the lock is lost, or is about to be. A
+   * successor may start as soon as it completes. Releasing the lock does not complete it.
    *
    * <p>Each call creates a future that the lock retains, so call this method once, and use {@link
    * #isHeld} for polling.

@@ -80,6 +80,10 @@ final class WaitQueue {
   private long latestRequest;
 
   private int failures;
+
+  /** How often a free lock was not granted because the lease was in doubt. */
+  private int deferrals;
+
   private Timers.Timer next = () -> {};
   private Watches.@Nullable Watcher watcher;
   private volatile boolean hasLeft;
@@ -240,6 +244,9 @@ final class WaitQueue {
    * has expired could find no predecessor and consider itself the holder at the same time as its
    * successor. The lookup is repeated when the predecessor is deleted, because that may have been a
    * waiter that left, rather than the holder.
+   *
+   * <p>A lock is not granted while the lease is in doubt, because it would be lost immediately, and
+   * pass to the next waiter while its holder begins to work.
    */
   private void checkPredecessor() {
     stopWatching();
@@ -266,16 +273,36 @@ final class WaitQueue {
           }
           List<KeyValue> ahead = response.getResponses(0).getResponseRange().getKvsList();
           long seen = response.getHeader().getRevision();
-          if (ahead.isEmpty()) {
+          if (!ahead.isEmpty()) {
+            blocked(true);
+            watch(ahead.getFirst().getKey(), seen);
+          } else if (!owned.isDone() && lease.isInDoubt()) {
+            deferGrant();
+          } else {
             watch(key, seen);
             if (owned.complete(token)) {
               checkLease();
             }
-          } else {
-            blocked(true);
-            watch(ahead.getFirst().getKey(), seen);
           }
         });
+  }
+
+  /**
+   * Keeps the first place in the queue, and asks etcd again later, which also detects a lease that
+   * has expired. The contender is not blocked, or a try-lock would report a free lock as held.
+   */
+  private void deferGrant() {
+    long number = latestRequest;
+    next =
+        loop.again(
+            BACKOFF,
+            ++deferrals,
+            () -> {
+              if (number == latestRequest) {
+                checkPredecessor();
+              }
+            });
+    lease.retryRenewal(); // etcd has just responded, so the renewal may succeed too.
   }
 
   private void watch(ByteString watched, long seen) {

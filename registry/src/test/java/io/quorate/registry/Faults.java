@@ -10,6 +10,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.SynchronizationContext;
+import io.quorate.etcd.api.LeaseGrpc;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
@@ -43,6 +44,9 @@ final class Faults implements ClientInterceptor {
 
   /** Whether each response is delivered twice. */
   volatile boolean isRepeating;
+
+  /** Whether each new renewal of a lease fails with {@code UNAVAILABLE}. */
+  volatile boolean failsRenewals;
 
   /** Supplies each call with an executor that carries its messages, and may delay them. */
   volatile Supplier<Executor> network = () -> Runnable::run;
@@ -168,7 +172,8 @@ final class Faults implements ClientInterceptor {
     private void opened(Listener<R> callListener) {
       listener = callListener;
       open.add(this);
-      if (isDown) {
+      boolean isRenewal = method.equals(LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName());
+      if (isDown || (failsRenewals && isRenewal)) {
         end(Status.UNAVAILABLE);
       }
     }

@@ -27,6 +27,7 @@ class LockHistoryTest {
     final Faults faults = new Faults();
     final Registry registry;
     @Nullable CompletableFuture<HeldLock> lock;
+    boolean wasGrantedLostLock;
 
     Contender(VirtualWorld world) {
       registry = world.registry(faults);
@@ -44,6 +45,8 @@ class LockHistoryTest {
     CompletableFuture<HeldLock> lock = contender.lock;
     if (lock == null) {
       contender.lock = contender.registry.lock("jobs");
+      var unused =
+          contender.lock.thenAccept(held -> contender.wasGrantedLostLock |= !held.isHeld());
     } else if (!lock.isDone()) {
       if (random.below(20) == 0) {
         lock.cancel(false);
@@ -110,6 +113,7 @@ class LockHistoryTest {
         act(one, random, history);
       }
       world.advance(STEP);
+      assertThat(all).as("step %d", step).noneMatch(each -> each.wasGrantedLostLock);
       if (!isRevoking) {
         assertThat(all.stream().filter(Contender::isHolding))
             .as("step %d", step)

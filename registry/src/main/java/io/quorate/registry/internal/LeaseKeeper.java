@@ -59,6 +59,9 @@ public final class LeaseKeeper {
   /** Whether a new grant is scheduled. {@link #begin} must not bypass its jittered delay. */
   private boolean isReplacing;
 
+  /** Whether {@link #next} is the retry of a failed renewal. */
+  private boolean isBackingOff;
+
   private int failures;
   private Timers.Timer next = () -> {};
   private boolean isClosed;
@@ -104,8 +107,9 @@ public final class LeaseKeeper {
 
   /**
    * Returns how much longer a lock holder may rely on the lease. This ends a fifth of the TTL
-   * before the earliest possible expiry, so that the holder can stop before etcd passes the lock
-   * on.
+   * before the earliest possible expiry, so that the holder learns of the loss before etcd passes
+   * the lock on. It is no time to finish work: the holder then deletes its key, so a successor can
+   * start immediately.
    */
   public Duration untilEnding() {
     long end = renewedNanos + ttl.toNanos() / 5 * 4;
@@ -115,6 +119,21 @@ public final class LeaseKeeper {
   /** Returns whether there is no lease or {@link #untilEnding} has reached zero. Thread-safe. */
   public boolean isEnding() {
     return !isGranted || untilEnding().isZero();
+  }
+
+  /**
+   * Returns whether the lease {@linkplain #isEnding is ending}, or its latest renewal has failed.
+   */
+  public boolean isInDoubt() {
+    return isEnding() || failures > 0;
+  }
+
+  /** Retries a failed renewal now, if it is waiting for the end of its backoff. */
+  public void retryRenewal() {
+    if (isBackingOff && isGranted && !isClosed) {
+      next.cancel();
+      renew();
+    }
   }
 
   /** Requests a lease, unless one is already granted, requested or scheduled. */
@@ -188,6 +207,7 @@ public final class LeaseKeeper {
 
   /** Sends a hedged renewal. The next one is scheduled only when this one has completed. */
   private void renew() {
+    isBackingOff = false;
     long renewed = id;
     long sentNanos = loop.nanos();
     var unused =
@@ -203,6 +223,7 @@ public final class LeaseKeeper {
                   }
                   if (failed != null) {
                     failures++;
+                    isBackingOff = true;
                     next = loop.again(backoff, failures, this::renew);
                   } else if (response.getTTL() > 0) {
                     // grpc-proxy reports the remaining time if its own renewal has failed.
@@ -227,6 +248,7 @@ public final class LeaseKeeper {
 
   private void replace() {
     next.cancel();
+    isBackingOff = false;
     isGranted = false;
     id = 0;
     isReplacing = true;
