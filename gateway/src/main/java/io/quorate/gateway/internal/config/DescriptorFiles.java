@@ -48,15 +48,27 @@ final class DescriptorFiles {
    */
   record Service(ServiceDescriptor descriptor, List<FileDescriptor> files, List<String> skipped) {}
 
+  /** The files that can be built, and the reason for each that cannot. */
+  private record Contents(List<FileDescriptor> usable, List<String> skipped) {}
+
+  private final DescriptorCache cache;
   private final Map<String, FileDescriptorProto> files = new LinkedHashMap<>();
   private final Map<String, FileDescriptor> built = new HashMap<>();
 
   /** The files whose imports are being built, to detect a file that imports itself. */
   private final Set<String> building = new HashSet<>();
 
+  // Computed on first use, once for all services of the set. No file is added afterwards.
+  private final Map<String, FileDescriptorProto> byService = new HashMap<>();
+  private @Nullable Contents contents;
+
+  DescriptorFiles(DescriptorCache cache) {
+    this.cache = cache;
+  }
+
   /** Parses the output of {@code protoc --descriptor_set_out}. */
-  static DescriptorFiles ofSet(byte[] set) {
-    DescriptorFiles files = new DescriptorFiles();
+  static DescriptorFiles ofSet(byte[] set, DescriptorCache cache) {
+    DescriptorFiles files = new DescriptorFiles(cache);
     try {
       FileDescriptorSet.parseFrom(set, EXTENSIONS).getFileList().forEach(files::add);
     } catch (InvalidProtocolBufferException e) {
@@ -90,7 +102,7 @@ final class DescriptorFiles {
   }
 
   private void add(FileDescriptorProto file) {
-    files.put(file.getName(), file);
+    files.put(file.getName(), cache.intern(file));
   }
 
   /**
@@ -99,27 +111,42 @@ final class DescriptorFiles {
    * @throws IllegalArgumentException if the set lacks the service or a file that it imports
    */
   Service service(String name) {
-    for (FileDescriptorProto file : files.values()) {
-      String prefix = file.getPackage().isEmpty() ? "" : file.getPackage() + ".";
-      if (file.getServiceList().stream().anyMatch(each -> name.equals(prefix + each.getName()))) {
-        return withFiles(file(file.getName()).findServiceByName(name.substring(prefix.length())));
-      }
+    if (byService.isEmpty()) {
+      files.values().forEach(this::indexServices);
     }
-    throw new IllegalArgumentException(
-        "has no service " + name + "; check the name, or add its descriptor to the set");
+    FileDescriptorProto file = byService.get(name);
+    if (file == null) {
+      throw new IllegalArgumentException(
+          "has no service " + name + "; check the name, or add its descriptor to the set");
+    }
+    ServiceDescriptor service =
+        file(file.getName()).findServiceByName(name.substring(prefix(file).length()));
+    if (contents == null) {
+      contents = buildAll();
+    }
+    return new Service(service, contents.usable, contents.skipped);
   }
 
-  private Service withFiles(ServiceDescriptor service) {
-    List<FileDescriptor> all = new ArrayList<>(List.of(service.getFile()));
+  private void indexServices(FileDescriptorProto file) {
+    file.getServiceList()
+        .forEach(each -> byService.putIfAbsent(prefix(file) + each.getName(), file));
+  }
+
+  private static String prefix(FileDescriptorProto file) {
+    return file.getPackage().isEmpty() ? "" : file.getPackage() + ".";
+  }
+
+  private Contents buildAll() {
+    List<FileDescriptor> usable = new ArrayList<>();
     List<String> skipped = new ArrayList<>();
     for (String name : files.keySet()) {
       try {
-        all.add(file(name));
+        usable.add(file(name));
       } catch (IllegalArgumentException e) {
         skipped.add(name + ": the set " + e.getMessage());
       }
     }
-    return new Service(service, all, skipped);
+    return new Contents(usable, skipped);
   }
 
   private FileDescriptor file(String name) {
@@ -133,9 +160,8 @@ final class DescriptorFiles {
           "lacks " + name + "; generate the set with protoc --include_imports");
     }
     try {
-      FileDescriptor[] imports =
-          file.getDependencyList().stream().map(this::file).toArray(FileDescriptor[]::new);
-      FileDescriptor descriptor = FileDescriptor.buildFrom(file, imports);
+      FileDescriptor descriptor =
+          cache.build(file, file.getDependencyList().stream().map(this::file).toList());
       built.put(name, descriptor);
       return descriptor;
     } catch (DescriptorValidationException e) {

@@ -11,13 +11,11 @@ import io.quorate.gateway.internal.call.Backend;
 import io.quorate.gateway.internal.call.RouteTable;
 import io.quorate.gateway.internal.json.JsonSettings;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +28,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Descriptors {
   private static final Logger LOG = LoggerFactory.getLogger(Descriptors.class);
-
-  private final Upstreams upstreams;
 
   /** The last usable set of each {@link #source}. Equal sets are the same object. */
   private final Map<String, DescriptorFiles> known = new HashMap<>();
@@ -50,10 +46,6 @@ final class Descriptors {
 
   private List<ServiceRoute> active = List.of();
 
-  Descriptors(Upstreams upstreams) {
-    this.upstreams = upstreams;
-  }
-
   static boolean hasFile(ServiceRoute route) {
     return route.descriptors().filter(place -> !place.startsWith(GatewayFile.REGISTRY)).isPresent();
   }
@@ -63,10 +55,10 @@ final class Descriptors {
    *
    * @throws IllegalArgumentException if the file cannot be used
    */
-  DescriptorFiles.Service readFile(ServiceRoute route) {
+  DescriptorFiles.Service readFile(ServiceRoute route, StoredDescriptors stored) {
     String place = route.descriptors().orElseThrow();
     try {
-      return read(route, Path.of(place));
+      return read(route, Path.of(place), stored);
     } catch (IllegalArgumentException invalid) {
       throw Passwords.mask(invalid, place);
     }
@@ -78,16 +70,16 @@ final class Descriptors {
    *
    * @param lookups must have started the lookup of a route that uses reflection
    * @param unknown receives the reason if the lookup fails
-   * @param types receives all files of the service's descriptor set
+   * @param types receives the service's own file, and then the others of its descriptor set
    */
   @Nullable ServiceDescriptor of(
       ServiceRoute route,
-      Optional<RegistryAccess> etcd,
+      StoredDescriptors stored,
       Backend backend,
       ReflectionLookups lookups,
       Map<String, String> unknown,
-      List<FileDescriptor> types) {
-    DescriptorFiles.Service service = load(route, etcd, backend, lookups, unknown);
+      Set<FileDescriptor> types) {
+    DescriptorFiles.Service service = load(route, stored, backend, lookups, unknown);
     if (service == null) {
       return null;
     }
@@ -96,13 +88,14 @@ final class Descriptors {
         LOG.warn("gateway.descriptor.skipped service={} why={}", route.name(), why);
       }
     }
+    types.add(service.descriptor().getFile());
     types.addAll(service.files());
     return service.descriptor();
   }
 
   private DescriptorFiles.@Nullable Service load(
       ServiceRoute route,
-      Optional<RegistryAccess> etcd,
+      StoredDescriptors stored,
       Backend backend,
       ReflectionLookups lookups,
       Map<String, String> unknown) {
@@ -114,9 +107,7 @@ final class Descriptors {
     try {
       DescriptorFiles now =
           shared(
-              route.descriptors().isPresent()
-                  ? DescriptorFiles.ofSet(upstreams.configured(etcd, place))
-                  : lookups.filesOf(route));
+              route.descriptors().isPresent() ? stored.inRegistry(place) : lookups.filesOf(route));
       // Validate the descriptor before accepting it: its annotations may be invalid, or it may
       // have dropped a method or field that the route's rules use.
       List<HttpRule> rules = known.containsKey(key) ? route.rules() : List.of();
@@ -176,9 +167,9 @@ final class Descriptors {
         : String.valueOf(e.getMessage());
   }
 
-  private DescriptorFiles.Service read(ServiceRoute route, Path file) {
+  private DescriptorFiles.Service read(ServiceRoute route, Path file, StoredDescriptors stored) {
     try {
-      DescriptorFiles set = shared(DescriptorFiles.ofSet(Files.readAllBytes(file)));
+      DescriptorFiles set = shared(stored.inFile(file));
       DescriptorFiles.Service service = set.service(route.name());
       known.put(source(route), set);
       return service;

@@ -29,11 +29,11 @@ import io.quorate.gateway.internal.proxy.HttpUpstreams;
 import io.quorate.registry.Freshness;
 import io.quorate.resilience.PolicyConfig;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,6 +76,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
   private final Timers timers = Timers.system("quorate-gateway");
   private final ReentrantLock lock = new ReentrantLock();
   private final BuiltinServices builtin = new BuiltinServices();
+  private final DescriptorCache descriptorCache = new DescriptorCache();
   private final RegistryViews views = new RegistryViews();
   private final Readiness readiness = new Readiness(Ticker.system());
   private volatile @Nullable Revision revision;
@@ -83,7 +84,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
   // The following fields are guarded by the lock.
   private final Upstreams upstreams;
   private final Guards guards = new Guards();
-  private final Descriptors descriptors;
+  private final Descriptors descriptors = new Descriptors();
   private final HttpUpstreams httpUpstreams = new HttpUpstreams();
   private final TargetMeters targetMeters;
   private Set<ChannelKey> used = Set.of();
@@ -113,7 +114,6 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
   LiveRoutes(MeterRegistry meters, List<ClientInterceptor> filters, Duration refreshInterval) {
     this.upstreams = new Upstreams(timers, views);
     this.targetMeters = new TargetMeters(meters);
-    this.descriptors = new Descriptors(upstreams);
     this.filters =
         filters.isEmpty()
             ? filters
@@ -225,7 +225,7 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
     var backends = new IdentityHashMap<ServiceRoute, Backend>();
     Map<String, String> unknown = new HashMap<>();
     var known = new IdentityHashMap<ServiceRoute, ServiceDescriptor>();
-    List<FileDescriptor> types = new ArrayList<>();
+    Set<FileDescriptor> types = new LinkedHashSet<>();
     for (ServiceRoute route : file.services()) {
       backends.put(route, checked(route, () -> backend(route, file, keys)));
     }
@@ -233,11 +233,12 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
         file.services().stream().filter(ServiceRoute::isTranscoded).toList();
     Function<ServiceRoute, Channel> channel =
         route -> open(route.target(), route.policy(), route, file, keys);
+    var stored = new StoredDescriptors(upstreams, file.etcd(), descriptorCache);
     // Files come first, so that a bad one is rejected without waiting for any server.
     transcoded.stream()
         .filter(Descriptors::hasFile)
-        .forEach(route -> checked(route, () -> descriptors.readFile(route)));
-    try (ReflectionLookups lookups = new ReflectionLookups()) {
+        .forEach(route -> checked(route, () -> descriptors.readFile(route, stored)));
+    try (ReflectionLookups lookups = new ReflectionLookups(descriptorCache)) {
       // The stalest descriptors go first. Otherwise, if many targets share an overloaded backend,
       // the same ones at the end of the file would time out on every refresh.
       transcoded.stream()
@@ -251,12 +252,12 @@ public final class LiveRoutes implements Supplier<RouteTable>, AutoCloseable {
                 route,
                 () ->
                     Optional.ofNullable(
-                        descriptors.of(route, file.etcd(), direct, lookups, unknown, types)))
+                        descriptors.of(route, stored, direct, lookups, unknown, types)))
             .ifPresent(descriptor -> known.put(route, descriptor));
       }
     }
     JsonSettings json =
-        standardJson.types().isOf(types) ? standardJson : JsonSettings.ofFiles(types);
+        standardJson.types().isOf(List.copyOf(types)) ? standardJson : JsonSettings.ofFiles(types);
     RouteTable.Builder routes = new RouteTable.Builder(file.json().apply(json));
     for (ServiceRoute route : file.services()) {
       Backend backend = requireNonNull(backends.get(route));

@@ -31,29 +31,30 @@ final class ReflectionClient {
    * @throws StatusException if the reflection call fails
    * @throws IllegalArgumentException if the server has no such service
    */
-  static DescriptorFiles filesOf(Channel channel, String name)
+  static DescriptorFiles filesOf(Channel channel, String name, DescriptorCache cache)
       throws StatusException, InterruptedException {
     var method = ServerReflectionGrpc.getServerReflectionInfoMethod();
     try {
-      return filesOf(channel, method, name);
+      return filesOf(channel, method, name, cache);
     } catch (StatusException e) {
       if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
         throw e;
       }
-      return filesOf(channel, method.toBuilder().setFullMethodName(V1_ALPHA).build(), name);
+      return filesOf(channel, method.toBuilder().setFullMethodName(V1_ALPHA).build(), name, cache);
     }
   }
 
   private static DescriptorFiles filesOf(
       Channel channel,
       MethodDescriptor<ServerReflectionRequest, ServerReflectionResponse> method,
-      String name)
+      String name,
+      DescriptorCache cache)
       throws StatusException, InterruptedException {
     BlockingClientCall<ServerReflectionRequest, ServerReflectionResponse> call =
         ClientCalls.blockingBidiStreamingCall(
             channel, method, CallOptions.DEFAULT.withDeadlineAfter(SECONDS_MAX, TimeUnit.SECONDS));
     try {
-      DescriptorFiles files = new DescriptorFiles();
+      DescriptorFiles files = new DescriptorFiles(cache);
       add(query(call, ServerReflectionRequest.newBuilder().setFileContainingSymbol(name)), files);
       // A server may leave out the files that others import.
       Set<String> requested = new HashSet<>();

@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 final class ReflectionLookups implements AutoCloseable {
   private static final Duration HEAD_START = Duration.ofMillis(200);
 
+  private final DescriptorCache cache;
   private final Duration headStart;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final Map<String, Future<DescriptorFiles>> byService = new HashMap<>();
@@ -38,11 +39,12 @@ final class ReflectionLookups implements AutoCloseable {
   /** Completes, always with false, when the next new target may begin. */
   private CompletableFuture<Boolean> nextTarget = CompletableFuture.completedFuture(false);
 
-  ReflectionLookups() {
-    this(HEAD_START);
+  ReflectionLookups(DescriptorCache cache) {
+    this(cache, HEAD_START);
   }
 
-  ReflectionLookups(Duration headStart) {
+  ReflectionLookups(DescriptorCache cache, Duration headStart) {
+    this.cache = cache;
     this.headStart = headStart;
   }
 
@@ -63,7 +65,7 @@ final class ReflectionLookups implements AutoCloseable {
         .completeOnTimeout(false, headStart.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  private static DescriptorFiles lookUp(
+  private DescriptorFiles lookUp(
       ServiceRoute route,
       Channel channel,
       Future<Boolean> turn,
@@ -74,7 +76,7 @@ final class ReflectionLookups implements AutoCloseable {
       if (hasTimedOut) {
         nextTurn.complete(true);
       }
-      return ReflectionClient.filesOf(channel, route.name());
+      return ReflectionClient.filesOf(channel, route.name(), cache);
     } catch (StatusException e) {
       nextTurn.complete(e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED);
       throw e;

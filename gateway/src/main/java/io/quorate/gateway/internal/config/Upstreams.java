@@ -30,7 +30,6 @@ import io.quorate.resilience.Policy;
 import io.quorate.resilience.PolicyConfig;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -231,26 +230,14 @@ final class Upstreams implements AutoCloseable {
   }
 
   /**
-   * Reads a base64-encoded configuration entry from the registry, and decodes it.
+   * Reads the entries of a configuration from the registry.
    *
-   * @param place {@code registry:///CONFIGURATION/ENTRY}
-   * @throws IOException if the registry does not respond
-   * @throws IllegalArgumentException if there is no such entry
+   * @param place the address of the wanted entry, for the message
+   * @throws IOException if the registry does not respond, and the entries are not cached
    */
-  byte[] configured(Optional<RegistryAccess> etcd, String place)
+  Map<String, String> configuration(RegistryAccess etcd, String name, String place)
       throws IOException, InterruptedException {
-    String[] names =
-        place.substring(GatewayFile.REGISTRY.length()).replaceFirst("^/+", "").split("/", 2);
-    String entry =
-        entries(registry(etcd.orElseThrow().load()), names[0], place).get(names[names.length - 1]);
-    if (entry == null) {
-      throw new IllegalArgumentException(place + ": no such entry");
-    }
-    return Base64.getMimeDecoder().decode(entry);
-  }
-
-  private Map<String, String> entries(Registry registry, String name, String place)
-      throws IOException, InterruptedException {
+    Registry registry = registry(etcd.load());
     try {
       return registry.configuration(name).entries().get(REGISTRY_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {

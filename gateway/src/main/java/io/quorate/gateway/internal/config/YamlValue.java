@@ -76,6 +76,10 @@ final class YamlValue {
       // The parser throws the latter for an escape sequence that exceeds an int.
       throw new GatewayConfigException(
           file + ": " + YamlErrors.problem(e.getMessage()) + " (expected: YAML)");
+    } catch (StackOverflowError e) {
+      // The parser is recursive, and has no limit of its own.
+      throw new GatewayConfigException(
+          file + ": is nested too deeply; check for brackets that are not closed");
     }
   }
 

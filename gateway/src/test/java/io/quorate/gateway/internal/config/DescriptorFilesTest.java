@@ -33,7 +33,8 @@ class DescriptorFilesTest {
       """;
 
   private static DescriptorFiles.Service service() throws Exception {
-    return DescriptorFiles.ofSet(TextFormat.parse(SET, FileDescriptorSet.class).toByteArray())
+    return DescriptorFiles.ofSet(
+            TextFormat.parse(SET, FileDescriptorSet.class).toByteArray(), new DescriptorCache())
         .service("post.Post");
   }
 

@@ -3,6 +3,7 @@ package io.quorate.gateway.internal.config;
 import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.api.AnnotationsProto;
 import com.google.api.HttpRule;
@@ -11,6 +12,7 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.core.time.Timers;
 import io.quorate.etcd.EtcdNode;
 import io.quorate.gateway.GatewayConfigException;
 import io.quorate.gateway.shop.LateProto;
@@ -24,6 +26,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -173,6 +176,60 @@ class LiveRoutesTest {
       change(routes, directory, text.formatted("127.0.0.1:2", 40));
       assertThat(limits.gauges()).extracting(Gauge::value).containsExactly(40.0);
       assertThat(meters.getMeters()).hasSize(3);
+    }
+  }
+
+  @Test
+  void a_revision_reads_an_entry_once_also_if_the_registry_is_unavailable(@TempDir Path directory)
+      throws Exception {
+    String place = "registry:///gateway/late";
+    var cache = new DescriptorCache();
+    try (Timers timers = Timers.system("test");
+        Upstreams upstreams = new Upstreams(timers, new RegistryViews())) {
+      StoredDescriptors revision;
+      Optional<RegistryAccess> access;
+      try (EtcdNode etcd = EtcdNode.temporary();
+          Registry registry = Registry.connect(EtcdAddress.of(etcd.endpoint()), LONG_TIMEOUT)) {
+        put(registry, "/first");
+        String text = "etcd: %s\nservices: {name: shop.Late, to: 'dns:///a'}";
+        Path file = Files.writeString(directory.resolve("g.yaml"), text.formatted(etcd.endpoint()));
+        access = GatewayFile.read(file).etcd();
+        Optional<RegistryAccess> same = access;
+        revision =
+            await()
+                .ignoreException(IOException.class)
+                .until(
+                    () -> {
+                      var read = new StoredDescriptors(upstreams, same, cache);
+                      read.inRegistry(place);
+                      return read;
+                    },
+                    read -> true);
+      }
+
+      assertThat(revision.inRegistry(place)).isSameAs(revision.inRegistry(place));
+      assertThatThrownBy(() -> revision.inRegistry("registry:///gateway/other"))
+          .as("the configuration is not fetched again")
+          .hasMessageEndingWith("no such entry");
+      var next = new StoredDescriptors(upstreams, access, cache);
+      assertThatThrownBy(() -> next.inRegistry(place))
+          .hasMessageContaining("the registry does not answer")
+          .isSameAs(catchThrowable(() -> next.inRegistry(place)));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"[", "{a: ", "- "})
+  void a_file_that_is_nested_too_deeply_is_rejected_and_keeps_the_routes(
+      String level, @TempDir Path directory) throws Exception {
+    Files.write(directory.resolve("a.pb"), descriptors("/a"));
+    try (LiveRoutes routes = new LiveRoutes(new CompositeMeterRegistry(), List.of())) {
+      change(routes, directory, "services: {name: shop.Late, to: 'dns:///a', descriptors: a.pb}");
+
+      assertThatThrownBy(() -> change(routes, directory, "services:\n  " + level.repeat(100_000)))
+          .isInstanceOf(GatewayConfigException.class)
+          .hasMessageContaining("gateway.yaml: is nested too deeply");
+      assertThat(routes.get().lines()).containsExactly("GET    /a → shop.Late.Get");
     }
   }
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReflectionLookupsTest {
   private final Target first = new Target();
   private final Target second = new Target();
-  private final ReflectionLookups lookups = new ReflectionLookups();
+  private final ReflectionLookups lookups = new ReflectionLookups(new DescriptorCache());
   private List<ServiceRoute> routes;
 
   private static final class Target extends Channel {
@@ -123,7 +123,8 @@ class ReflectionLookupsTest {
   void a_head_start_delays_the_next_target_but_not_the_caller() throws Exception {
     Target earlier = new Target();
     Target later = new Target();
-    try (ReflectionLookups paced = new ReflectionLookups(Duration.ofDays(1))) {
+    try (ReflectionLookups paced =
+        new ReflectionLookups(new DescriptorCache(), Duration.ofDays(1))) {
       paced.start(routes.getFirst(), earlier);
       paced.start(routes.getLast(), later);
       SilentCall<?, ?> running = earlier.started.take();
