@@ -454,7 +454,7 @@ public final class Registry implements AutoCloseable {
    * @param election 1 to 200 characters, without control characters
    * @param value the value that observers see while this process leads, such as its address
    * @return completes when this process is the leader, which it stays until the lock is closed or
-   *     lost; cancelling it withdraws the candidate
+   *     lost, and must then campaign again; cancelling it withdraws the candidate
    */
   public CompletableFuture<HeldLock> campaign(String election, String value) {
     ByteString prefix = prefix("elections", Locks.segment("election", election));
@@ -482,7 +482,7 @@ public final class Registry implements AutoCloseable {
    * @param atMost how long to wait while the lock is held
    * @return empty if the lock was still held after the wait
    * @throws RegistryUnavailableException if etcd was unavailable at the end of the wait, so that it
-   *     is unknown whether the lock is free
+   *     is unknown whether the lock is free, or if the lease for a free lock could not be renewed
    */
   public Optional<HeldLock> lock(String name, Duration atMost) throws InterruptedException {
     return locks.await(name, lockPrefix(name), requireNonNull(atMost, "atMost"));
