@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Phase;
 import io.quorate.saga.SagaDefinition;
@@ -32,6 +33,7 @@ class BillingRunTest {
   static class Invoices {
     private final JdbcTemplate jdbc;
     private final CompletableFuture<Boolean> isOpen = new CompletableFuture<>();
+    private final AtomicInteger issues = new AtomicInteger();
 
     Invoices(JdbcTemplate jdbc) {
       this.jdbc = jdbc;
@@ -41,15 +43,22 @@ class BillingRunTest {
       isOpen.complete(true);
     }
 
+    int issueCalls() {
+      return issues.get();
+    }
+
     @Branch(Phase.TRY)
     void issue(Bill bill) {
       isOpen.join();
-      jdbc.update("insert into invoice select ? from pg_sleep(0.2)", bill.customer());
+      issues.incrementAndGet();
+      jdbc.update(
+          "insert into invoice select ?, ? from pg_sleep(0.2)", bill.month(), bill.customer());
     }
 
     @Branch(Phase.CANCEL)
     void withdraw(Bill bill) {
-      jdbc.update("delete from invoice where customer = ?", bill.customer());
+      jdbc.update(
+          "delete from invoice where month = ? and customer = ?", bill.month(), bill.customer());
     }
 
     @Branch(Phase.TRY)
@@ -95,6 +104,7 @@ class BillingRunTest {
                   "invoice",
                   (call, bill) -> invoices.issue(bill),
                   (call, bill) -> invoices.withdraw(bill))
+              .retry(Retry.forever().attempts(180))
               .atMost(6);
       return SagaDefinition.named("billing", 1, Bill.class).then(invoice).build();
     }
@@ -110,7 +120,8 @@ class BillingRunTest {
       JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
       Sagas sagas = context.getBean(Sagas.class);
       MeterRegistry meters = context.getBean(MeterRegistry.class);
-      jdbc.execute("create table invoice (customer int); create table sale (item text)");
+      jdbc.execute(
+          "create table invoice (month text, customer int); create table sale (item text)");
 
       context.getBean(BillingRun.class).start("2027-01", customers);
       await().until(() -> waiting(meters) > 50);
@@ -135,6 +146,37 @@ class BillingRunTest {
       assertThat(meters.find("quorate.tx.retries").counters()).isEmpty();
       assertThat(waiting(meters)).isZero();
       System.out.println(bills + " bills beside " + orders + " orders");
+    }
+  }
+
+  @Test
+  void every_customer_is_billed_once_after_errors_that_outlast_the_default_retries() {
+    int bills = Scaled.count(12, 500);
+    List<Integer> customers = IntStream.range(0, bills).boxed().toList();
+    try (var applications = new Applications()) {
+      var context = applications.start(Shop.class, "quorate.receipts=required");
+      JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+      Sagas sagas = context.getBean(Sagas.class);
+      Invoices invoices = context.getBean(Invoices.class);
+
+      // Every call fails until the table exists. On a slow machine, time alone might not use up
+      // the default of three attempts, so the errors also last for a number of calls.
+      context.getBean(BillingRun.class).start("2027-01", customers);
+      invoices.open();
+      await()
+          .pollDelay(Duration.ofSeconds(Scaled.count(0, 5)))
+          .pollInterval(Duration.ofMillis(50))
+          .atMost(Duration.ofMinutes(20))
+          .until(
+              () ->
+                  invoices.issueCalls() > 4 * bills
+                      || sagas.outcome("bill/2027-01/0").orElseThrow() instanceof Outcome.Undone);
+      jdbc.execute("create table invoice (month text, customer int)");
+
+      customers.forEach(customer -> Applications.awaitOutcome(sagas, "bill/2027-01/" + customer));
+      List<Integer> billed = jdbc.queryForList("select customer from invoice", Integer.class);
+      System.out.println(billed.size() + " of " + bills + " customers billed after errors");
+      assertThat(billed).containsExactlyInAnyOrderElementsOf(customers);
     }
   }
 
