@@ -9,7 +9,7 @@
   <groupId>com.example</groupId>
   <artifactId>kafka-listeners</artifactId>
   <version>1</version>
-  <description>Compiles the request step and the listeners that docs/spring/participants.md prints.</description>
+  <description>Tests the request step and the listeners that docs/spring/participants.md prints.</description>
   <properties>
     <java.version>21</java.version>
   </properties>
@@ -22,6 +22,16 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-kafka</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-jdbc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-test</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

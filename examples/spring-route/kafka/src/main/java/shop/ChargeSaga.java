@@ -2,6 +2,7 @@ package shop;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.remote.TxHeaders;
 import io.quorate.saga.SagaDefinition;
@@ -25,8 +26,9 @@ class ChargeSaga {
               .forEach((name, value) -> request.headers().add(name, value.getBytes(UTF_8)));
           kafka.send(request).get();
         };
+    var charge = Step.on(Order.class).pivotRequest("charge", Void.class, send);
     return SagaDefinition.named("payment", 1, Order.class)
-        .then(Step.on(Order.class).pivotRequest("charge", Void.class, send))
+        .then(charge.retry(Retry.forever().attempts(180)))
         .build();
   }
 }

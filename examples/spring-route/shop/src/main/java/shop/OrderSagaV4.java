@@ -1,5 +1,6 @@
 package shop;
 
+import io.quorate.core.retry.Retry;
 import io.quorate.saga.Migration;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.Step;
@@ -12,10 +13,15 @@ class OrderSagaV4 {
   @Bean
   SagaDefinition<Order> orderV4(Orders orders, PaymentClient payments, Approvals approvals) {
     var steps = Step.on(Order.class);
+    var charge =
+        steps
+            .pivot("charge", payments::charge)
+            .retryWindow(Duration.ofHours(1))
+            .retry(Retry.forever().attempts(180));
     return SagaDefinition.named("order", 4, Order.class)
         .then(steps.compensatable("reserve", orders::reserve, orders::release))
         .then(approvals.step.when((call, order) -> order.cents() > 100))
-        .then(steps.pivot("charge", payments::charge).retryWindow(Duration.ofHours(1)))
+        .then(charge)
         .then(steps.retriable("ship", (call, order) -> ship()).unchecked())
         .migrate(Migration.<Order>from(3).keep("reserve", "approval", "charge").add("ship"))
         .onEnd(orders::finish)
