@@ -31,7 +31,7 @@ class CheckoutSaga {
             (call, order) -> provider.capture(call, call.result(authorize)),
             (call, order) -> provider.refund(call, call.result(authorize)));
     return SagaDefinition.named("checkout", 1, Order.class)
-        .then(steps.compensatable("reserve", warehouse::reserve, warehouse::restock))
+        .then(steps.compensatable("reserve", warehouse::reserve, warehouse::restock).retry(RETRY))
         .then(authorize.external(provider.api()).retry(RETRY).undoRetry(UNDO_RETRY))
         .then(AUTHORIZED)
         .then(capture.external(provider.api()).retry(RETRY).undoRetry(UNDO_RETRY))

@@ -33,11 +33,21 @@ class OrderController {
   @ResponseStatus(HttpStatus.ACCEPTED)
   @Transactional
   void place(@PathVariable("id") String id, @RequestBody Cart cart) {
+    OrderStatus earlier = entities.find(OrderStatus.class, id);
+    if (earlier != null) {
+      if (!cart.equals(new Cart(earlier.product, earlier.card))) {
+        throw new ResponseStatusException(HttpStatus.CONFLICT, "another order has this ID");
+      }
+      return;
+    }
     Product product = find(Product.class, cart.product());
     entities
         .createQuery(
-            "insert into OrderStatus (id, status) values (?1, 'placed') on conflict do nothing")
+            "insert into OrderStatus (id, product, card, status) values (?1, ?2, ?3, 'placed')"
+                + " on conflict do nothing")
         .setParameter(1, id)
+        .setParameter(2, cart.product())
+        .setParameter(3, cart.card())
         .executeUpdate();
     var order = new Order(id, product.name, cart.card(), product.cents);
     try {

@@ -257,6 +257,19 @@ class CheckoutTest extends OrderFixture {
   }
 
   @Test
+  void an_order_survives_a_minute_of_errors_in_the_warehouse() {
+    jdbc.execute("alter table product add constraint failing check (false) nocheck");
+    place(Card.GOOD);
+    clock.advance(MINUTE);
+    jdbc.execute("alter table product drop constraint failing");
+    clock.advance(MINUTE);
+    deliverWebhooks();
+    pack();
+
+    expect(Done.class, 0, 40);
+  }
+
+  @Test
   void a_refund_survives_the_rotation_of_the_api_key() {
     pay(Card.GOOD);
     provider.inject(Fault.UNAUTHORIZED);

@@ -67,6 +67,34 @@ class ConcurrentBuyersTest extends ShopFixture {
     assertThat(post(id, other)).isEqualTo(409);
   }
 
+  @Test
+  void a_request_that_is_repeated_after_the_retention_starts_no_second_saga() {
+    String id = "forgotten";
+    place(id, "GOOD");
+    shipAndExpectOneCharge(id);
+    // The log deletes these rows when the saga's retention ends.
+    jdbc.update("delete from tx_log where tx = ?", id);
+    jdbc.update("delete from tx_head where tx = ?", id);
+    await().atMost(TIMEOUT).until(() -> sagas.outcome(id).isEmpty());
+
+    place(id, "GOOD");
+
+    assertThat(sagas.outcome(id)).isEmpty();
+    assertThat(post(id, new OrderController.Cart(product, "DECLINED"))).isEqualTo(409);
+    assertThat(provider.requests()).containsExactly("create 200", "capture 200");
+    assertThat(status(id)).isEqualTo("shipped");
+  }
+
+  @Test
+  void a_request_that_is_repeated_after_a_price_change_is_accepted() {
+    String id = "repriced";
+    place(id, "GOOD");
+    shipAndExpectOneCharge(id);
+    jdbc.update("update product set cents = 45 where name = ?", product);
+
+    place(id, "GOOD");
+  }
+
   private void shipAndExpectOneCharge(String id) {
     await().atMost(TIMEOUT).untilAsserted(() -> assertThat(ledger.held()).isEqualTo(40));
     deliverWebhooks();

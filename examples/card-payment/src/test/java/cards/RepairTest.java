@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import cards.MockLedger.Card;
 import cards.MockProvider.Fault;
+import io.quorate.core.tx.Outcome.Done;
 import io.quorate.core.tx.Outcome.Parked;
 import io.quorate.core.tx.Outcome.Undone;
 import io.quorate.core.tx.TxId;
@@ -165,6 +166,19 @@ class RepairTest extends OrderFixture {
     provider.finishRequests();
 
     expect(Undone.class, 0, 0);
+  }
+
+  @Test
+  void a_retry_ships_an_order_that_database_errors_have_parked() {
+    pay(Card.GOOD);
+    jdbc.execute("alter table order_status add constraint failing check (false) nocheck");
+    pack();
+    clock.advance(MINUTE.multipliedBy(2));
+    jdbc.execute("alter table order_status drop constraint failing");
+    expect(Parked.class, 0, 40);
+    resolve("ship", RETRY);
+
+    expect(Done.class, 0, 40);
   }
 
   private void parkAuthorizationFor(Duration outage) {

@@ -21,7 +21,7 @@ abstract class ShopFixture {
 
   @Autowired Sagas sagas;
   @Autowired MockProvider provider;
-  @Autowired private JdbcTemplate jdbc;
+  @Autowired JdbcTemplate jdbc;
   @LocalServerPort private int port;
   MockWebhooks webhooks;
   MockLedger ledger;
