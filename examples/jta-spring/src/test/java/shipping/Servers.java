@@ -8,10 +8,12 @@ import java.util.List;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.impl.ConfigurationImpl;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ActiveMQServers;
 import org.apache.activemq.artemis.core.server.JournalType;
+import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** PostgreSQL and a persistent Artemis broker, both on loopback. */
@@ -40,12 +42,20 @@ final class Servers implements AutoCloseable {
 
   /** Loads the journal into a new broker, which accepts no clients before {@link #listen}. */
   void startBroker() throws Exception {
+    var redelivery =
+        new AddressSettings()
+            .setRedeliveryDelay(1_000)
+            .setRedeliveryMultiplier(2)
+            .setMaxRedeliveryDelay(300_000)
+            .setDeadLetterAddress(SimpleString.of("DLQ"));
     var config =
         new ConfigurationImpl()
             .setJournalType(JournalType.NIO)
             .setSecurityEnabled(false)
             .setJMXManagementEnabled(false)
             .setMaxDiskUsage(-1)
+            .addAddressSetting("placed", redelivery)
+            .addQueueConfiguration(QueueConfiguration.of("DLQ").setRoutingType(RoutingType.ANYCAST))
             .addQueueConfiguration(
                 QueueConfiguration.of("placed").setRoutingType(RoutingType.ANYCAST));
     config.setBrokerInstance(journal.toFile());
