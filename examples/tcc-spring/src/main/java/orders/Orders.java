@@ -2,11 +2,14 @@ package orders;
 
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Refusal;
+import io.quorate.core.tx.TxId;
 import io.quorate.spring.Branch;
 import io.quorate.tcc.Resource;
 import io.quorate.tcc.TccCall;
 import jakarta.persistence.EntityManager;
+import java.util.Optional;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.RowMapper;
 import org.springframework.stereotype.Service;
 
 /** The order as a participant, so that it is confirmed or cancelled together with its seats. */
@@ -42,5 +45,12 @@ class Orders implements Resource<Booking, String> {
   @Branch(Phase.CANCEL)
   public void cancel(TccCall<String> call, Booking booking) {
     jdbc.update("delete from orders where id = ?", call.tx().value());
+  }
+
+  Optional<Booking> find(TxId id) {
+    RowMapper<Booking> booking =
+        (row, number) -> new Booking(row.getString(1), new Seats(row.getString(2), row.getInt(3)));
+    String select = "select customer, flight, seats from orders where id = ?";
+    return jdbc.query(select, booking, id.value()).stream().findFirst();
   }
 }

@@ -34,6 +34,14 @@ class BookingTest {
     expect("the same ID, another body", "1", new Booking("ada", new Seats("FRA-LIS", 1)), 409);
     expect("two more seats", "2", new Booking("ada", new Seats("FRA-LIS", 2)), 409);
     expect("a blocked customer", "3", new Booking("bob", new Seats("FRA-LIS", 1)), 409);
+
+    // The log and then the barriers delete these rows when their retention periods end.
+    orders.getBean(JdbcTemplate.class).batchUpdate("delete from tx_log", "delete from tx_head");
+    expect("another body after 7 days", "1", new Booking("ada", new Seats("FRA-LIS", 1)), 409);
+    orders.getBean(JdbcTemplate.class).update("delete from tx_barrier");
+    airline.getBean(JdbcTemplate.class).update("delete from tx_barrier");
+    expect(
+        "the first request after 30 days", "1", new Booking("ada", new Seats("FRA-LIS", 2)), 200);
   }
 
   private void expect(String title, String id, Booking booking, int status) {
