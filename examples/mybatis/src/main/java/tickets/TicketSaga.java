@@ -1,5 +1,6 @@
 package tickets;
 
+import io.quorate.core.retry.Retry;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.Step;
 import java.time.Duration;
@@ -29,10 +30,11 @@ class TicketSaga {
                 Tenants.run(
                     order.tenant(),
                     () -> bookings.issue(call, order, call.result(book), call.result(PAID))));
+    var retry = Retry.exponential(Duration.ofMillis(100), Duration.ofSeconds(30)).attempts(100);
     return SagaDefinition.named("tickets", 1, Order.class)
-        .then(book)
+        .then(book.retry(retry))
         .then(PAID)
-        .then(issue)
+        .then(issue.retry(retry))
         .build();
   }
 }

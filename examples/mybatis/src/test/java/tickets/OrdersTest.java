@@ -100,6 +100,8 @@ class OrdersTest {
         System.out.println("rows, outcomes and search results agree");
         checkCleanup(application.getBean(ScheduledTaskHolder.class));
         System.out.println("the cleanup deleted only the expired barrier rows of each tenant");
+        checkErrors(application.getBean(Orders.class), application.getBean(Sagas.class));
+        System.out.println("a paid order was issued after four errors in its tenant's database");
       }
     }
     assertThat(walls).hasSize(6);
@@ -219,6 +221,25 @@ class OrdersTest {
           .hasSize(60)
           .containsOnly("issue");
     }
+  }
+
+  private void checkErrors(Orders orders, Sagas sagas) throws SQLException {
+    // A MyISAM table is not rolled back, so it counts the failed attempts too.
+    jdbc.execute("create table north.attempt (id int) engine = MyISAM");
+    jdbc.execute(
+        """
+        create trigger north.failing before insert on north.booking for each row begin
+          insert into north.attempt values (1);
+          if (select count(*) from north.attempt) <= 4 then signal sqlstate '45000'; end if;
+        end
+        """);
+    var purchase = new Purchase("unlucky", "north", Scenario.PAID);
+    orders.place(new Order(purchase.id, purchase.tenant, purchase.scenario.seats, PRICE));
+    orders.pay(purchase.id, PRICE);
+
+    checkOutcome(sagas, purchase);
+    assertThat(count("north.attempt")).isEqualTo(5);
+    assertThat(count("north.booking where order_id = 'unlucky' and issued")).isOne();
   }
 
   private static Stream<Purchase> committed() {
