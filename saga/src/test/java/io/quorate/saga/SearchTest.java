@@ -113,8 +113,8 @@ class SearchTest {
                 LogRecord.Kind.BEGIN,
                 FactCodec.encodeBegin(definition(n).encode(), List.of(), tags(n))));
         if (n % 23 < 2) {
-          records.add(
-              record(n, n % 23 == 0 ? LogRecord.Kind.END : LogRecord.Kind.PARK, new byte[0]));
+          byte[] end = FactCodec.encodeAt(Instant.EPOCH, List.of(new SagaFact.Ended(n % 3 == 0)));
+          records.add(record(n, n % 23 == 0 ? LogRecord.Kind.END : LogRecord.Kind.PARK, end));
         }
         appends.add(
             writers.submit(
@@ -146,6 +146,12 @@ class SearchTest {
         body);
   }
 
+  private static Filter undone() {
+    Predicate<Integer> isUndone = n -> n % 23 == 0 && n % 3 != 0 && n % 31 != 0;
+    return new Filter(
+        TxQuery::undone, each -> isUndone.test(Integer.parseInt(each.id().value())), false);
+  }
+
   private static void compare(TransactionLog log, List<TxSummary> all) {
     TransactionSearch search = TransactionSearch.of(log);
     Instant time = all.get(all.size() / 2).head().startedAt();
@@ -154,7 +160,7 @@ class SearchTest {
             List.of(new Filter(query -> query, any -> true, false)),
             List.of(tag("customer", "c-7")),
             List.of(tag("region", "eu")),
-            List.of(statuses(), statuses(OPEN), statuses(PARKED, ENDED)),
+            List.of(statuses(), statuses(OPEN), statuses(PARKED, ENDED), undone()),
             List.of(
                 new Filter(
                     query -> query.definition("order"),

@@ -4,6 +4,7 @@ import io.quorate.core.internal.tx.LogSearch;
 import io.quorate.core.internal.tx.log.SearchCriteria;
 import io.quorate.core.internal.tx.log.SearchCriteria.Position;
 import io.quorate.core.internal.tx.stored.CurrentVersion;
+import io.quorate.core.internal.tx.stored.StoredEnd;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.TransactionLog;
@@ -36,7 +37,7 @@ record LogScan(TransactionLog log) implements LogSearch {
           Position position = Position.of(head);
           if (criteria.matches(head)
               && (first.size() < limit || first.higherKey(position) != null)) {
-            summary(head).filter(criteria::matches).ifPresent(match -> first.put(position, match));
+            match(head, criteria).ifPresent(match -> first.put(position, match));
           }
           if (first.size() > limit) {
             first.pollLastEntry();
@@ -44,6 +45,13 @@ record LogScan(TransactionLog log) implements LogSearch {
           return criteria.isByAge() || first.size() < limit;
         });
     return List.copyOf(first.values());
+  }
+
+  private Optional<TxSummary> match(TxHead head, SearchCriteria criteria) {
+    boolean isExcluded =
+        criteria.isUndone()
+            && (head.status() != TxHead.Status.ENDED || !StoredEnd.isUndone(log.read(head.tx())));
+    return isExcluded ? Optional.empty() : summary(head).filter(criteria::matches);
   }
 
   /** Returns empty if the transaction was purged after its head was read. */

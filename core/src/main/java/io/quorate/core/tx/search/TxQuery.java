@@ -31,7 +31,8 @@ public final class TxQuery {
   /** Returns the query that matches every transaction. */
   public static TxQuery all() {
     return new TxQuery(
-        new SearchCriteria(Map.of(), null, Set.of(TxHead.Status.values()), null, null, null));
+        new SearchCriteria(
+            Map.of(), null, Set.of(TxHead.Status.values()), false, null, null, null));
   }
 
   /**
@@ -62,6 +63,15 @@ public final class TxQuery {
   /** Matches transactions with any of these statuses; an empty set matches nothing. */
   public TxQuery statuses(Set<TxHead.Status> statuses) {
     return with(copy -> copy.statuses = Set.copyOf(requireNonNull(statuses, "statuses")));
+  }
+
+  /**
+   * Matches the sagas whose outcome is {@code Undone}, including cancelled and refused ones, but no
+   * TCC transaction or two-phase commit. No index holds the outcome, so each match of the other
+   * filters is tested; on a large log, limit the start time.
+   */
+  public TxQuery undone() {
+    return with(copy -> copy.isUndone = true);
   }
 
   /** Matches transactions that started at or after {@code time}, by the log's clock. */
@@ -100,13 +110,20 @@ public final class TxQuery {
     change.accept(copy);
     return new TxQuery(
         new SearchCriteria(
-            copy.tags, copy.definition, copy.statuses, copy.from, copy.before, copy.after));
+            copy.tags,
+            copy.definition,
+            copy.statuses,
+            copy.isUndone,
+            copy.from,
+            copy.before,
+            copy.after));
   }
 
   private final class Copy {
     Map<String, String> tags = criteria.tags();
     @Nullable ProtocolId definition = criteria.definition();
     Set<TxHead.Status> statuses = criteria.statuses();
+    boolean isUndone = criteria.isUndone();
     @Nullable Instant from = criteria.from();
     @Nullable Instant before = criteria.before();
     SearchCriteria.@Nullable Position after = criteria.after();

@@ -2,6 +2,7 @@ package io.quorate.sagasim.log;
 
 import io.quorate.core.internal.tx.LogSearch;
 import io.quorate.core.internal.tx.log.SearchCriteria;
+import io.quorate.core.internal.tx.stored.StoredEnd;
 import io.quorate.core.tx.log.TxHead;
 import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.core.tx.search.TxSummary;
@@ -18,6 +19,7 @@ record SimSearch(Session session) implements LogSearch {
   public List<TxSummary> find(SearchCriteria criteria, int limit) {
     return rows("search").stream()
         .filter(row -> criteria.statuses().contains(row.status()) && criteria.matches(row.head()))
+        .filter(row -> !criteria.isUndone() || StoredEnd.isUndone(row.records()))
         .sorted(
             Comparator.comparing(row -> SearchCriteria.Position.of(row.head()), criteria.order()))
         .map(row -> LogSearch.summary(row.head(), row.records().getFirst().body()))

@@ -13,6 +13,7 @@ import io.quorate.core.internal.tx.LogSearch;
 import io.quorate.core.internal.tx.log.DueScan;
 import io.quorate.core.internal.tx.log.SearchCriteria;
 import io.quorate.core.internal.tx.log.SearchCriteria.Position;
+import io.quorate.core.internal.tx.stored.StoredEnd;
 import io.quorate.core.internal.tx.stored.StoredTags;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.log.LogUnavailableException;
@@ -53,6 +54,7 @@ public final class JdbcSearch implements LogSearch {
   private final SessionTimeouts timeouts;
   private final HeadRows rows;
   private final VersionedHeads heads;
+  private final UndoneFilter undone;
   private final UnownedHeads unowned;
   private final InstantSource clock;
 
@@ -71,6 +73,7 @@ public final class JdbcSearch implements LogSearch {
     this.timeouts = timeouts;
     this.rows = new HeadRows(shard);
     this.heads = new VersionedHeads(shard, names);
+    this.undone = new UndoneFilter(shard, names);
     this.unowned = unowned;
     this.clock = clock;
   }
@@ -116,7 +119,7 @@ public final class JdbcSearch implements LogSearch {
                 failure);
           }
         };
-    return criteria.statuses().isEmpty()
+    return criteria.matchesNothing()
         ? List.of()
         : run(criteria.tags().isEmpty() ? work : explained(work));
   }
@@ -127,18 +130,27 @@ public final class JdbcSearch implements LogSearch {
     List<TxSummary> found = new ArrayList<>();
     for (Position after = criteria.after(); found.size() < limit; ) {
       int wanted = Math.min(LOADED_MAX, limit - found.size());
-      List<Position> matches = plan.next(after, wanted);
+      int asked = criteria.isUndone() ? UndoneFilter.TESTED_MAX : wanted;
+      List<Position> next = plan.next(after, asked);
+      List<Position> matches =
+          criteria.isUndone() ? undone.candidates(connection, next, wanted) : next;
       // Apply the criteria again, because a match may have changed its status since it was found.
-      load(connection, matches).stream().filter(criteria::matches).forEach(found::add);
-      if (matches.size() < wanted) {
+      load(connection, matches, criteria.isUndone()).stream()
+          .filter(criteria::matches)
+          .forEach(found::add);
+      if (matches.size() == wanted) {
+        after = matches.getLast();
+      } else if (next.size() == asked) {
+        after = next.getLast();
+      } else {
         break;
       }
-      after = matches.getLast();
     }
     return List.copyOf(found);
   }
 
-  private List<TxSummary> load(Connection connection, List<Position> matches) throws SQLException {
+  private List<TxSummary> load(Connection connection, List<Position> matches, boolean isOnlyUndone)
+      throws SQLException {
     // The definition is at the start of a body, and the tags are at its end.
     String body = dialect.bodyEnds(2 * ProtocolId.NAME_BYTES_MAX + 6, StoredTags.BYTES_MAX);
     List<Object> parameters = new ArrayList<>();
@@ -147,20 +159,26 @@ public final class JdbcSearch implements LogSearch {
     parameters.add(shard);
     String sql =
         """
-        select %s, (select %s from %s l where l.shard = h.shard and l.tx = h.tx and l.seq = 0)
+        select %s, (select %s from %s l where l.shard = h.shard and l.tx = h.tx and l.seq = 0), %s
         from %s
           left join %s h on h.shard = ? and h.tx = u.id order by n
         """
-            .formatted(HeadRows.COLUMNS, body, names.log(), ids, names.head());
+            .formatted(
+                HeadRows.COLUMNS,
+                body,
+                names.log(),
+                isOnlyUndone ? undone.endRecord(body) : "0",
+                ids,
+                names.head());
     List<TxSummary> loaded = new ArrayList<>();
     Statements.RowHandler collect =
         row -> {
           String id = row.getString(1);
           try {
-            if (id != null) {
-              loaded.add(
-                  LogSearch.summary(
-                      rows.head(row), Objects.requireNonNullElse(row.getBytes(9), new byte[0])));
+            byte[] first = Objects.requireNonNullElse(row.getBytes(9), new byte[0]);
+            byte[] end = isOnlyUndone ? row.getBytes(10) : null;
+            if (id != null && (!isOnlyUndone || (end != null && StoredEnd.isUndone(first, end)))) {
+              loaded.add(LogSearch.summary(rows.head(row), first));
             }
           } catch (LogDamagedException damaged) {
             rows.report(id, damaged);

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * The validated content of a query.
  *
  * @param definition its version is ignored
+ * @param isUndone whether only undone sagas match. That needs their records, so the {@code matches}
+ *     methods do not test it
  * @param from the earliest start time, inclusive
  * @param before the latest start time, exclusive
  */
@@ -20,6 +22,7 @@ public record SearchCriteria(
     Map<String, String> tags,
     @Nullable ProtocolId definition,
     Set<TxHead.Status> statuses,
+    boolean isUndone,
     @Nullable Instant from,
     @Nullable Instant before,
     @Nullable Position after) {
@@ -35,6 +38,11 @@ public record SearchCriteria(
   /** Returns whether results are ordered by start time rather than by ID. */
   public boolean isByAge() {
     return from != null || before != null;
+  }
+
+  /** Returns whether the filters exclude every transaction. */
+  public boolean matchesNothing() {
+    return statuses.isEmpty() || (isUndone && !statuses.contains(TxHead.Status.ENDED));
   }
 
   /** Returns the order of results. */

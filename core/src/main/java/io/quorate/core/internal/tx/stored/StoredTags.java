@@ -130,6 +130,14 @@ public final class StoredTags {
     }
   }
 
+  /** Returns the offset of the fact that holds the tags, or the body's length if it has none. */
+  static int offset(byte[] begin) {
+    int footer = begin.length - FOOTER_BYTES;
+    return decode(begin).isEmpty()
+        ? begin.length
+        : footer - (int) ByteBuffer.wrap(begin).getLong(footer) - 1;
+  }
+
   private static Map<String, String> parse(String text) {
     String[] lines = text.split("\n", -1);
     Map<String, String> tags = new TreeMap<>();
