@@ -75,6 +75,28 @@ test('results are paged and filtered by age', async () => {
   await finish(page, problems);
 });
 
+for (const [locale, status, undone, search] of [
+  ['en-US', 'Status', 'Undone (rolled-back sagas)', 'Search'],
+  ['zh-CN', '状态', '已回滚（Saga）', '搜索'],
+] as const) {
+  test(`undone sagas are found by the status filter and by its link, in ${locale}`, async () => {
+    const { page, problems } = await shop.open('/admin/console/#status=ended', { locale });
+    const onlyResult = page.locator('tbody tr:only-child').getByRole('link', { name: 'order/4709' });
+    await page.getByRole('link', { name: 'order/4708' }).waitFor();
+    await page.getByRole('link', { name: 'order/4709' }).waitFor();
+
+    await page.getByLabel(status, { exact: true }).selectOption(undone);
+    await button(page, search).click();
+    await onlyResult.waitFor();
+    assert.match(page.url(), /status=undone/);
+
+    await page.reload();
+    await onlyResult.waitFor();
+    assert.equal(await page.getByLabel(status, { exact: true }).inputValue(), 'undone');
+    await finish(page, problems);
+  });
+}
+
 test('a signal with a malformed value is rejected and can be corrected', async () => {
   const { page } = await shop.open('/admin/console/#id=order/4714');
   await button(page, 'Send signal').click();

@@ -42,6 +42,7 @@ export const en = {
     parked: 'Parked',
     open: 'In progress',
     ended: 'Ended',
+    undone: 'Undone (rolled-back sagas)',
   },
   statusHints: {
     parked: 'Waiting for an operator',

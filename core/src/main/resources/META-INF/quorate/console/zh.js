@@ -41,6 +41,7 @@ export const zh = {
     parked: '已挂起',
     open: '进行中',
     ended: '已结束',
+    undone: '已回滚（Saga）',
   },
   statusHints: {
     parked: '等待人工处理',

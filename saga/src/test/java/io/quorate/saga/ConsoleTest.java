@@ -180,6 +180,7 @@ final class ConsoleTest {
           /api/transactions?source=shop&definition=saga:order     | 200 | 'id':'a'
           /api/transactions?source=shop&definition=refund         | 200 | 'rows':[]
           /api/transactions?source=shop&tag=length                | 400 | NAME=VALUE
+          /api/transactions?source=shop&status=undone             | 200 | []
           /api/transactions?source=shop&status=late               | 400 | status: late
           /api/transactions?source=shop&from=today                | 400 | ISO 8601
           /api/transaction?source=shop&id=a&end=-1                | 400 | end: -1

@@ -253,6 +253,7 @@ class OperatorHttpTest {
     assertReply(get("/ops/transactions?limit=1&limit=2"), 400, "limit: twice");
     assertReply(get("/ops/transactions?state=open"), 400, "parameter: ", "after, limit, status");
     assertReply(get("/ops/transactions?status=lost"), 400, "status: lost");
+    assertReply(get("/ops/transactions?status=undone"), 400, "status: undone");
     assertReply(get("/ops/transactions?after=a%20b"), 400, "tx: ");
     assertReply(get("/ops/transactions/a%20b"), 400, "tx: ");
     String resolve = "/ops/resolve/order/4";

@@ -6,6 +6,7 @@ import io.quorate.core.tx.search.TxQuery;
 import io.quorate.core.tx.search.TxSummary;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -38,6 +39,16 @@ public final class SearchFilter {
           };
     }
     return query;
+  }
+
+  /** Like {@link #parse}, but also accepts the status {@code undone}, which no retry can match. */
+  public static TxQuery parseForReading(Map<String, String> parameters) {
+    String status = parameters.getOrDefault("status", "open");
+    if (!status.matches("open|parked|ended|undone")) {
+      throw invalid("status", status, "open, parked, ended or undone");
+    }
+    Map<String, String> others = new LinkedHashMap<>(parameters);
+    return others.remove("status", "undone") ? parse(others).undone() : parse(others);
   }
 
   /** Returns the value of {@code after} for the page that follows a result. */

@@ -54,7 +54,8 @@ final class ConsoleQueries {
   }
 
   ConsoleJson.Page find(ConsoleSource source, RequestQuery query) {
-    List<TxSummary> found = source.search().find(SearchFilter.parse(query.values()), PAGE_SIZE + 1);
+    List<TxSummary> found =
+        source.search().find(SearchFilter.parseForReading(query.values()), PAGE_SIZE + 1);
     return new ConsoleJson.Page(
         found.stream().limit(PAGE_SIZE).map(each -> row(each, preview(source, each))).toList(),
         found.size() > PAGE_SIZE ? SearchFilter.cursor(found.get(PAGE_SIZE - 1)) : null);
