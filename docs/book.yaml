@@ -1010,6 +1010,7 @@ tasks:
   docs/operations/transactions.md#find-stuck-transactions: [list unfinished transactions, show orders needing intervention, 查询未完成事务, 找出卡住的事务]
   docs/operations/transactions.md#resolve-a-transaction: [mark step done by hand, force manual rollback, 人工标记成功, 强制回滚事务, cancel running saga, 取消运行中的 saga]
   docs/operations/transactions.md#repair-long-running-sagas: [bulk retry failed sagas, extend running wait, 批量重试, 延长等待时间]
+  docs/operations/transactions.md#start-undone-orders-again: [find rolled back sagas, restart orders after outage, 查找已回滚的 saga, 故障后重新发起订单]
   docs/operations/transactions.md#operator-http-api: [manage transactions with curl, script admin actions, 脚本管理事务, 调用运维接口]
   docs/operations/transactions.md#backup-and-restore: [copy transaction log safely, restore coordinator after disaster, 备份事务日志, 协调者灾难恢复]
   docs/operations/two-phase-commit.md#find-prepared-transactions: [list in-doubt transactions, see what holds row locks, 查看未决事务, 排查锁不释放]

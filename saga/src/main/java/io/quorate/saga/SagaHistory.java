@@ -2,6 +2,7 @@ package io.quorate.saga;
 
 import io.quorate.core.internal.tx.call.CallbackFailures;
 import io.quorate.core.internal.tx.protocol.Deferral;
+import io.quorate.core.internal.tx.stored.CurrentVersion;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
@@ -52,6 +53,27 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
       throw new UnreadableHistoryException("saga %s has no begin record".formatted(first.tx()));
     }
     return facts;
+  }
+
+  /** Implements {@link SagaCoordinator#input} for a transaction's records. */
+  static <I> I inputOf(List<LogRecord> records, SagaDefinition<I> definition) {
+    TxId tx = records.getFirst().tx();
+    ProtocolId stored = CurrentVersion.of(records);
+    if (!definition.protocol().reads(stored)) {
+      throw new IllegalArgumentException(
+          "id: %s is %s (expected: %s, or a version from which that has a migration)"
+              .formatted(tx, stored, definition.id()));
+    }
+    try {
+      byte[] input = read(records).ledger().began().input();
+      Migration<I> migration = definition.migrations().get(stored.version());
+      return definition.input().decode(migration == null ? input : migration.input(input));
+    } catch (UnreadableHistoryException unreadable) {
+      throw new IllegalStateException(
+          "saga %s: %s; use a release that can read its records"
+              .formatted(tx, unreadable.getMessage()),
+          unreadable);
+    }
   }
 
   /**
