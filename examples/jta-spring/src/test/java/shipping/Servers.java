@@ -42,6 +42,8 @@ final class Servers implements AutoCloseable {
 
   /** Loads the journal into a new broker, which accepts no clients before {@link #listen}. */
   void startBroker() throws Exception {
+    // In broker.xml: redelivery-delay, redelivery-delay-multiplier, max-redelivery-delay and
+    // dead-letter-address.
     var redelivery =
         new AddressSettings()
             .setRedeliveryDelay(1_000)
