@@ -488,6 +488,7 @@ public final class SagaCoordinator implements AutoCloseable {
    * @return empty if the log never contained the id or has purged it
    * @throws IllegalArgumentException if the transaction has another definition, or another version
    *     from which this definition has no migration
+   * @throws io.quorate.core.tx.codec.PayloadException if the codec cannot decode the input
    */
   public <I> Optional<I> input(SagaDefinition<I> saga, TxId id) {
     requireNonNull(saga, "saga");

@@ -7,6 +7,7 @@ import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.codec.Codec;
+import io.quorate.core.tx.codec.PayloadException;
 import io.quorate.core.tx.log.LogFullException;
 import io.quorate.core.tx.log.file.FileTransactionLog;
 import io.quorate.core.tx.search.TxQuery;
@@ -15,7 +16,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -54,24 +57,30 @@ class RestartUndoneTest {
   }
 
   // #region restart-undone
-  static <I> void restartUndone(
+  static <I> Map<TxId, String> restartUndone(
       SagaCoordinator sagas,
       SagaDefinition<I> saga,
       Instant from,
       Instant before,
       Predicate<I> isStillWanted)
       throws LogFullException {
+    Map<TxId, String> skipped = new LinkedHashMap<>();
     TxQuery undone =
         TxQuery.all().definition(saga.id().name()).undone().startedFrom(from).startedBefore(before);
     List<TxSummary> page = sagas.find(undone, 100);
     for (; !page.isEmpty(); page = sagas.find(undone.after(page.getLast()), 100)) {
       for (TxSummary each : page) {
-        Optional<I> order = sagas.input(saga, each.id()).filter(isStillWanted);
-        if (order.isPresent()) {
-          sagas.start(saga, new TxId(each.id().value() + "/again"), order.get());
+        try {
+          Optional<I> order = sagas.input(saga, each.id()).filter(isStillWanted);
+          if (order.isPresent()) {
+            sagas.start(saga, new TxId(each.id().value() + "/again"), order.get());
+          }
+        } catch (IllegalArgumentException | PayloadException unusable) {
+          skipped.put(each.id(), unusable.getMessage());
         }
       }
     }
+    return skipped;
   }
 
   // #endregion
@@ -90,7 +99,7 @@ class RestartUndoneTest {
       isOutage = false;
 
       for (int run = 0; run < 2; run++) {
-        restartUndone(sagas, order, from, before, n -> n < 100);
+        assertThat(restartUndone(sagas, order, from, before, n -> n < 100)).isEmpty();
         test.advance(Duration.ofMinutes(10));
       }
 
@@ -103,6 +112,39 @@ class RestartUndoneTest {
       assertThat(test.outcome(new TxId("order/10/again"))).isInstanceOf(Outcome.Done.class);
     }
   }
+
+  @Test
+  void an_order_that_cannot_be_restarted_is_reported_and_stops_no_other() throws Exception {
+    Step<Integer, Void> reserve =
+        STEPS.compensatable("reserve", (call, n) -> reserve(n), (call, n) -> {});
+    var older = SagaDefinition.named("order", 1, Integer.class).then(reserve).build();
+    var newer = SagaDefinition.named("order", 2, Integer.class).then(reserve).build();
+    try (TestSagas test = TestSagas.open(older, newer)) {
+      SagaCoordinator sagas = test.coordinator();
+      Instant from = test.now();
+      TxId tooLong = new TxId("b".repeat(125));
+      test.run(older, new TxId("a"), 1);
+      test.run(newer, tooLong, 2);
+      test.run(newer, new TxId("c"), 3);
+      test.run(newer, new TxId("d"), 4);
+      test.advance(Duration.ofMinutes(10));
+      isOutage = false;
+      var undecodable =
+          SagaDefinition.named("order", 2, Order.class)
+              .then(Step.on(Order.class).pivot("reserve", (call, input) -> {}))
+              .build();
+      assertThat(restartUndone(sagas, undecodable, from, test.now(), any -> true)).hasSize(4);
+
+      assertThat(restartUndone(sagas, newer, from, test.now(), n -> true))
+          .containsOnlyKeys(new TxId("a"), tooLong);
+      assertThat(restartUndone(sagas, older, from, test.now(), n -> true)).hasSize(3);
+
+      test.advance(Duration.ofMinutes(1));
+      assertThat(reserved).containsExactlyInAnyOrder(1, 3, 4);
+    }
+  }
+
+  record Order(String item) {}
 
   private static SagaBuilder<Integer> payment(String name, int version) {
     return SagaDefinition.named(name, version, Integer.class)
