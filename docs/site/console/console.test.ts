@@ -76,7 +76,7 @@ test('results are paged and filtered by age', async () => {
 });
 
 for (const [locale, status, undone, search] of [
-  ['en-US', 'Status', 'Undone (rolled-back sagas)', 'Search'],
+  ['en-US', 'Status', 'Undone (sagas)', 'Search'],
   ['zh-CN', '状态', '已回滚（Saga）', '搜索'],
 ] as const) {
   test(`undone sagas are found by the status filter and by its link, in ${locale}`, async () => {

@@ -42,7 +42,7 @@ export const en = {
     parked: 'Parked',
     open: 'In progress',
     ended: 'Ended',
-    undone: 'Undone (rolled-back sagas)',
+    undone: 'Undone (sagas)',
   },
   statusHints: {
     parked: 'Waiting for an operator',
