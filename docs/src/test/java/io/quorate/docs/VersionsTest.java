@@ -24,7 +24,7 @@ final class VersionsTest {
     assertThat(read("testing/versions/rows.sh")).contains(minimum.version());
   }
 
-  /** An older one would downgrade whoever copies it, and the first imported BOM wins. */
+  /** An older one would downgrade a project that copies it, and the first imported BOM wins. */
   @ParameterizedTest
   @ValueSource(
       strings = {
