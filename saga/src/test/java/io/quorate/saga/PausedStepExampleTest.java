@@ -39,6 +39,8 @@ final class PausedStepExampleTest extends Running {
 
   private final List<String> charged = new CopyOnWriteArrayList<>();
   private final Set<TxId> called = ConcurrentHashMap.newKeySet();
+  private final Semaphore readers = new Semaphore(0);
+  private volatile boolean holdsReaders;
   private volatile boolean isPaused = true;
   private volatile Duration skipped = Duration.ZERO;
   private final TransactionLog memory = SimTransactionLog.on(() -> Instant.now().plus(skipped));
@@ -58,7 +60,11 @@ final class PausedStepExampleTest extends Running {
   // #endregion
 
   private boolean paymentsArePaused() {
-    return isPaused;
+    boolean flag = isPaused;
+    if (holdsReaders) {
+      readers.acquireUninterruptibly();
+    }
+    return flag;
   }
 
   private void charge(String key, String order) {
@@ -248,7 +254,12 @@ final class PausedStepExampleTest extends Running {
         first.start(saga, id, "sofa");
       }
       await().until(() -> called.containsAll(ORDERS));
+      // A retry that falls due during the shutdown would be recorded as unsent, so none may be due.
+      holdsReaders = true;
+      await().until(() -> readers.getQueueLength() == ORDERS.size());
     }
+    holdsReaders = false;
+    readers.release(ORDERS.size());
     skipped = downtime;
     return open(log, saga);
   }
