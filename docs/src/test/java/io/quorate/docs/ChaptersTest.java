@@ -3,6 +3,7 @@ package io.quorate.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,6 +15,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class ChaptersTest {
   private static final int WORDS_MAX = 5_000;
+
+  /** A fenced block, with the comment before it that names its source. */
+  private static final Pattern CODE_BLOCK =
+      Pattern.compile("(?ms)(^ *<!--[^\\n]*-->\\n)?^ *```.*?^ *```$");
 
   /** Blank lines, closing braces, comments, imports, and the headers of the class and of main. */
   private static final String NEED_NOT_BE_PRINTED =
@@ -58,11 +63,46 @@ final class ChaptersTest {
     for (TextRules.Text page : TextRules.pages()) {
       // The page of the benchmarks is no chapter, and its tables are generated.
       if (page.name().endsWith("README.md") && !page.name().equals("benchmarks/README.md")) {
-        assertThat(page.text().strip().split("\\s+").length)
-            .as(page.name())
-            .isLessThanOrEqualTo(WORDS_MAX);
+        assertThat(proseWords(page.text())).as(page.name()).isLessThanOrEqualTo(WORDS_MAX);
       }
     }
+  }
+
+  @Test
+  void code_blocks_and_their_markers_are_not_counted_as_words() {
+    String page =
+        """
+        Two words
+        <!-- excerpt:A.java -->
+        ```java
+        int i = 0;
+        ```
+        - and three:
+          ```text
+          an indented block
+          ```
+        """;
+    assertThat(proseWords(page)).isEqualTo(5);
+  }
+
+  /** The tests compare an excerpt with its source, so a chapter cannot print outdated code. */
+  @ParameterizedTest
+  @CsvSource({
+    "core, ## Idempotency",
+    "gateway, ### Protocol",
+    "raft, ### Protocol",
+    "registry, ### Protocol",
+    "resilience, ### Protocol",
+    "saga, ### Protocol",
+    "tcc, ### Protocol",
+    "twopc, ### Protocol"
+  })
+  void a_chapter_prints_the_deciding_code_of_the_library(String folder, String heading) {
+    String section = read(folder, "README.md").split("(?m)^" + heading + "$")[1].split("(?m)^#")[0];
+    assertThat(Markdown.parse(folder, section).blocks())
+        .filteredOn(block -> block.marker().matches("excerpt:\\w+/src/main/java/.*"))
+        .hasSizeBetween(2, 3)
+        .allSatisfy(block -> assertThat(block.text().lines()).hasSizeBetween(5, 25));
   }
 
   @Test
@@ -112,6 +152,10 @@ final class ChaptersTest {
           .asString()
           .contains("slf4j-simple");
     }
+  }
+
+  private static int proseWords(String page) {
+    return CODE_BLOCK.matcher(page).replaceAll("").strip().split("\\s+").length;
   }
 
   private static void assertHeadings(String folder, List<List<String>> required) {
