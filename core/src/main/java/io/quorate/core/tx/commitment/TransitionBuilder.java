@@ -217,6 +217,9 @@ final class TransitionBuilder {
         callIfDue(i, Phase.TRY);
       }
     }
+    // Committing does not require allHeld. A failed try has already cancelled its scope, so
+    // if that was the whole transaction, this method is not called. A branch that is neither
+    // asked nor held is therefore read-only, or belongs to a cancelled nested scope.
     if (waits) {
       if (draft.staging == Staging.PLANNED && lastSeq >= 0) {
         addFact(new Fact.Staged());
