@@ -48,6 +48,10 @@ final class Clients {
   private final FeignApi feignApi;
 
   Clients(ApplicationContext context) {
+    this(context, new feign.Request.Options());
+  }
+
+  Clients(ApplicationContext context, feign.Request.Options feignOptions) {
     rest = context.getBean(RestClient.Builder.class).build();
     template = context.getBean(RestTemplateBuilder.class).build();
     tolerant = context.getBean(RestTemplateBuilder.class).errorHandler(response -> false).build();
@@ -55,6 +59,7 @@ final class Clients {
     feignApi =
         Feign.builder()
             .retryer(feign.Retryer.NEVER_RETRY)
+            .options(feignOptions)
             .addCapability(context.getBean(Capability.class))
             .target(feign.Target.EmptyTarget.create(FeignApi.class));
   }
