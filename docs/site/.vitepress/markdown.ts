@@ -13,7 +13,7 @@ type RenderRule = NonNullable<MarkdownRenderer['renderer']['rules'][string]>;
 /** Makes VitePress render what GitHub renders. */
 export function extendMarkdown(md: MarkdownRenderer): void {
   md.use(formulas).use(diagrams).use(charts).use(tables).use(literalBraces).use(twinAnchors).use(javadocLinks);
-  md.use(foldedImports);
+  md.use(foldedImports).use(hangingIndents);
 }
 
 /** Wraps a rule of the renderer. `change` receives the HTML of the previous rule first. */
@@ -91,6 +91,16 @@ function foldedImports(md: MarkdownRenderer): void {
         return isFolded ? `<span class="import">${code}</span>` : code;
       })
       .replace('<button', `${toggle}$&`);
+  });
+}
+
+/** Gives each line of a Java listing its indentation, so that a phone can indent the rest of a wrapped line further. */
+function hangingIndents(md: MarkdownRenderer): void {
+  wrap(md, 'fence', (html, tokens, index) => {
+    const token = tokens[index];
+    if (token?.info.trim() !== 'java') return html;
+    const indents = token.content.split('\n').map((line) => line.length - line.trimStart().length);
+    return html.replaceAll('<span class="line">', () => `<span class="line" style="--indent:${indents.shift() ?? 0}ch">`);
   });
 }
 

@@ -65,6 +65,14 @@ test('imports are folded, and the copy button still copies them', async () => {
   await close();
 });
 
+test('a phone shows whole lines of Java', async () => {
+  const { page, close } = await site.open('saga/', { phone: true });
+  const listings = page.locator('.language-java pre');
+  assert.ok((await listings.count()) > 0);
+  assert.ok(await listings.evaluateAll((all) => all.every((it) => it.scrollWidth <= it.clientWidth)));
+  await close();
+});
+
 test('the symptom index includes the runbooks, and a phone shows every cell with its label', async () => {
   const { page, close } = await site.open('symptoms', { phone: true });
   await page.locator('h2', { hasText: 'Operating Raft groups' }).waitFor();
