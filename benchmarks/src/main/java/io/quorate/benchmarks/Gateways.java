@@ -83,7 +83,8 @@ final class Gateways {
                   + " upstream service, which share a process.",
               "Quorate's gateway runs with a resilience policy, metrics and an access log;"
                   + " nginx and HAProxy with an access log; the bare proxy, Vert.x, Armeria and"
-                  + " Spring Cloud Gateway with none of these.",
+                  + " Spring Cloud Gateway with none of these. Quorate and nginx buffer 64 KiB of"
+                  + " their logs, whereas HAProxy writes each line.",
               "The '2 KB' subjects send a purchase order with maps, timestamps, doubles and"
                   + " non-ASCII text, which the service echoes.",
               "The 'HTTP' subjects forward the small JSON request to an HTTP/1.1 service"

@@ -228,7 +228,7 @@ public enum GatewayProcess {
                 worker_rlimit_nofile 16384;
                 events { worker_connections 8192; }
                 http {
-                  access_log %1$s/access.log;
+                  access_log %1$s/access.log combined buffer=64k flush=1s;
                   client_body_temp_path %1$s/body;
                   proxy_temp_path %1$s/proxy;
                   keepalive_requests 1000000000;
