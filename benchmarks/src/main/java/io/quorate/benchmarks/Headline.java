@@ -14,6 +14,9 @@ import java.util.List;
  * @param ratios a regular expression for the names of the ratios in that file, one for each load
  */
 record Headline(String work, String peer, String result, String ratios) {
+  private static final String XA_PEERS =
+      "the fastest of Atomikos, Bitronix and Narayana, tuned or not";
+
   static final List<Headline> THROUGHPUT =
       List.of(
           new Headline(
@@ -32,15 +35,25 @@ record Headline(String work, String peer, String result, String ratios) {
               "saga",
               ".*Quorate, share / .*Seata.*, throughput@(1|16)"),
           new Headline(
-              "TCC with the JDBC log, at 1 ms per round trip; 1 or 8 callers",
+              "TCC with the JDBC log, on loopback; 1 or 16 callers",
+              "dtm's commits as SQL",
+              "tx",
+              "TCC: Quorate, JDBC log / .*dtm.*, throughput@(1|16)"),
+          new Headline(
+              "the same at 1 ms per round trip; 1 or 8 callers",
               "dtm's commits as SQL",
               "tx",
               "1 ms: TCC: .* / .*dtm.*, throughput@(1|8)"),
           new Headline(
-              "two-phase commit with a file log; 1 or 16 callers",
-              "the fastest of Atomikos, Bitronix and Narayana",
+              "two-phase commit with a file log, on loopback; 1 or 16 callers",
+              XA_PEERS,
               "tx",
               "PostgreSQL: Quorate, file log / best peer, throughput@(1|16)"),
+          new Headline(
+              "the same at 1 ms per round trip; 1 or 8 callers",
+              XA_PEERS,
+              "tx",
+              "1 ms: PostgreSQL: Quorate, file log / best peer, throughput@(1|8)"),
           new Headline(
               "Raft with `nativeSockets`; 1 or 64 entries in flight",
               "tuned JRaft 1.4.1",

@@ -25,6 +25,11 @@ final class Transactions {
   private static final Map<String, String> FILES = Map.of("store", "FILES");
   private static final Map<String, String> JOURNAL = Map.of("store", "JOURNAL");
 
+  /** The options with which a peer calls its databases concurrently, named as in its manual. */
+  private static final String ASYNCHRONOUS_2PC = "asynchronous2Pc";
+
+  private static final String ASYNC_PREPARE = "asyncPrepare";
+
   /** Subjects with two no-op resources, which measure the coordinator's own overhead. */
   private static final List<SubjectSpec> IDLE_OURS =
       List.of(
@@ -50,14 +55,7 @@ final class Transactions {
       SubjectSpec.ours("PostgreSQL: floor, prepared by hand", PreparedByHand.class, Map.of())
           .onTwoDatabases();
 
-  private static final List<SubjectSpec> TRANSFER_PEERS =
-      List.of(
-          atomikos("PostgreSQL: " + ATOMIKOS, "AtomikosTransfers").onTwoDatabases(),
-          bitronix("PostgreSQL: " + BITRONIX, "BitronixTransfers").onTwoDatabases(),
-          narayana("PostgreSQL: " + NARAYANA + ", files", "NarayanaTransfers", FILES)
-              .onTwoDatabases(),
-          narayana("PostgreSQL: " + NARAYANA + ", journal", "NarayanaTransfers", JOURNAL)
-              .onTwoDatabases());
+  private static final List<SubjectSpec> TRANSFER_PEERS = transferPeers();
 
   private static final SubjectSpec TCC_JDBC = tcc("JDBC log", "JDBC", "CODE");
 
@@ -73,9 +71,10 @@ final class Transactions {
           SubjectSpec.ours("TCC: dtm's commits as SQL", DtmStatements.class, Map.of())
               .onTwoDatabases());
 
-  private static final List<SubjectSpec> DISTANT_OURS = List.of(TCC_JDBC.acrossNetwork());
-  private static final List<SubjectSpec> DISTANT_PEERS =
-      TCC_PEERS.stream().map(SubjectSpec::acrossNetwork).toList();
+  private static final List<SubjectSpec> DISTANT_TRANSFER_OURS = distant(TRANSFER_OURS);
+  private static final List<SubjectSpec> DISTANT_TRANSFER_PEERS = distant(TRANSFER_PEERS);
+  private static final List<SubjectSpec> DISTANT_TCC_OURS = distant(List.of(TCC_JDBC));
+  private static final List<SubjectSpec> DISTANT_TCC_PEERS = distant(TCC_PEERS);
 
   /** The subjects of {@code txsafety}, beginning with Quorate. */
   static final List<SubjectSpec> FAULT_SUBJECTS =
@@ -88,17 +87,19 @@ final class Transactions {
   private static final List<String> CAVEATS =
       List.of(
           "The 'idle' subjects use no-op resources, so they measure only the coordinator"
-              + " and its log. In the 'PostgreSQL' subjects, both databases are on one server"
-              + " and share its write-ahead log and fsyncs.",
+              + " and its log. The other subjects have a PostgreSQL server for each database."
+              + " Both servers share one disk, and 'serverCpu' is their sum.",
           "The baseline (floor) prepares and commits both databases sequentially without"
               + " logging the decision, so a crash can lose money.",
           "Every log is fsynced before the first commit. Narayana's journal is fsynced by a timer,"
               + " up to 500 times a second, which is its default: a single caller waits for the"
               + " timer.",
-          "Quorate calls its databases in parallel; Atomikos, Bitronix and Narayana call"
-              + " them sequentially. These are their defaults. All four call no-op resources"
+          "Quorate calls its databases in parallel. By default, Atomikos, Bitronix and Narayana"
+              + " call them sequentially. With 'asynchronous2Pc', Bitronix prepares and commits in"
+              + " parallel, and with 'asyncPrepare', Narayana prepares in parallel; its"
+              + " 'asyncCommit' has no effect through JTA. No-op resources are always called"
               + " sequentially.",
-          "Quorate's JDBC log is in a PostgreSQL server, which is accessed over a socket"
+          "Quorate's JDBC log is in the first database's server, which is accessed over a socket"
               + " and could be remote; all other logs are local files.",
           "With its log in the first database, Quorate does not prepare that database:"
               + " the local commit also records the decision. The other libraries have no"
@@ -115,8 +116,8 @@ final class Transactions {
               + " round trips, on narrower tables and without its HTTP calls, which favours"
               + " dtm.",
           "dtm logs to PostgreSQL, so only the ratio of Quorate's JDBC log compares equal storage.",
-          "In subject names, '1 ms' is PostgreSQL behind a relay that runs on the same CPUs and"
-              + " delays each request, to the log and to both participants, by at least 1 ms.",
+          "In subject names, '1 ms' puts both servers behind relays that run on the same CPUs and"
+              + " delay each request by at least 1 ms. File logs remain local.",
           "Quorate's participants run application code between the statements of a step,"
               + " as dtm's do. With 'steps in SQL', the barrier row, the business change and"
               + " COMMIT are instead sent in one round trip; dtm's barrier has no equivalent.",
@@ -137,8 +138,10 @@ final class Transactions {
                   TRANSFER_PEERS,
                   TCC_OURS,
                   TCC_PEERS,
-                  DISTANT_OURS,
-                  DISTANT_PEERS)
+                  DISTANT_TRANSFER_OURS,
+                  DISTANT_TRANSFER_PEERS,
+                  DISTANT_TCC_OURS,
+                  DISTANT_TCC_PEERS)
               .flatMap(List::stream)
               .toList(),
           Stream.of(
@@ -146,13 +149,40 @@ final class Transactions {
                   comparisons(List.of(NO_COORDINATOR), TRANSFER_PEERS),
                   comparisons(fileLog(TRANSFER_OURS), TRANSFER_PEERS),
                   comparisons(TCC_OURS, TCC_PEERS),
-                  comparisons(DISTANT_OURS, DISTANT_PEERS))
+                  comparisons(DISTANT_TRANSFER_OURS, DISTANT_TRANSFER_PEERS),
+                  comparisons(DISTANT_TCC_OURS, DISTANT_TCC_PEERS))
               .flatMap(List::stream)
               .toList(),
           Schedule.of(Load.platform(1), Load.platform(16)),
           CAVEATS);
 
   private Transactions() {}
+
+  /** Returns each peer with its defaults and, if it has one, in its concurrent mode. */
+  private static List<SubjectSpec> transferPeers() {
+    SubjectSpec bitronix = bitronix("PostgreSQL: " + BITRONIX, "BitronixTransfers");
+    SubjectSpec files = narayana("PostgreSQL: " + NARAYANA + ", files", "NarayanaTransfers", FILES);
+    SubjectSpec journal =
+        narayana("PostgreSQL: " + NARAYANA + ", journal", "NarayanaTransfers", JOURNAL);
+    return Stream.of(
+            atomikos("PostgreSQL: " + ATOMIKOS, "AtomikosTransfers"),
+            bitronix,
+            bitronix.enabling(ASYNCHRONOUS_2PC),
+            files,
+            files.enabling(ASYNC_PREPARE),
+            journal,
+            journal.enabling(ASYNC_PREPARE))
+        .map(SubjectSpec::onTwoDatabases)
+        .toList();
+  }
+
+  /** Returns the subjects of a default run at 1 ms per round trip. */
+  private static List<SubjectSpec> distant(List<SubjectSpec> subjects) {
+    return subjects.stream()
+        .filter(SubjectSpec::byDefault)
+        .map(SubjectSpec::acrossNetwork)
+        .toList();
+  }
 
   private static SubjectSpec ours(String name, QuorateTransfers.Log log) {
     return SubjectSpec.ours(name, QuorateTransfers.class, Map.of(QuorateTransfers.LOG, log.name()));

@@ -102,7 +102,11 @@ final class PublishingTest {
             "| MySQL: empty steps | 16 | Seata saga engine 2.6.0 | 1,900 | 1,800 | 1.06 [");
     String front = "<!-- figures:all headlines -->\n\n<!-- figures:all costs -->\n";
     assertThat(pages.regenerated(front, PageWords.of(page)))
-        .contains("| DBOS 1.1.0-m6 | 1.20–2.00 |", "Narayana | 0.20 |", "JRaft 1.4.1 | 0.17 |")
+        .contains(
+            "| DBOS 1.1.0-m6 | 1.20–2.00 |",
+            "tuned or not | 0.13 |",
+            "tuned or not | 0.63 |",
+            "JRaft 1.4.1 | 0.17 |")
         .doesNotContain("not measured");
   }
 

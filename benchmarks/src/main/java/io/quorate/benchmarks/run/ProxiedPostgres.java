@@ -16,7 +16,7 @@ public record ProxiedPostgres(PostgresServer server, int proxyPort) implements D
     return new Database(
         direct.url().replace(":" + server.port() + "/", ":" + proxyPort + "/"),
         direct.user(),
-        direct.serverPid());
+        direct.serverPids());
   }
 
   @Override

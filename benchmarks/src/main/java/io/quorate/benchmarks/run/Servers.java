@@ -8,14 +8,18 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** The database servers of one group of subjects, started on demand. */
 final class Servers implements AutoCloseable {
+  /** Begins the description of the relays, which are all alike. */
+  private static final String RELAY = "relay RTT ";
+
   private final Cleanup cleanup = new Cleanup();
   private final Map<String, DatabaseServer> running = new HashMap<>();
   private final Path work;
@@ -28,19 +32,21 @@ final class Servers implements AutoCloseable {
   }
 
   /**
-   * Returns a subject's server, if it needs one. Subjects share it, except those with two
-   * databases, because the names of their prepared transactions could collide.
+   * Returns the server of each of a subject's databases. Subjects with one database share a server.
+   * Each of two databases gets its own, because in one write-ahead log, the second fsync would wait
+   * for the first, and because the names of prepared transactions could collide.
    */
-  @Nullable DatabaseServer of(SubjectSpec subject)
+  List<DatabaseServer> of(SubjectSpec subject)
       throws IOException, InterruptedException, SQLException {
-    if (!subject.database()) {
-      return null;
+    List<DatabaseServer> servers = new ArrayList<>();
+    for (int i = 0; i < subject.databases(); i++) {
+      String key = subject.databases() > 1 ? subject.name() + i : subject.site().name();
+      if (!running.containsKey(key)) {
+        running.put(key, start(subject.site(), work.resolve("server-" + running.size())));
+      }
+      servers.add(running.get(key));
     }
-    String key = subject.databases() > 1 ? subject.name() : subject.site().name();
-    if (!running.containsKey(key)) {
-      running.put(key, start(subject.site(), work.resolve("server-" + running.size())));
-    }
-    return running.get(key);
+    return servers;
   }
 
   private DatabaseServer start(SubjectSpec.Site site, Path directory)
@@ -59,7 +65,9 @@ final class Servers implements AutoCloseable {
     }
     DelayRelay relay = cleanup.add(new DelayRelay(postgres.port(), Duration.ofMillis(1)));
     DatabaseServer distant = new ProxiedPostgres(postgres, relay.port());
-    descriptions.add("relay RTT " + medianRoundTripMicros(distant.create("probe")) + " us");
+    if (descriptions.stream().noneMatch(each -> each.startsWith(RELAY))) {
+      descriptions.add(RELAY + medianRoundTripMicros(distant.create("probe")) + " us");
+    }
     return distant;
   }
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.benchmarks.kit.Load;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -94,7 +95,7 @@ public record SubjectSpec(
     return new SubjectSpec(name, className, options, home, 1, site, byDefault, loads);
   }
 
-  /** Returns this subject with two databases in one server, for transactions that span them. */
+  /** Returns this subject with two databases, for transactions that span them. */
   public SubjectSpec onTwoDatabases() {
     return new SubjectSpec(name, className, options, home, 2, site, byDefault, loads);
   }
@@ -115,6 +116,14 @@ public record SubjectSpec(
   /** Returns this subject at the {@link Site#DISTANT} server, with 1 and 8 callers. */
   public SubjectSpec acrossNetwork() {
     return at(Site.DISTANT).withLoads(Load.platform(1), Load.platform(8));
+  }
+
+  /** Returns this subject with an option that has no value, and is appended to its name. */
+  public SubjectSpec enabling(String option) {
+    Map<String, String> more = new HashMap<>(options);
+    more.put(option, "");
+    return new SubjectSpec(
+        name + ", " + option, className, more, home, databases, site, byDefault, loads);
   }
 
   /** Returns this subject under another name. */

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ public final class Trial implements AutoCloseable {
   private final SubjectSpec subject;
   private final Path directory;
   private final Path log;
-  private final @Nullable DatabaseServer server;
+  private final List<DatabaseServer> servers;
   private final @Nullable Database database;
   private final Map<String, String> options;
 
@@ -33,7 +34,7 @@ public final class Trial implements AutoCloseable {
       SubjectSpec subject,
       Path directory,
       Path log,
-      @Nullable DatabaseServer server,
+      List<DatabaseServer> servers,
       @Nullable Database database,
       Map<String, String> options) {
     this.name = name;
@@ -41,7 +42,7 @@ public final class Trial implements AutoCloseable {
     this.subject = subject;
     this.directory = directory;
     this.log = log;
-    this.server = server;
+    this.servers = servers;
     this.database = database;
     this.options = options;
   }
@@ -50,34 +51,45 @@ public final class Trial implements AutoCloseable {
    * Creates the directory and the databases. Their names are fixed, so only one such trial can be
    * open per {@code work} directory and server.
    *
-   * @param server the database server; may be {@code null} if the subject needs no database
+   * @param server the server of all its databases; may be {@code null} if the subject needs none
    */
   public static Trial open(
       Forks forks, SubjectSpec subject, Path work, @Nullable DatabaseServer server)
       throws IOException, SQLException {
-    return open("trial", forks, subject, work, server);
+    if (server == null && subject.database()) {
+      throw new IllegalStateException(
+          subject.name() + " needs a database, but no server is running");
+    }
+    return open(
+        "trial",
+        forks,
+        subject,
+        work,
+        server == null ? List.of() : Collections.nCopies(subject.databases(), server));
   }
 
-  /** Opens one of several concurrent trials, whose directory and databases have the given name. */
+  /**
+   * Opens one of several concurrent trials, whose directory and databases have the given name.
+   *
+   * @param servers the server of each database
+   */
   static Trial open(
-      String name, Forks forks, SubjectSpec subject, Path work, @Nullable DatabaseServer server)
+      String name, Forks forks, SubjectSpec subject, Path work, List<DatabaseServer> servers)
       throws IOException, SQLException {
     Path directory = WorkDirectory.emptied(work.resolve(name));
     Path log = work.resolve(name + ".log");
     WorkDirectory.delete(log);
-    if (!subject.database()) {
-      return new Trial(name, forks, subject, directory, log, null, null, subject.options());
+    if (servers.isEmpty()) {
+      return new Trial(name, forks, subject, directory, log, servers, null, subject.options());
     }
-    if (server == null) {
-      throw new IllegalStateException(
-          subject.name() + " needs a database, but no server is running");
-    }
-    Database database = server.create(name);
+    Database database = servers.getFirst().create(name);
     Map<String, String> options = new HashMap<>(subject.options());
-    if (subject.databases() > 1) {
-      options.put(Banks.SECOND, server.create(name + SECOND_DATABASE_SUFFIX).url());
+    if (servers.size() > 1) {
+      Database second = servers.getLast().create(name + SECOND_DATABASE_SUFFIX);
+      options.put(Banks.SECOND, second.url());
+      database = database.countingServerOf(second);
     }
-    return new Trial(name, forks, subject, directory, log, server, database, options);
+    return new Trial(name, forks, subject, directory, log, servers, database, options);
   }
 
   /** Runs the subject's process to completion. */
@@ -91,7 +103,7 @@ public final class Trial implements AutoCloseable {
     return forks.takeTurns(subject.home(), spec(task), log);
   }
 
-  private ForkSpec spec(ForkSpec.Task task) {
+  ForkSpec spec(ForkSpec.Task task) {
     return new ForkSpec(subject.className(), options, directory, database, task);
   }
 
@@ -108,11 +120,11 @@ public final class Trial implements AutoCloseable {
 
   @Override
   public void close() throws IOException, SQLException {
-    if (server != null) {
-      server.drop(name);
-      if (subject.databases() > 1) {
-        server.drop(name + SECOND_DATABASE_SUFFIX);
-      }
+    if (!servers.isEmpty()) {
+      servers.getFirst().drop(name);
+    }
+    if (servers.size() > 1) {
+      servers.getLast().drop(name + SECOND_DATABASE_SUFFIX);
     }
     WorkDirectory.delete(directory);
   }

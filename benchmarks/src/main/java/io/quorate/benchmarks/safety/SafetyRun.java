@@ -143,7 +143,7 @@ public final class SafetyRun {
         new Database(
             proxiedUrl(proxy, first) + (trap == Trap.AUTOSAVE ? "&autosave=always" : ""),
             first.user(),
-            first.serverPid());
+            first.serverPids());
     if (trap.second() == Trap.Second.POSTGRES) {
       return new FaultFixture.Topology(
           proxy,

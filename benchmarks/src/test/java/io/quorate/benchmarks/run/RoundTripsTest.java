@@ -51,7 +51,7 @@ final class RoundTripsTest {
       SubjectContext context =
           new SubjectContext(
               work,
-              new Database(proxied.apply(first.url()), first.user(), first.serverPid()),
+              new Database(proxied.apply(first.url()), first.user(), first.serverPids()),
               1,
               Map.of(Banks.SECOND, proxied.apply(server.create("second").url())));
       try (DtmStatements dtm = new DtmStatements(context)) {

@@ -22,11 +22,14 @@ final class CpuTimes {
 
   private CpuTimes() {}
 
-  /** Returns the processes of a database server, or an empty list if {@code database} is null. */
+  /**
+   * Returns the processes of the database servers, or an empty list if {@code database} is null.
+   */
   static List<ProcessHandle> server(@Nullable Database database) {
     return database == null
         ? List.of()
-        : ProcessHandle.of(database.serverPid()).stream()
+        : database.serverPids().stream()
+            .flatMap(pid -> ProcessHandle.of(pid).stream())
             .flatMap(root -> Stream.concat(Stream.of(root), root.descendants()))
             .toList();
   }

@@ -2,14 +2,18 @@ package io.quorate.benchmarks.kit;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.List;
+import java.util.stream.Stream;
+
 /**
  * A PostgreSQL database that local users can access without a password.
  *
  * @param url the JDBC URL
  * @param user the user name
- * @param serverPid the id of the server's main process, used to measure its CPU time
+ * @param serverPids the ids of the main processes whose CPU time counts as the server's: that of
+ *     this database's server, and that of a subject's second server
  */
-public record Database(String url, String user, long serverPid) {
+public record Database(String url, String user, List<Long> serverPids) {
 
   /**
    * The lower bound of a pool's size. Some subjects hold one connection permanently and need more
@@ -23,8 +27,22 @@ public record Database(String url, String user, long serverPid) {
   public Database {
     requireNonNull(url, "url");
     requireNonNull(user, "user");
-    if (serverPid < 1) {
-      throw new IllegalArgumentException("serverPid: " + serverPid + " (expected: >= 1)");
+    serverPids = List.copyOf(serverPids);
+    if (serverPids.isEmpty() || serverPids.stream().anyMatch(pid -> pid < 1)) {
+      throw new IllegalArgumentException("serverPids: " + serverPids + " (expected: ids >= 1)");
     }
+  }
+
+  /** Describes a database whose subject uses no other server. */
+  public Database(String url, String user, long serverPid) {
+    this(url, user, List.of(serverPid));
+  }
+
+  /** Returns this database, with the CPU time of another one's server counted too. */
+  public Database countingServerOf(Database other) {
+    return new Database(
+        url,
+        user,
+        Stream.concat(serverPids.stream(), other.serverPids.stream()).distinct().toList());
   }
 }

@@ -92,7 +92,9 @@ public record ForkSpec(
     if (database != null) {
       arguments.add("database.url=" + database.url());
       arguments.add("database.user=" + database.user());
-      arguments.add("database.pid=" + database.serverPid());
+      arguments.add(
+          "database.pid="
+              + String.join(",", database.serverPids().stream().map(String::valueOf).toList()));
     }
     switch (task) {
       case Measure measure -> {
@@ -132,7 +134,9 @@ public record ForkSpec(
             ? new Database(
                 required(values, "database.url"),
                 required(values, "database.user"),
-                Long.parseLong(required(values, "database.pid")))
+                List.of(required(values, "database.pid").split(",")).stream()
+                    .map(Long::valueOf)
+                    .toList())
             : null;
     return new ForkSpec(
         required(values, "subject"),

@@ -21,7 +21,7 @@ final class ForkSpecTest {
             "a.B",
             Map.of("force", "each=1", "mode", ""),
             DIRECTORY,
-            new Database("jdbc:postgresql://localhost:1/x?a=b&c=d", "postgres", 42),
+            new Database("jdbc:postgresql://localhost:1/x?a=b&c=d", "postgres", List.of(42L, 43L)),
             new ForkSpec.Measure(
                 List.of(Load.platform(1), Load.virtual(256), Load.window(64, 1024)),
                 Duration.ofMillis(400),

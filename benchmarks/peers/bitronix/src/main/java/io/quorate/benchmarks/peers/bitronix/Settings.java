@@ -25,6 +25,7 @@ final class Settings {
     configuration.setMaxLogSizeInMb(LOG_MIB);
     configuration.setDefaultTransactionTimeout(TIMEOUT_SECONDS);
     configuration.setGracefulShutdownInterval(1);
+    configuration.setAsynchronous2Pc(context.options().containsKey("asynchronous2Pc"));
     if (context.options().containsKey(TransferSubject.FAST_RECOVERY)) {
       configuration.setBackgroundRecoveryIntervalSeconds(1);
     }

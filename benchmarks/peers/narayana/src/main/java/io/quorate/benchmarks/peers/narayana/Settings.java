@@ -46,6 +46,9 @@ final class Settings {
   /** Applies the settings, which Narayana reads once, when the first transaction begins. */
   static void apply(SubjectContext context) throws CoreEnvironmentBeanException {
     arjPropertyManager.getCoreEnvironmentBean().setNodeIdentifier(NODE);
+    arjPropertyManager
+        .getCoordinatorEnvironmentBean()
+        .setAsyncPrepare(context.options().containsKey("asyncPrepare"));
     Path directory = context.directory();
     ObjectStoreEnvironmentBean log = arjPropertyManager.getObjectStoreEnvironmentBean();
     log.setObjectStoreDir(directory.toString());
