@@ -10,10 +10,18 @@ import java.util.List;
 import redis.clients.jedis.RedisClient;
 
 /**
- * A child process that acquires permits from a shared rate limiter as fast as it can. It prints the
- * time of each grant, from the machine's monotonic clock.
+ * A child process that acquires permits from a shared rate limiter as fast as it can. It prints
+ * when each granted request began and ended, by the machine's monotonic clock.
  */
 final class LimitedProcess {
+  /** A permit, which was granted at some moment of its request. */
+  record Grant(long beganNanos, long endedNanos) {
+    static Grant parse(String line) {
+      String[] times = line.split(" ", 2);
+      return new Grant(Long.parseLong(times[0]), Long.parseLong(times[1]));
+    }
+  }
+
   private LimitedProcess() {}
 
   static ChildProcess start(int port, Duration run, Path log) throws IOException {
@@ -24,7 +32,7 @@ final class LimitedProcess {
   }
 
   public static void main(String[] args) throws IOException {
-    List<Long> times = new ArrayList<>();
+    List<Grant> grants = new ArrayList<>();
     try (RedisClient client = RedisServer.client(Integer.parseInt(args[0]))) {
       SharedRateLimiter limiter =
           SharedRateLimiter.of(
@@ -44,15 +52,16 @@ final class LimitedProcess {
       long end = System.nanoTime() + Long.parseLong(args[1]);
       boolean isLimited = false;
       while (System.nanoTime() - end < 0) {
+        long began = System.nanoTime();
         if (limiter.tryAcquire("user")) {
-          times.add(System.nanoTime());
-        } else if (!isLimited && times.size() > SharedRateLimiterTest.BURST) {
+          grants.add(new Grant(began, System.nanoTime()));
+        } else if (!isLimited && grants.size() > SharedRateLimiterTest.BURST) {
           isLimited = true;
           System.out.println("limited");
         }
         Thread.yield();
       }
     }
-    times.forEach(System.out::println);
+    grants.forEach(grant -> System.out.println(grant.beganNanos() + " " + grant.endedNanos()));
   }
 }

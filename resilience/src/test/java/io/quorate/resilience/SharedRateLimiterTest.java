@@ -4,10 +4,12 @@ import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.harness.ChildProcess;
+import io.quorate.resilience.LimitedProcess.Grant;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -70,7 +72,7 @@ class SharedRateLimiterTest {
     for (int i = 0; i < PROCESSES; i++) {
       processes.add(LimitedProcess.start(redis.port(), RUN, logs.resolve(i + ".log")));
     }
-    List<Long> times = new ArrayList<>();
+    List<Grant> grants = new ArrayList<>();
     List<Integer> shares = new ArrayList<>();
     try {
       for (ChildProcess each : processes) {
@@ -85,8 +87,8 @@ class SharedRateLimiterTest {
       redis.kill();
       redis.restart();
       for (ChildProcess each : processes) {
-        List<Long> own = each.remainingLines().stream().map(Long::valueOf).toList();
-        times.addAll(own);
+        List<Grant> own = each.remainingLines().stream().map(Grant::parse).toList();
+        grants.addAll(own);
         shares.add(own.size());
       }
     } finally {
@@ -94,18 +96,23 @@ class SharedRateLimiterTest {
     }
     // Fairness: no process is starved.
     assertThat(Collections.min(shares)).as("%s", shares).isGreaterThan(Collections.max(shares) / 3);
-    Collections.sort(times);
+    grants.sort(Comparator.comparingLong(Grant::endedNanos));
     int burst = BURST + PROCESSES; // Each fallback adds one permit during the outage.
-    for (int from = 0; from < times.size(); from++) {
-      for (int to = from; to < times.size(); to++) {
-        double seconds = (times.get(to) - times.get(from)) / 1e9;
-        assertThat(to - from + 1)
-            .as("within %.3f s", seconds)
-            .isLessThanOrEqualTo((int) (1.05 * (RATE * seconds + burst)) + 1);
+    // An interval counts the requests that begin and end in it. A stalled process notes a grant
+    // late, so the ends alone can lie closer together than the grants did.
+    for (Grant first : grants) {
+      int count = 0;
+      for (Grant last : grants) {
+        if (last.beganNanos() >= first.beganNanos()) {
+          double seconds = (last.endedNanos() - first.beganNanos()) / 1e9;
+          assertThat(++count)
+              .as("within %.3f s", seconds)
+              .isLessThanOrEqualTo((int) (1.05 * (RATE * seconds + burst)) + 1);
+        }
       }
     }
-    double seconds = (times.getLast() - times.getFirst()) / 1e9;
-    assertThat(times.size()).isGreaterThan((int) (RATE * seconds / 2));
+    double seconds = (grants.getLast().endedNanos() - grants.getFirst().endedNanos()) / 1e9;
+    assertThat(grants.size()).isGreaterThan((int) (RATE * seconds / 2));
   }
 
   @Test
