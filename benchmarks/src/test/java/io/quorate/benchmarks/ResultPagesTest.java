@@ -161,14 +161,32 @@ final class ResultPagesTest {
   }
 
   @Test
-  void prose_contains_no_hard_coded_measurements() {
+  void prose_contains_no_hard_coded_measurements() throws IOException {
     for (Path page : new ResultPages(HOME).pages()) {
       String sentences = ResultPages.withoutFigures(read(page));
+      // The READMEs state etcd's idle cost in a sentence, which must match the result file.
+      if (page.getFileName().toString().startsWith("README")) {
+        for (String subject : List.of("Quorate registry", "Quorate, watchTimeout 40 s")) {
+          String ratio =
+              PageTables.figure(idleServerCpu(subject) / idleServerCpu("jetcd 0.8.7 alone"))
+                  + (page.toString().endsWith("zh-CN.md") ? " 倍" : " times");
+          assertThat(sentences).as(page.toString()).containsOnlyOnce(ratio);
+          sentences = sentences.replace(ratio, "");
+        }
+      }
       assertThat(MEASURED.matcher(sentences).results().map(MatchResult::group))
           .as(page + " (expected: measurements only in generated tables)")
           .isEmpty();
     }
     assertThat("9.6 times as many, 9.6 倍").containsPattern(MEASURED);
+  }
+
+  private static double idleServerCpu(String subject) throws IOException {
+    return ReportFile.read(HOME.resolve("results"), "registry", Report.class).rows().stream()
+        .filter(row -> row.subject().equals(subject) && row.metric().equals("idleServerCpu@steady"))
+        .findFirst()
+        .orElseThrow()
+        .value();
   }
 
   @Test
