@@ -56,7 +56,7 @@ class FailedCallTablesTest {
   private static final List<Client> HTTP = CLIENTS.subList(0, Client.GRPC.ordinal());
   private static final List<Kind> KINDS = List.of(Kind.values());
 
-  /** What the engine did with a failure, which is named as in the first table. */
+  /** The course of one saga, whose failure is named as in the first table. */
   record Observation(String failure, Client client, Check check, Kind kind, List<String> course) {}
 
   private final FailedCallTables tables = FailedCallTables.read("saga.md", "## Error handling");
