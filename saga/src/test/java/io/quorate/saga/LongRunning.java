@@ -117,7 +117,10 @@ abstract class LongRunning extends Running {
       case FILE -> instances.add(opened(SagaCoordinator.open(fileLog(), config, sagas)));
       case H2 -> instances.add(opened(SagaCoordinator.open(jdbcLog(), config, sagas)));
       case STANDBY -> {
-        instances.add(opened(SagaCoordinator.open(jdbcLog(), config, sagas)));
+        // The standby measures this lease on the clock that tests advance. If it expired, the
+        // standby would take over at an arbitrary moment, and repeat the calls in flight.
+        RuntimeConfig holder = config.withLease(RuntimeConfig.DURATION_MAX);
+        instances.add(opened(SagaCoordinator.open(jdbcLog(), holder, sagas)));
         instances.add(opened(SagaCoordinator.join(jdbcLog(), config.withOwner("standby"), sagas)));
       }
       case REPLICAS -> {
