@@ -100,7 +100,7 @@ record AddressedSignal(
   private static @Nullable SagaState<?> load(
       SagaHistory history, @Nullable SagaDefinition<?> reader, Recovery recovery) {
     try {
-      return reader == null ? null : history.resume(reader, recovery).state();
+      return reader == null ? null : history.resume(reader, recovery, /* isToRun= */ false).state();
     } catch (UnreadableHistoryException ofAnotherRelease) {
       return null;
     }

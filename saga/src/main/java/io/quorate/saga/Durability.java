@@ -16,9 +16,12 @@ public enum Durability {
    * so each participant must return its stored response for a repeated key, as the barrier does. A
    * saga that has run for an hour also fsyncs its end.
    *
-   * <p>A saga that is recovered after a crash only moves forward, because its caller may already
-   * have received a successful outcome: its deadline and cancellation requests no longer apply, and
-   * a step that exhausts its retries is parked.
+   * <p>After a crash or a restart, including a deployment, a saga that had begun to run only moves
+   * forward, because its caller may already have received a successful outcome: its deadline and
+   * cancellation requests no longer apply, and a step that exhausts its retries is parked instead
+   * of undoing the saga.
+   *
+   * <p>A saga with a wait, a request or an external step cannot use this durability.
    */
   START_DURABLE
 }

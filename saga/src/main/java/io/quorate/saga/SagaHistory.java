@@ -79,8 +79,12 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
   /**
    * Resumes the saga with the registered definition, and migrates it if it follows an older
    * version. A saga that has ended is read from its records alone.
+   *
+   * @param isToRun false if the saga is only inspected. A saga that has never run then shows its
+   *     first steps as running
    */
-  <I> SagaTransitionBuilder<I> resume(SagaDefinition<I> registered, Recovery recovery)
+  <I> SagaTransitionBuilder<I> resume(
+      SagaDefinition<I> registered, Recovery recovery, boolean isToRun)
       throws UnreadableHistoryException {
     if (ledger.ended() != null) {
       return new SagaTransitionBuilder<>(state(registered, recovery, ledger, null), recovery.now());
@@ -110,18 +114,16 @@ record SagaHistory(TxId tx, ProtocolId id, int lastSeq, boolean parked, SagaLedg
     // A migration has marked every step that may have run under the old version.
     Predicate<StepState> wasNeverCalled =
         step -> isFirstStart || (!migration.isEmpty() && !mayHaveLostResults && !step.mayHaveRun());
-    SagaTransitionBuilder<I> builder =
-        new SagaTransitionBuilder<>(
-            withStepsInDoubt(state, wasNeverCalled, recovery.afterCrash(), mayHaveLostResults),
-            recovery.now());
+    // A first start forces a record before its first call, so none of its steps can have run.
+    if (!(isFirstStart && isToRun)) {
+      state = withStepsInDoubt(state, wasNeverCalled, recovery.afterCrash(), mayHaveLostResults);
+    }
+    SagaTransitionBuilder<I> builder = new SagaTransitionBuilder<>(state, recovery.now());
     if (isFirstStart) {
       builder.markFirstStart();
     }
     migration.forEach(builder::write);
-    if (seen.forward()
-        && !seen.resumed()
-        && recovery.afterCrash()
-        && seen.began().durability() == Durability.START_DURABLE) {
+    if (mayHaveLostResults && seen.forward() && !seen.resumed()) {
       builder.note(new SagaFact.Resumed());
     }
     return builder;

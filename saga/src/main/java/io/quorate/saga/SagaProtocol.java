@@ -281,7 +281,8 @@ final class SagaProtocol<I>
 
   private SagaTransitionBuilder<I> resume(Recovery recovery) throws UnreadableHistoryException {
     List<LogRecord> history = recovery.history();
-    SagaTransitionBuilder<I> builder = SagaHistory.read(history).resume(definition, recovery);
+    SagaTransitionBuilder<I> builder =
+        SagaHistory.read(history).resume(definition, recovery, /* isToRun= */ true);
     SagaLedger ledger = builder.state().ledger();
     // Report Began instead of Recovered for a saga that was enlisted through the outbox and has
     // never run. Its only record is due at the start time, whereas one that waits for a lock is
@@ -369,7 +370,9 @@ final class SagaProtocol<I>
   @Override
   public Standing standing(Recovery recovery) throws UnreadableHistoryException {
     return SagaStanding.of(
-        SagaHistory.read(recovery.history()).resume(definition, recovery).state());
+        SagaHistory.read(recovery.history())
+            .resume(definition, recovery, /* isToRun= */ false)
+            .state());
   }
 
   @Override

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param locked whether the step holds its semantic lock
  * @param mayHaveRun whether an attempt had an unknown outcome
  * @param wasCalled whether the participant may have seen the action's idempotency key. Unlike
- *     {@code mayHaveRun}, it stays false when a saga that was started through the outbox is first
- *     loaded
+ *     {@code mayHaveRun}, it stays false when a saga that has never run is inspected, or when a
+ *     migration finds that the step was not called
  * @param deferral tracks the calls that are retried without counting as attempts, because they were
  *     not sent or an earlier call was still in progress; kept in memory only
  * @param crashes counts the consecutive calls during which the coordinator's process stopped, to
@@ -152,10 +152,9 @@ record StepState(
   /**
    * Returns a copy in which the action may have run.
    *
-   * @param isFirstStart whether the saga is about to run for the first time, so that no earlier
-   *     coordinator can have called the participant
+   * @param wasNeverCalled whether the log shows that no coordinator has called the participant
    */
-  StepState inDoubt(boolean isFirstStart) {
+  StepState inDoubt(boolean wasNeverCalled) {
     return new StepState(
         status,
         attempts,
@@ -164,7 +163,7 @@ record StepState(
         detail,
         locked,
         true,
-        wasCalled || !isFirstStart,
+        wasCalled || !wasNeverCalled,
         deferral,
         crashes);
   }
