@@ -97,7 +97,9 @@ public final class BranchAutoConfiguration {
           throw new SetupException(
               "database: %s (expected for the barrier: PostgreSQL, MySQL, MariaDB or H2)"
                   .formatted(product),
-              "Use one of them, or define a Barrier bean for a compatible database.",
+              "Define a Barrier bean only if this is one of those databases under another name. For"
+                  + " any other database, see Quorate's"
+                  + " docs/reference/versions.md#other-databases.",
               null);
     };
   }

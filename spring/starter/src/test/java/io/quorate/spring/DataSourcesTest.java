@@ -14,6 +14,7 @@ import io.quorate.saga.Step;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.nio.file.Path;
+import java.sql.SQLSyntaxErrorException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -136,6 +137,43 @@ class DataSourcesTest {
     }
     for (var connection : held) {
       connection.close();
+    }
+  }
+
+  @Test
+  void a_start_or_a_signal_on_another_kind_of_database_is_rejected() {
+    var routing =
+        new AbstractRoutingDataSource() {
+          @Override
+          protected @Nullable Object determineCurrentLookupKey() {
+            return TENANT.get();
+          }
+        };
+    routing.setDefaultTargetDataSource(new DriverManagerDataSource(applications.url));
+    routing.setTargetDataSources(Map.of("north", new DriverManagerDataSource("jdbc:h2:mem:")));
+    var context =
+        applications.run(
+            applications
+                .builder(SagasTest.Shop.class)
+                .initializers(
+                    (GenericApplicationContext beans) ->
+                        beans.registerBean(DataSource.class, () -> routing)));
+    Sagas sagas = context.getBean(Sagas.class);
+    var order = sagas.definition("order", String.class);
+    var approval = Step.on(String.class).await("approval", String.class, Duration.ofDays(1));
+    var transaction = context.getBean(TransactionTemplate.class);
+    sagas.start(order, "outside", "large");
+
+    TENANT.set("north");
+    for (Runnable change :
+        List.<Runnable>of(
+            () -> sagas.start(order, "inside", "small"),
+            () -> sagas.signal("outside", approval, "yes"))) {
+      assertThatThrownBy(() -> transaction.executeWithoutResult(status -> change.run()))
+          .isInstanceOf(IllegalStateException.class)
+          .hasMessageContainingAll("runs on H2", "PostgreSQL", "which holds the log")
+          .rootCause()
+          .isInstanceOf(SQLSyntaxErrorException.class);
     }
   }
 

@@ -100,6 +100,26 @@ abstract class InnoDbLogTests {
   }
 
   @Test
+  void a_start_through_a_driver_that_calls_the_server_mysql_is_on_the_same_database()
+      throws Exception {
+    try (JdbcTransactionLog log = openOn(pool);
+        Connection local =
+            MySql.dataSource(MySql.Product.MYSQL.url("log", server.port())).getConnection()) {
+      local.setAutoCommit(false);
+      try (Statement statement = local.createStatement()) {
+        statement.setFetchSize(Integer.MIN_VALUE); // An open stream makes every other query fail.
+        statement.executeQuery("select 1 union select 2");
+        assertThatThrownBy(() -> log.append(local, due(begin(ID), log.now())))
+            .hasMessageContaining("Streaming result set");
+      }
+
+      log.append(local, due(begin(ID), log.now()));
+      local.commit();
+      assertThat(log.head(ID)).isPresent();
+    }
+  }
+
+  @Test
   void a_server_that_could_lose_commits_is_refused() throws SQLException {
     server.execute("set global innodb_flush_log_at_trx_commit = 2");
     try {

@@ -107,6 +107,39 @@ final class JdbcLogSchemaTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void a_start_on_another_kind_of_database_is_refused_with_the_failed_query_as_its_cause(
+      JdbcDatabases database) throws Exception {
+    var other = database == JdbcDatabases.H2 ? JdbcDatabases.POSTGRESQL : JdbcDatabases.H2;
+    try (JdbcHome home = database.home();
+        JdbcHome elsewhere = other.home();
+        JdbcTransactionLog log = home.open();
+        Connection request = elsewhere.connection()) {
+      request.setAutoCommit(false);
+
+      assertThatThrownBy(() -> log.append(request, due(begin(ID), log.now())))
+          .hasMessageContainingAll("H2", "PostgreSQL", "which holds the log")
+          .hasCauseInstanceOf(SQLException.class);
+    }
+  }
+
+  @Test
+  void a_start_in_a_failed_transaction_on_the_logs_database_reports_that_failure()
+      throws Exception {
+    try (JdbcHome home = JdbcDatabases.POSTGRESQL.home();
+        JdbcTransactionLog log = home.open();
+        Connection request = home.connection()) {
+      request.setAutoCommit(false);
+      assertThatThrownBy(() -> JdbcDatabases.number(request, "select 1 / 0"))
+          .isInstanceOf(SQLException.class);
+
+      assertThatThrownBy(() -> log.append(request, due(begin(ID), log.now())))
+          .isInstanceOfSatisfying(
+              SQLException.class, failure -> assertThat(failure.getSQLState()).isEqualTo("25P02"));
+    }
+  }
+
   @Test
   void the_log_keeps_its_tables_when_the_search_path_of_its_pool_changes() throws Exception {
     String odd = PostgresServer.uniqueName("\"Odd \"\"name?") + "\"";

@@ -30,6 +30,7 @@ public final class JoinGuard {
   private final RewindDetector detector;
   private final String select;
   private volatile @Nullable Location known;
+  private volatile String product = "";
 
   /** The cluster, in place of a server, that the log was opened on; null for a single writer. */
   private volatile @Nullable Location cluster;
@@ -48,14 +49,21 @@ public final class JoinGuard {
   public void open(Connection own) throws SQLException {
     Location location = read(own);
     known = location;
+    product = own.getMetaData().getDatabaseProductName();
     cluster = clusterOf(own, location);
   }
 
   /**
-   * Throws {@link ForeignConnectionException} for another database; the transaction stays usable.
+   * Throws {@link ForeignConnectionException} for another database. If that is of the same kind,
+   * the transaction stays usable.
    */
   public void require(Connection callers) throws SQLException {
-    Location actual = read(callers);
+    Location actual;
+    try {
+      actual = read(callers);
+    } catch (SQLException failure) {
+      throw explained(failure, callers);
+    }
     String polled = detector.baseline().highest().server();
     if (actual.equals(known) && (polled.isEmpty() || polled.startsWith(actual.server()))) {
       return;
@@ -69,6 +77,29 @@ public final class JoinGuard {
     if (!actual.equals(current)) {
       throw new ForeignConnectionException(actual.toString(), current.toString());
     }
+  }
+
+  /**
+   * Recognizes another kind of database as the reason why the log's query has failed. Product names
+   * alone prove nothing, because drivers name one server differently.
+   */
+  private SQLException explained(SQLException failure, Connection callers) {
+    String other;
+    try {
+      other = callers.getMetaData().getDatabaseProductName();
+    } catch (SQLException unusable) {
+      return failure;
+    }
+    if (kind(other).equals(kind(product))) {
+      return failure;
+    }
+    var foreign = new ForeignConnectionException(other, "the " + product + " " + known);
+    foreign.initCause(failure);
+    return foreign;
+  }
+
+  private static String kind(@Nullable String product) {
+    return "MariaDB".equals(product) ? "MySQL" : String.valueOf(product);
   }
 
   private @Nullable Location clusterOf(Connection connection, Location node) throws SQLException {
