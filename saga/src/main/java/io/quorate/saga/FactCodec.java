@@ -79,6 +79,9 @@ final class FactCodec {
   /** Marks a {@link SagaFact.Applied} in the same way. */
   private static final String APPLIED = "#applied";
 
+  /** Marks a {@link SagaFact.KeysInDoubt} in the same way, followed by its summary. */
+  private static final String OWN_KEYS = "#own-keys-";
+
   private FactCodec() {}
 
   private interface Fields {
@@ -192,6 +195,8 @@ final class FactCodec {
       case SagaFact.Due(String step, Phase phase, Instant at) ->
           write(out, ignorable(step, DUE + phase, at));
       case SagaFact.Applied(String step) -> write(out, ignorable(step, APPLIED, Instant.EPOCH));
+      case SagaFact.KeysInDoubt(String step, String summary) ->
+          write(out, ignorable(step, OWN_KEYS + summary, Instant.EPOCH));
       case SagaFact.Locked(String step) -> named(out, 2, step);
       case SagaFact.Tried(String step, Phase phase, int attempt, Instant at, String cause) -> {
         out.writeByte(3);
@@ -265,6 +270,9 @@ final class FactCodec {
     }
     if (why.startsWith(DUE)) {
       return new SagaFact.Due(resolution.by(), Phase.valueOf(why.substring(DUE.length())), at);
+    }
+    if (why.startsWith(OWN_KEYS)) {
+      return new SagaFact.KeysInDoubt(resolution.by(), why.substring(OWN_KEYS.length()));
     }
     return why.equals(APPLIED) ? new SagaFact.Applied(resolution.by()) : new SagaFact.Traced(why);
   }

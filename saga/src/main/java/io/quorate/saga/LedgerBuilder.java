@@ -79,9 +79,13 @@ final class LedgerBuilder {
 
   LedgerBuilder apply(SagaFact fact) {
     if (fact instanceof SagaFact.Parked parked) {
+      forgetStoredKeys(parked.step());
       noteEvidence(parked);
-    } else if (fact instanceof SagaFact.Tried tried && tried.phase() == Phase.CANCEL) {
-      noteCompensation(tried.step());
+    } else if (fact instanceof SagaFact.Tried tried) {
+      forgetStoredKeys(tried.step());
+      if (tried.phase() == Phase.CANCEL) {
+        noteCompensation(tried.step());
+      }
     }
     switch (fact) {
       case SagaFact.Began again ->
@@ -89,6 +93,7 @@ final class LedgerBuilder {
       case SagaFact.Due(String step, Phase phase, Instant at) ->
           put(step, flow(step).with(flow(step).evidence().withDue(phase, at)));
       case SagaFact.Applied(String step) -> note(step, StepEvidence.Action.APPLIED);
+      case SagaFact.KeysInDoubt(String step, String summary) -> storeKeys(step, summary);
       case SagaFact.Locked(String step) -> put(step, step(step).withLock());
       case SagaFact.Tried t when QueuedMark.includes(t) ->
           note(t.step(), StepEvidence.Action.QUEUED);
@@ -121,6 +126,17 @@ final class LedgerBuilder {
       }
     }
     return this;
+  }
+
+  private void storeKeys(String name, String summary) {
+    put(name, flow(name).with(flow(name).evidence().withStoredKeys(summary)));
+  }
+
+  /** Stored keys describe only the attempt before them, whichever release records the next one. */
+  private void forgetStoredKeys(String name) {
+    if (flow(name).evidence().ownKeys() != null) {
+      storeKeys(name, "");
+    }
   }
 
   private void noteEvidence(SagaFact.Parked parked) {

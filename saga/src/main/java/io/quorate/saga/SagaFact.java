@@ -83,6 +83,13 @@ sealed interface SagaFact {
    */
   record Applied(String step) implements SagaFact {}
 
+  /**
+   * The checksums of a step's requests in doubt, and of the keys that the application has put on
+   * them; see {@code OwnKeys}. It directly follows the step's {@link Tried} in the same record, and
+   * holds until the step's next {@code Tried} or {@link Parked}.
+   */
+  record KeysInDoubt(String step, String summary) implements SagaFact {}
+
   /** A step is done. */
   record Done(String step, byte[] result) implements SagaFact {}
 

@@ -131,6 +131,7 @@ public final class SagaTimeline implements TimelineReader {
       case SagaFact.Expanded shownAsItems -> null;
       case SagaFact.Choosing shownAsWaiting -> null;
       case SagaFact.Applied partOfDone -> null;
+      case SagaFact.KeysInDoubt partOfTheAttempt -> null;
       case SagaFact.Due partOfTheCall -> null;
       case SagaFact.KeyUsed partOfTheCall -> null;
       case SagaFact.Replied neverStored -> null;

@@ -115,6 +115,19 @@ final class SagaTransitionBuilder<I> {
 
   /** Adds a fact to the record and applies it to the state. */
   void note(SagaFact fact) {
+    if (fact instanceof SagaFact.Tried tried) {
+      // Read first, because the attempt ends the keys that were stored before it.
+      String keys = state.ledger().flow(tried.step()).evidence().keysInDoubt();
+      add(tried);
+      if (!keys.isEmpty()) {
+        add(new SagaFact.KeysInDoubt(tried.step(), keys));
+      }
+    } else {
+      add(fact);
+    }
+  }
+
+  private void add(SagaFact fact) {
     facts.add(fact);
     state = state.with(state.ledger().apply(fact));
   }
@@ -316,6 +329,7 @@ final class SagaTransitionBuilder<I> {
       // If this were lost in a crash, a retry would carry another time than the first attempt.
       case SagaFact.Due d -> true;
       case SagaFact.Applied a -> false;
+      case SagaFact.KeysInDoubt k -> false;
       case SagaFact.Traced t -> false;
       case SagaFact.Tried t -> CrashCount.isForced(t.cause());
       // If it is lost, the next coordinator writes it again.

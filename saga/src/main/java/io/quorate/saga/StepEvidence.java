@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *     that only an operator can have the request repeated
  * @param actionDue see {@link SagaDueTimes}
  * @param undoDue the same for the compensation
- * @param ownKeys shared by the attempts under the present key; no transition reads it
+ * @param ownKeys shared by the attempts under the present key; stored with each failed attempt
  */
 record StepEvidence(
     Action action,
@@ -44,6 +44,15 @@ record StepEvidence(
 
   StepEvidence withKey(Phase phase, @Nullable Instant since) {
     return new StepEvidence(action, phase, since, actionDue, undoDue, new OwnKeys());
+  }
+
+  String keysInDoubt() {
+    return ownKeys == null ? "" : ownKeys.summary();
+  }
+
+  StepEvidence withStoredKeys(String summary) {
+    OwnKeys keys = (ownKeys == null ? new OwnKeys() : ownKeys).withStored(summary);
+    return new StepEvidence(action, keyPhase, keyUsedSince, actionDue, undoDue, keys);
   }
 
   StepEvidence withDue(Phase phase, Instant at) {

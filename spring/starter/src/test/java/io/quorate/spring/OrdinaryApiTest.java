@@ -16,6 +16,8 @@ import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.log.file.FileTransactionLog;
 import io.quorate.core.tx.machine.Resolution;
 import io.quorate.core.tx.remote.TxHeaders;
+import io.quorate.core.tx.runtime.RuntimeConfig;
+import io.quorate.saga.SagaCoordinator;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.Step;
 import io.quorate.saga.Steps;
@@ -326,6 +328,28 @@ final class OrdinaryApiTest {
       sagas.advance(Duration.ofHours(1));
       assertThat(sagas.outcome(ID)).isInstanceOf(Outcome.Done.class);
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void a_request_in_doubt_gets_no_other_key_after_its_saga_has_left_memory(
+      ClientKind client, @TempDir Path directory) throws Exception {
+    Step.Work<String> charge =
+        (call, order) -> clients.postWithKey(client, url("500/200"), "key-" + requests.size());
+    var backoff = Retry.exponential(Duration.ofMillis(300), Duration.ofMillis(300));
+    var saga =
+        SagaDefinition.named("order", 1, String.class)
+            .then(steps.pivot("charge", charge).retry(backoff.attempts(3)).external(PROVIDER))
+            .build();
+    var config = RuntimeConfig.defaults().withEvictAfter(Duration.ZERO);
+    try (var log = FileTransactionLog.open(directory);
+        var sagas = SagaCoordinator.open(log, config, saga)) {
+      assertThat(sagas.runAsync(saga, ID, "lamp").get())
+          .isInstanceOf(Outcome.Parked.class)
+          .asString()
+          .contains("changed the key");
+    }
+    assertThat(requests).hasSize(1);
   }
 
   @Test

@@ -85,16 +85,7 @@ public final class ExchangeLog {
      */
     public void useOwnKey(String key) {
       ExchangeLog own = log;
-      // Settling repeats even an accepted request, if its attempt has failed afterwards.
-      if (own != null
-          && !own.keys.add(
-              key,
-              this,
-              other ->
-                  other.exchange.isInDoubt()
-                      || (own.check.isSettling()
-                          && other.exchange.looksAccepted()
-                          && !own.equals(other.log)))) {
+      if (own != null && !own.keys.add(key, this)) {
         String why =
             Causes.Mark.KEY_EXPIRED.with(
                 "the client has changed the key of "
@@ -104,6 +95,20 @@ public final class ExchangeLog {
         own.changedKey = new Failure.Unrepeatable(why).toVerdict();
         throw new IllegalStateException(why);
       }
+    }
+
+    /**
+     * Returns whether this request's outcome counts as unknown when another is sent. Settling
+     * repeats even an accepted request, if its attempt has failed afterwards.
+     *
+     * @param next the other request; {@code null} for one of a later attempt
+     */
+    boolean isInDoubtFor(@Nullable Entry next) {
+      return exchange.isInDoubt()
+          || (log != null
+              && log.check.isSettling()
+              && exchange.looksAccepted()
+              && (next == null || !log.equals(next.log)));
     }
 
     /** Records the result of a local call. Without a receipt, its outcome is unknown. */

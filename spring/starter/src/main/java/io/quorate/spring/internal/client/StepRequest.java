@@ -112,6 +112,7 @@ final class StepRequest {
     entry = step.begin(request);
   }
 
+  /** Like the target and the operation, this enters the checksums that {@code OwnKeys} stores. */
   private static Object payload(URI url, byte @Nullable [] body) {
     return List.of(
         Objects.toString(url.getRawQuery(), ""),
