@@ -140,6 +140,7 @@ test('a parked TCC branch of a second coordinator is marked as done', async () =
   await page.getByRole('link', { name: 'transfer/1' }).click();
   await event(page, /Parked.*during commit.*the bank is unavailable/).waitFor();
   await button(page, 'Mark as done').click();
+  await page.getByText(/still queued or blocked can take effect later/).waitFor();
   await enter(page, 'Reason', 'booked manually');
   await event(page, /Marked as done.*by on-call.*booked manually/).waitFor();
   await event(page, 'Transaction done').waitFor();
