@@ -1,5 +1,7 @@
 package shop;
 
+import io.quorate.core.tx.remote.http.TxConsole;
+import java.security.Principal;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.security.config.Customizer;
@@ -15,5 +17,10 @@ class Security {
         .httpBasic(Customizer.withDefaults())
         .csrf(csrf -> csrf.disable())
         .build();
+  }
+
+  @Bean
+  TxConsole.Authorizer authorizer() {
+    return caller -> caller.principal().map(Principal::getName);
   }
 }
