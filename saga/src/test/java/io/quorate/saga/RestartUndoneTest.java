@@ -73,7 +73,7 @@ class RestartUndoneTest {
         try {
           Optional<I> order = sagas.input(saga, each.id()).filter(isStillWanted);
           if (order.isPresent()) {
-            sagas.start(saga, new TxId(each.id().value() + "/again"), order.get());
+            sagas.start(saga, new TxId(each.id().value() + "-again"), order.get());
           }
         } catch (IllegalArgumentException | PayloadException unusable) {
           skipped.put(each.id(), unusable.getMessage());
@@ -107,9 +107,9 @@ class RestartUndoneTest {
           .containsExactlyInAnyOrderElementsOf(IntStream.range(0, 100).boxed().toList());
       assertThat(sagas.find(TxQuery.all().startedFrom(before), 1_000))
           .hasSize(100)
-          .allMatch(each -> each.id().value().matches("order/\\d\\d?/again"));
-      assertThat(test.outcome(new TxId("order/9/again"))).isInstanceOf(Outcome.Undone.class);
-      assertThat(test.outcome(new TxId("order/10/again"))).isInstanceOf(Outcome.Done.class);
+          .allMatch(each -> each.id().value().matches("order/\\d\\d?-again"));
+      assertThat(test.outcome(new TxId("order/9-again"))).isInstanceOf(Outcome.Undone.class);
+      assertThat(test.outcome(new TxId("order/10-again"))).isInstanceOf(Outcome.Done.class);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.tcc;
 
+import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,11 +19,14 @@ import io.quorate.core.wal.WalConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transactions whose confirm or cancel never succeeds. */
 @Timeout(120)
@@ -73,6 +77,47 @@ final class FailingBranchTest {
       assertThat(tcc.run(ID, TIMEOUT.minusSeconds(2), stock.with("sofa")))
           .hasSameClassAs(first.get());
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_confirm_takes_effect_after_a_repair_unless_its_branch_was_resolved_first(
+      boolean isResolvedFirst) throws Exception {
+    var isBroken = new AtomicBoolean(true);
+    var sold = new AtomicInteger();
+    var stock =
+        Participant.named("stock", String.class, String.class)
+            .calls(
+                (ref, item) -> {
+                  if (ref.phase() == Phase.CONFIRM) {
+                    repeated.countDown();
+                    if (isBroken.get()) {
+                      throw new IllegalStateException("no such article");
+                    }
+                    sold.incrementAndGet();
+                  }
+                  return new Verdict.Ok(new byte[0]);
+                });
+    try (var log = open()) {
+      try (var tcc = TccCoordinator.open(log, stock)) {
+        tcc.runAsync(ID, TIMEOUT, stock.with("sofa"));
+        repeated.await();
+        if (isResolvedFirst) {
+          tcc.operator()
+              .resolve(
+                  ID, new Resolution("stock", Resolution.Action.TAKE_AS_DONE, "ann", "by hand"));
+        }
+      } // Closing waits for late calls.
+
+      isBroken.set(false);
+      try (var tcc = TccCoordinator.open(log, stock)) {
+        await().until(() -> tcc.operator().unfinished(1).isEmpty());
+        assertThat(tcc.outcome(ID)).containsInstanceOf(Outcome.Done.class);
+      }
+    }
+
+    // Selling by hand would therefore sell twice, unless the branch was resolved first.
+    assertThat(sold).hasValue(isResolvedFirst ? 0 : 1);
   }
 
   @Test

@@ -12,13 +12,18 @@ import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.file.FileTransactionLog;
 import io.quorate.harness.MySql;
 import io.quorate.harness.Postgres;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
 import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -101,6 +106,49 @@ abstract class InnoDbBranches {
     owner.close();
     await().until(() -> atMaria.store().finish(id, true, new byte[0], 1) instanceof Verdict.Ok);
     assertThat(Sql.number(maria, "select count(*) from entry")).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"commit", "rollback"})
+  void the_runbooks_statement_ends_a_branch_whose_log_is_lost(String end) throws Exception {
+    Path page = Path.of(System.getProperty("quorate.root"), "docs/operations/two-phase-commit.md");
+    String printed =
+        Pattern.compile("`(xa commit [^`]+)`")
+            .matcher(Files.readString(page))
+            .results()
+            .findFirst()
+            .orElseThrow()
+            .group(1);
+    Xid xid = new BranchId(new TxId("lost.2.2.identity"), "savings").xid();
+    XAConnection owner = ((XADataSource) maria).getXAConnection();
+    Connection connection = owner.getConnection();
+    owner.getXAResource().start(xid, XAResource.TMNOFLAGS);
+    Sql.execute(connection, "insert into entry values (7)");
+    owner.getXAResource().end(xid, XAResource.TMSUCCESS);
+    owner.getXAResource().prepare(xid);
+    owner.close();
+
+    String statement = printed.replace("commit", end);
+    try (Connection operator = maria.getConnection();
+        Statement recover = operator.createStatement();
+        ResultSet branches = recover.executeQuery("xa recover")) {
+      while (branches.next()) {
+        String data = branches.getString("data");
+        int length = branches.getInt("gtrid_length");
+        if (data.startsWith("lost.")) {
+          statement =
+              statement
+                  .replace("TRANSACTION", data.substring(0, length))
+                  .replace("PARTICIPANT", data.substring(length));
+        }
+      }
+    }
+    String filledIn = statement;
+    // MariaDB releases the branch a moment after its connection has closed.
+    await().ignoreException(SQLException.class).untilAsserted(() -> Sql.execute(maria, filledIn));
+
+    assertThat(Sql.number(maria, "select count(*) from entry"))
+        .isEqualTo(end.equals("commit") ? 1 : 0);
   }
 
   @ParameterizedTest
