@@ -54,6 +54,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
+import org.springframework.web.client.HttpClientErrorException;
 
 /**
  * Steps that call an API without a barrier. The unchecked ones are programs that were written for
@@ -350,6 +351,36 @@ final class OrdinaryApiTest {
           .contains("changed the key");
     }
     assertThat(requests).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "402/500, other, 24, Parked",
+    "402/0,   other, 24, Parked",
+    "200/402, other, 24, Parked",
+    "402/303, other, 24, Parked",
+    "402/500, same,  0,  Parked",
+    "402/500, same,  24, Undone",
+    "402/402, other, 24, Undone",
+    "402/429, other, 24, Undone",
+    "402/400, other, 24, Undone",
+    "402/200, other, 24, Done"
+  })
+  void a_decline_covers_an_equal_request_only_under_the_same_key(
+      String statuses, String secondKey, int keyHours, String outcome) {
+    Step.Work<String> charge =
+        (call, order) -> {
+          try {
+            clients.postWithKey(ClientKind.REST_CLIENT, url(statuses), "same");
+          } catch (HttpClientErrorException declined) {
+            // The second request is sent either way.
+          }
+          clients.postWithKey(ClientKind.REST_CLIENT, url(statuses), secondKey);
+        };
+    var api = PROVIDER.withKeyLifetime(Duration.ofHours(keyHours));
+
+    assertThat(run(steps.pivot("charge", charge).external(api)).getClass().getSimpleName())
+        .isEqualTo(outcome);
   }
 
   @Test

@@ -90,7 +90,8 @@ public final class CallRules {
             receipt,
             verdict,
             thrown -> false,
-            /* isLostRace= */ false);
+            /* isLostRace= */ false,
+            /* ownKey= */ "");
     boolean isBelieved =
         situation.check().isUnchecked()
             || (receipt == null && situation.check().equals(new Check.Guarded(true)));

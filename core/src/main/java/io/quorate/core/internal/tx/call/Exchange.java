@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param verdict the meaning of the response in the participant protocol, whatever its receipt
  * @param isReportedBy recognizes the exception with which the client reports this response
  * @param isLostRace whether a local transaction failed only because it conflicted with another
+ * @param ownKey the key that the application has put on an external change; otherwise empty
  */
 public record Exchange(
     Request request,
@@ -24,7 +25,8 @@ public record Exchange(
     @Nullable Receipt receipt,
     Verdict verdict,
     Predicate<Throwable> isReportedBy,
-    boolean isLostRace) {
+    boolean isLostRace,
+    String ownKey) {
   /** The request may have arrived, but no response did. */
   public static final int NO_RESPONSE = 0;
 
@@ -112,7 +114,11 @@ public record Exchange(
   }
 
   Exchange with(@Nullable Receipt other) {
-    return new Exchange(request, status, other, verdict, isReportedBy, isLostRace);
+    return new Exchange(request, status, other, verdict, isReportedBy, isLostRace, ownKey);
+  }
+
+  Exchange withOwnKey(String key) {
+    return new Exchange(request, status, receipt, verdict, isReportedBy, isLostRace, key);
   }
 
   /**

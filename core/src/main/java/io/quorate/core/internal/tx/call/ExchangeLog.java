@@ -55,7 +55,7 @@ public final class ExchangeLog {
       this.log = log;
       this.hasAttemptsKey = hasAttemptsKey;
       this.exchange =
-          new Exchange(request, Exchange.NO_RESPONSE, null, RUNNING, thrown -> false, false);
+          new Exchange(request, Exchange.NO_RESPONSE, null, RUNNING, thrown -> false, false, "");
     }
 
     static Entry unrecorded(Exchange.Request request) {
@@ -84,6 +84,7 @@ public final class ExchangeLog {
      * @throws IllegalStateException if the request must not be sent under this key
      */
     public void useOwnKey(String key) {
+      exchange = exchange.withOwnKey(key);
       ExchangeLog own = log;
       if (own != null && !own.keys.add(key, this)) {
         String why =
@@ -131,7 +132,8 @@ public final class ExchangeLog {
               hasAttemptsKey ? receipt : null,
               verdict,
               isReportedBy,
-              isLostRace);
+              isLostRace,
+              exchange.ownKey());
       if (log != null) {
         log.onEnd.run();
       }
@@ -223,7 +225,8 @@ public final class ExchangeLog {
     for (Node node = latest.get(); node != null; node = node.earlier()) {
       all.add(node.entry().exchange);
       if (node.entry().wasResent && (check.isSettling() || !check.hasKeys())) {
-        all.add(Entry.unrecorded(all.getLast().request()).exchange);
+        Exchange resent = all.getLast();
+        all.add(Entry.unrecorded(resent.request()).exchange.withOwnKey(resent.ownKey()));
       }
     }
     Collections.reverse(all);

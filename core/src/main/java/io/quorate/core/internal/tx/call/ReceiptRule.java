@@ -6,7 +6,9 @@ import io.quorate.core.tx.Receipt;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.Verdict;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -104,10 +106,35 @@ final class ReceiptRule {
           case Verdict.Unknown unknown -> Failure.of(unknown).detail();
           default -> describe(change);
         };
-    boolean isAlone = first(other -> other.receipt() != Receipt.REFUSED).isEmpty();
+    boolean isAlone =
+        first(other -> other.receipt() != Receipt.REFUSED).isEmpty()
+            && !mayHaveAppliedUnderAnotherKey();
     return isAlone || situation.phase() != Phase.TRY
         ? new Verdict.No(reason)
         : new Failure.PartlyRefused(reason).toVerdict();
+  }
+
+  /**
+   * Returns whether a refusal hides an equal external request that may have applied. It covers only
+   * the requests under its own key, and at an API without keys no later request.
+   */
+  private boolean mayHaveAppliedUnderAnotherKey() {
+    Map<List<?>, Exchange> latest = new HashMap<>();
+    for (Exchange sent : exchanges) {
+      Exchange each = interpret(sent);
+      if (api != null
+          && each.isChange()
+          && (each.mayHaveApplied() || each.receipt() == Receipt.REFUSED)) {
+        latest.merge(
+            List.of(each.request(), each.ownKey()),
+            each,
+            (before, next) ->
+                situation.check().hasKeys() && before.receipt() == Receipt.REFUSED ? before : next);
+      }
+    }
+    return latest.values().stream()
+        .filter(each -> each.receipt() != Receipt.REFUSED)
+        .anyMatch(each -> each.looksAccepted() || each.isInDoubt());
   }
 
   /** A conflict needs no receipt, because it leads to an operator rather than to an outcome. */

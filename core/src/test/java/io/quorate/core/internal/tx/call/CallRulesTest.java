@@ -274,6 +274,7 @@ final class CallRulesTest {
         Causes.receipt(parts.length > 2 ? parts[2] : ""),
         isLostRace ? new Verdict.Unknown("stale") : verdict,
         ClientError.class::isInstance,
-        isLostRace);
+        isLostRace,
+        "");
   }
 }
