@@ -205,13 +205,11 @@ final class FactCodec {
         remark(out, cause);
       }
       case SagaFact.Done(String step, byte[] result) -> {
-        out.writeByte(4);
-        text(out, step);
+        named(out, 4, step);
         bytes(out, result);
       }
       case SagaFact.Refused(String step, String reason) -> {
-        out.writeByte(5);
-        text(out, step);
+        named(out, 5, step);
         remark(out, reason);
       }
       case SagaFact.Decided(String why, List<String> doubtful) -> {
