@@ -16,6 +16,26 @@ groups:
         annotations:
           summary: "A confirm, cancel or compensation of {{ $labels.quorate_tx_branch }} keeps failing."
           description: "Find the cause in the call failed log line. Repair the participant, or end a TCC branch by hand."
+      # The threshold ignores a single saga that keeps failing. Any answer rules out lost races and rate limits.
+      - alert: TransactionCallsFailing
+        expr: >-
+          sum by (job, quorate_tx_protocol_name, quorate_tx_branch) (rate(quorate_tx_call_duration_seconds_count{quorate_tx_phase="try",quorate_tx_verdict="unknown"}[5m])) > 0.1
+          unless sum by (job, quorate_tx_protocol_name, quorate_tx_branch) (rate(quorate_tx_call_duration_seconds_count{quorate_tx_phase="try",quorate_tx_verdict!="unknown"}[5m])) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "All calls of {{ $labels.quorate_tx_branch }} fail, so transactions are waiting or being undone."
+          description: "Find the cause in the call failed log line. Afterwards, look for undone sagas."
+      # The last line limits the rule to services with a transaction log.
+      - alert: ConnectionsUnavailable
+        expr: >-
+          (rate(hikaricp_connections_timeout_total[2m]) > 0 or (hikaricp_connections == 0 and hikaricp_connections_min > 0))
+          and on (job) quorate_tx_parked
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The database is down, or a connection pool is stuck."
+          description: "Check the database. Restart an instance whose pool stays full."
       - alert: TransactionRecoveryLagging
         expr: max by (job) (quorate_tx_recovery_lag_seconds) > 60
         for: 5m

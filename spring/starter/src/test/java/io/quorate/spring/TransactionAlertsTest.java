@@ -5,6 +5,8 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.zaxxer.hikari.HikariDataSource;
+import io.micrometer.core.instrument.Timer;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.core.retry.Retry;
@@ -27,12 +29,16 @@ import io.quorate.saga.Steps;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -55,16 +61,25 @@ import org.springframework.jdbc.core.JdbcTemplate;
 final class TransactionAlertsTest {
   private static final Path RULES =
       Path.of(System.getProperty("quorate.root"), "docs/operations/services-alerts.yaml");
-  private static final Pattern SAMPLE = Pattern.compile("(?m)^(quorate_\\w+)(?:\\{(.*)})? (\\S+)$");
+  private static final Pattern SAMPLE =
+      Pattern.compile("(?m)^((?:quorate|hikaricp)_\\w+)(?:\\{(.*)})? (\\S+)$");
   private static final Steps<String> STEPS = Step.on(String.class);
   private static final TxId ID = new TxId("order/1");
   private static final Step.Work<String> FAIL =
       (call, input) -> {
         throw new IOException("warehouse closed");
       };
+  private static final Step.Work<String> SUCCEED = (call, input) -> {};
+  private static final Step.Work<String> DECLINE =
+      (call, input) -> {
+        throw new Refusal("declined");
+      };
+  private static final Retry QUICKLY =
+      Retry.exponential(Duration.ofMillis(1), Duration.ofMillis(20));
 
   private final PGSimpleDataSource database;
   private final List<Replica> replicas = new ArrayList<>();
+  private final CountDownLatch testEnded = new CountDownLatch(1);
   private final Path directory;
 
   TransactionAlertsTest(@TempDir Path directory) throws SQLException {
@@ -74,6 +89,7 @@ final class TransactionAlertsTest {
 
   @AfterEach
   void close() throws SQLException {
+    testEnded.countDown();
     allowConnections(true);
     List.copyOf(replicas).forEach(Replica::stop);
   }
@@ -99,6 +115,8 @@ final class TransactionAlertsTest {
     switch (alert) {
       case "TransactionsParked" -> assertFiring(parkedSaga(), alert);
       case "TransactionBranchStuck" -> assertFiring(failingCompensation(), alert);
+      case "TransactionCallsFailing" -> assertFiring(orders(FAIL, Retry.never()), alert);
+      case "ConnectionsUnavailable" -> assertFiring(outageWithRequests(), alert);
       case "TransactionRecoveryLagging" ->
           assertFiring(droppedVersion(Duration.ofHours(2)), alert, "SagaVersionNotRunnable");
       case "SagaVersionNotRunnable" -> assertFiring(droppedVersion(Duration.ZERO), alert);
@@ -136,6 +154,71 @@ final class TransactionAlertsTest {
     assertFiring(scrape(), "TransactionRecoveryLagging", "SagaVersionNotRunnable");
   }
 
+  @Test
+  void five_stuck_payments_are_reported() throws Exception {
+    assertFiring(stuckPayments(5), "TransactionCallsFailing");
+  }
+
+  @Test
+  void no_alert_fires_for_one_stuck_payment() throws Exception {
+    assertFiring(stuckPayments(1));
+  }
+
+  @Test
+  void no_alert_fires_for_healthy_orders() throws Exception {
+    assertFiring(orders(SUCCEED, Retry.never()));
+  }
+
+  @Test
+  void no_alert_fires_for_declined_orders() throws Exception {
+    assertFiring(orders(DECLINE, Retry.never()));
+  }
+
+  /** Lost races and a provider's rate limit look like this. */
+  @Test
+  void no_alert_fires_while_one_call_in_six_succeeds() throws Exception {
+    var calls = new AtomicInteger();
+    Step.Work<String> contended =
+        (call, input) -> {
+          if (calls.incrementAndGet() % 6 != 0) {
+            throw new IOException("try again");
+          }
+        };
+
+    assertFiring(orders(contended, QUICKLY));
+  }
+
+  @Test
+  void an_outage_is_reported_without_requests() throws Exception {
+    HikariDataSource pool = new Replica().openPool(1);
+    disconnect();
+    // The pool's keepalive would take minutes to drop the dead connection.
+    pool.getHikariPoolMXBean().softEvictConnections();
+    awaitConnections(0);
+
+    assertFiring(scrape(), "ConnectionsUnavailable");
+  }
+
+  @Test
+  void a_pool_that_stays_full_is_reported() throws Exception {
+    HikariDataSource pool = new Replica().openPool(1);
+    try (Connection leaked = borrow(pool)) {
+      Map<String, Double> earlier = scrape();
+      assertThatThrownBy(pool::getConnection).isInstanceOf(SQLTransientConnectionException.class);
+      assertThat(leaked.isClosed()).isFalse();
+
+      assertFiring(earlier, "ConnectionsUnavailable");
+    }
+  }
+
+  @Test
+  void no_alert_fires_for_an_idle_pool_that_may_be_empty() throws Exception {
+    new Replica().openPool(0).getHikariPoolMXBean().softEvictConnections();
+    awaitConnections(0);
+
+    assertFiring(scrape());
+  }
+
   // Each scenario returns a scrape from which its condition has continued until now.
 
   private Map<String, Double> parkedSaga() throws Exception {
@@ -149,18 +232,10 @@ final class TransactionAlertsTest {
   }
 
   private Map<String, Double> failingCompensation() throws Exception {
-    Retry quickly = Retry.exponential(Duration.ofMillis(1), Duration.ofMillis(20));
-    Step.Work<String> decline =
-        (call, input) -> {
-          throw new Refusal("declined");
-        };
     var saga =
         SagaDefinition.named("order", 1, String.class)
-            .then(
-                STEPS
-                    .compensatable("hold", (call, input) -> {}, FAIL)
-                    .undoRetry(quickly.attempts(Integer.MAX_VALUE)))
-            .then(STEPS.pivot("pay", decline))
+            .then(STEPS.compensatable("hold", SUCCEED, FAIL).undoRetry(QUICKLY))
+            .then(STEPS.pivot("pay", DECLINE))
             .build();
     Replica first = new Replica();
     first.share(saga).start(saga, ID, "");
@@ -172,6 +247,63 @@ final class TransactionAlertsTest {
     Map<String, Double> earlier = scrape();
     double retries = successor.stuckRetries();
     await().until(() -> successor.stuckRetries() > retries);
+    return earlier;
+  }
+
+  /** Runs ten orders with this first step, in a replica that has a healthy pool. */
+  private Map<String, Double> orders(Step.Work<String> action, Retry retry) throws Exception {
+    var saga =
+        SagaDefinition.named("order", 1, String.class)
+            .then(STEPS.compensatable("hold", action, SUCCEED).retry(retry))
+            .build();
+    Replica replica = new Replica();
+    replica.openPool(1);
+    SagaCoordinator sagas = replica.share(saga);
+    Map<String, Double> earlier = scrape();
+    for (int order = 0; order < 10; order++) {
+      assertThat(sagas.run(saga, new TxId("order/" + order), ""))
+          .isInstanceOfAny(Outcome.Done.class, Outcome.Undone.class);
+    }
+    await().until(() -> replica.actionCalls() >= 10);
+    return earlier;
+  }
+
+  /** Fails three calls per payment, about as many as {@code Retry.forever} makes in a minute. */
+  private Map<String, Double> stuckPayments(int payments) throws Exception {
+    int failures = 3 * payments;
+    var calls = new AtomicInteger();
+    Step.Work<String> pay =
+        (call, input) -> {
+          if (calls.incrementAndGet() > failures) {
+            testEnded.await();
+          }
+          throw new IOException("provider unavailable");
+        };
+    var saga =
+        SagaDefinition.named("order", 1, String.class)
+            .then(STEPS.pivot("pay", pay).retry(QUICKLY).timeout(Duration.ofMinutes(5)))
+            .build();
+    Replica replica = new Replica();
+    SagaCoordinator sagas = replica.share(saga);
+    Map<String, Double> earlier = scrape();
+    for (int order = 0; order < payments; order++) {
+      sagas.start(saga, new TxId("order/" + order), "");
+    }
+    await().until(() -> replica.actionCalls() == failures);
+    return earlier;
+  }
+
+  /** A request that needs a transaction fails before it can append to the log. */
+  private Map<String, Double> outageWithRequests() throws Exception {
+    HikariDataSource pool = new Replica().openPool(1);
+    disconnect();
+    Map<String, Double> earlier = scrape();
+    await()
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(() -> new JdbcTemplate(pool).execute("select 1"))
+                    .hasCauseInstanceOf(SQLTransientConnectionException.class));
+    awaitConnections(0);
     return earlier;
   }
 
@@ -213,6 +345,17 @@ final class TransactionAlertsTest {
     return SagaDefinition.named("order", version, String.class)
         .then(STEPS.sleep("wait", Duration.ofHours(1)))
         .build();
+  }
+
+  /** Repeats the request, because the pool's timeout is short. */
+  private static Connection borrow(HikariDataSource pool) {
+    return await().ignoreExceptions().until(pool::getConnection, connection -> true);
+  }
+
+  /** HikariCP caches the values of its gauges. */
+  private void awaitConnections(int count) {
+    var connections = replicas.getLast().registry.get("hikaricp.connections").gauge();
+    await().until(() -> connections.value() == count);
   }
 
   private void disconnect() throws SQLException {
@@ -288,6 +431,7 @@ final class TransactionAlertsTest {
     final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final TxMeters meters = new TxMeters(new MicrometerTelemetry(registry));
     final JoinableLog log;
+    private final HikariDataSource pool = new HikariDataSource();
     private Runnable closeCoordinator = () -> {};
 
     /** The registry refers to the rows of this gauge only weakly. */
@@ -298,6 +442,7 @@ final class TransactionAlertsTest {
       log = meters.watch(JdbcTransactionLog.open(config.unavailableAfter(Duration.ZERO).build()));
       replicas.add(this);
       await().until(() -> registry.find("quorate.tx.recovery.lag").gauge() != null);
+      await().until(() -> registry.find("quorate.tx.parked").gauge() != null);
     }
 
     SagaCoordinator share(SagaDefinition<?> saga) {
@@ -310,6 +455,23 @@ final class TransactionAlertsTest {
       return sagas;
     }
 
+    /** Opens the application's pool of one connection, with the meters that Spring Boot binds. */
+    HikariDataSource openPool(int minimumIdle) throws SQLException {
+      pool.setDataSource(database);
+      pool.setMaximumPoolSize(1);
+      pool.setMinimumIdle(minimumIdle);
+      pool.setConnectionTimeout(250);
+      pool.setMetricRegistry(registry);
+      borrow(pool).close();
+      awaitConnections(1);
+      return pool;
+    }
+
+    long actionCalls() {
+      var calls = registry.find("quorate.tx.call.duration").tag("quorate.tx.phase", "try");
+      return calls.timers().stream().mapToLong(Timer::count).sum();
+    }
+
     double stuckRetries() {
       var counter = registry.find("quorate.tx.stuck.retries").counter();
       return counter == null ? 0 : counter.count();
@@ -320,6 +482,7 @@ final class TransactionAlertsTest {
       meters.stop();
       closeCoordinator.run();
       log.close();
+      pool.close();
     }
   }
 }
