@@ -16,7 +16,7 @@ groups:
         annotations:
           summary: "A confirm, cancel or compensation of {{ $labels.quorate_tx_branch }} keeps failing."
           description: "Find the cause in the call failed log line. Repair the participant, or end a TCC branch by hand."
-      # The threshold ignores a single saga that keeps failing. Any answer rules out lost races and rate limits.
+      # The threshold ignores a single failing saga, except within its retryWindow. Any other verdict rules out lost races and rate limits.
       - alert: TransactionCallsFailing
         expr: >-
           sum by (job, quorate_tx_protocol_name, quorate_tx_branch) (rate(quorate_tx_call_duration_seconds_count{quorate_tx_phase="try",quorate_tx_verdict="unknown"}[5m])) > 0.1
