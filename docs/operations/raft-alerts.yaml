@@ -38,12 +38,12 @@ groups:
           summary: "Leader elections are happening frequently."
           description: "Check for long process pauses, a slow disk or an asymmetric network failure."
       - alert: RaftDiskFull
-        expr: quorate_raft_disk_full == 1
+        expr: quorate_raft_disk_full == 1 or quorate_raft_disk_free_bytes < 64 * 1024 * 1024
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "A node's disk is full, so it cannot store commands."
-          description: "Free disk space. No restart is needed."
+          summary: "A node's disk is full, or has less than 64 MiB free."
+          description: "Free disk space. Restart the node only if quorate raft status reports it as stopped."
       - alert: RaftDiskFillsUp
         expr: predict_linear(quorate_raft_disk_free_bytes[1h], 4 * 3600) < 0
         for: 30m
@@ -94,7 +94,7 @@ groups:
           summary: "A peer has the history of another group and is refused."
           description: "Run quorate raft status, and decide which history to keep before deleting any data."
       - alert: RaftSnapshotsFail
-        expr: increase(quorate_raft_snapshot_duration_seconds_count{quorate_raft_snapshot_operation="take",error_type!=""}[30m]) > 0
+        expr: increase(quorate_raft_snapshot_duration_seconds_count{quorate_raft_snapshot_operation="take",error_type!=""}[30m]) > 0 or (quorate_raft_snapshot_duration_seconds_count{quorate_raft_snapshot_operation="take",error_type!=""} unless quorate_raft_snapshot_duration_seconds_count{quorate_raft_snapshot_operation="take",error_type!=""} offset 30m)
         for: 1m
         labels: {severity: warning}
         annotations:

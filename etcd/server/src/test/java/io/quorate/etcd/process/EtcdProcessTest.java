@@ -351,4 +351,60 @@ class EtcdProcessTest {
       prometheus.await("ALERTS{alertname='RaftNoLeader'}");
     }
   }
+
+  @Test
+  void the_disk_alert_also_fires_while_only_the_preallocated_log_has_space() throws Exception {
+    checkRules(
+        """
+        input_series:
+          - {values: 0x10, series: 'quorate_raft_disk_full{instance="store"}'}
+          - {values: 0x10, series: 'quorate_raft_disk_free_bytes{instance="store"}'}
+          - {values: 1x10, series: 'quorate_raft_disk_full{instance="log"}'}
+          - {values: 0x10, series: 'quorate_raft_disk_free_bytes{instance="log"}'}
+          - {values: 0x10, series: 'quorate_raft_disk_full{instance="healthy"}'}
+          - {values: 67108864x10, series: 'quorate_raft_disk_free_bytes{instance="healthy"}'}
+        promql_expr_test:
+          - expr: count by (instance) (ALERTS{alertname="RaftDiskFull", alertstate="firing"})
+            eval_time: 2m
+            exp_samples:
+              - {labels: '{instance="store"}', value: 1}
+              - {labels: '{instance="log"}', value: 1}
+        """);
+  }
+
+  @Test
+  void the_snapshot_alert_fires_for_the_first_failure_and_resolves() throws Exception {
+    checkRules(
+        """
+        input_series:
+          - {values: _x40 1x60, series: '%1$s, instance="first", error_type="IOException"}'}
+          - {values: 1x39 2x60, series: '%1$s, instance="second", error_type="IOException"}'}
+          - {values: _x40 1+1x60, series: '%1$s, instance="healthy"}'}
+        promql_expr_test:
+          - expr: count by (instance) (ALERTS{alertname="RaftSnapshotsFail", alertstate="firing"})
+            eval_time: 45m
+            exp_samples:
+              - {labels: '{instance="first"}', value: 1}
+              - {labels: '{instance="second"}', value: 1}
+          - {expr: ALERTS, eval_time: 80m, exp_samples: []}
+        """
+            .formatted(
+                "quorate_raft_snapshot_duration_seconds_count"
+                    + "{quorate_raft_snapshot_operation=\"take\""));
+  }
+
+  /** Has promtool evaluate the shipped rules on a scenario with one sample per minute. */
+  private void checkRules(String scenario) throws IOException {
+    String test =
+        """
+        rule_files: ['%s/docs/operations/raft-alerts.yaml']
+        tests:
+          - interval: 1m
+        %s
+        """
+            .formatted(System.getProperty("quorate.root"), scenario.indent(4));
+    Path file = Files.writeString(directory.resolve("alerts.yaml"), test);
+    Command.Result result = Installed.command("promtool", "test", "rules", file).run();
+    assertThat(result.exitCode()).as(result.output()).isZero();
+  }
 }
