@@ -16,6 +16,7 @@ exec "$JAVA" $QUICK "io.quorate.raft.$tool" "$@"
 EOF
 chmod +x quorate
 
+# Like an ordinary systemd unit, a start returns before the node listens.
 systemctl() { # start|stop|restart|kill unit...
   local verb=$1 id
   shift
@@ -23,15 +24,11 @@ systemctl() { # start|stop|restart|kill unit...
     if [ "$verb" != start ]; then
       kill "$([ "$verb" = kill ] && echo -KILL || echo -TERM)" "${pids[id]}"
       wait "${pids[id]}" || true
-      rm "up-$id"
     fi
     if [[ $verb = *start ]]; then
       "$JAVA" $QUICK io.quorate.raft.ManualNode $$ "$id" "${NODE[@]:1}" >>"log-$id" 2>&1 &
       pids[id]=$!
     fi
-  done
-  for id in "${@#*@}"; do
-    while [[ $verb = *start && ! -e up-$id ]]; do kill -0 "${pids[id]}" && sleep 0.05 || exit 1; done
   done
 }
 
@@ -49,6 +46,9 @@ before() { # heading
     until [[ $(./quorate raft status "${NODE[8]}") = *'node '[89]' leads'*'node 7 has a full disk'* ]]; do :; done
     ;;
   'Slow disk')
+    # An earlier backup, which the restores must not choose.
+    mkdir -p backup/snapshots-0
+    cp "$(./quorate raft snapshot "${NODE[8]}")" backup/snapshots-0/
     ./quorate raft transfer "${NODE[9]}" --node 9
     touch node-9/slow
     ;;

@@ -96,7 +96,6 @@ final class ManualNode {
             self <= 3 ? Membership.of(1, 2, 3) : Membership.NONE,
             new Counter());
     Runtime.getRuntime().addShutdownHook(new Thread(server::close));
-    Files.writeString(Path.of("up-" + self), "");
     while (shell.isAlive()) {
       var unused = node.propose(new byte[1_000]); // Grows the log without changing the counter.
       byte[] sum =

@@ -57,7 +57,7 @@ final class ManualTest {
         script.append("before '" + heading + "'\n" + part.group(2) + "after\n");
       }
     }
-    return script.toString();
+    return script.append("./quorate raft members \"${NODE[7]}\" >members\n").toString();
   }
 
   private static List<String> addresses() {
@@ -103,8 +103,13 @@ final class ManualTest {
         .contains(
             "1 of 3 voters unreachable for",
             "the next failure stops this group",
+            "Certificate will not expire",
             "node 7 has a full disk",
             "2 of 3 voters unreachable");
+    assertThat(directory.resolve("backup/snapshots-0").toFile().list()).hasSize(2);
+    assertThat(Files.readAllLines(directory.resolve("members")))
+        .map(row -> row.replaceAll(" +\\S+ +", " "))
+        .containsExactly("NODE KIND", "7 voter", "10 voter", "11 voter");
     check(Files.readString(directory.resolve("acks")));
   }
 
