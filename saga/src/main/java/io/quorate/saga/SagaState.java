@@ -154,6 +154,7 @@ record SagaState<I>(
         phase,
         known.attempts() > 0 || (isUndo ? known.deferral().wasSent() : known.wasCalled()),
         step.kind() == StepKind.COMPENSATABLE,
+        step.kind() == StepKind.RETRIABLE,
         !(isUndo ? step.undoRetry() : step.retry()).allowsAfter(1),
         undoesSuccess,
         /* isDelivery= */ false);

@@ -384,6 +384,22 @@ final class OrdinaryApiTest {
   }
 
   @Test
+  void a_retriable_step_repeats_a_decline_and_a_request_in_doubt_under_their_keys() {
+    URI url = url("402/500/402/200");
+    Step.Work<String> charge =
+        (call, order) -> {
+          try {
+            clients.postWithKey(ClientKind.REST_CLIENT, url, "first");
+          } catch (HttpClientErrorException declined) {
+            clients.postWithKey(ClientKind.REST_CLIENT, url, "second");
+          }
+        };
+
+    assertThat(run(steps.retriable("charge", charge).external(PROVIDER)))
+        .isInstanceOf(Outcome.Done.class);
+  }
+
+  @Test
   void tcc_cancels_a_try_whose_key_changes_and_does_not_settle(@TempDir Path directory)
       throws Exception {
     var card =

@@ -473,6 +473,7 @@ public final class Commitment
             ref.phase(),
             isTry ? branch.tryInDoubt() : branch.deferral().wasSent(),
             /* isCompensatable= */ true,
+            /* isRetriable= */ false,
             !(isTry ? terms.tries() : terms.deliveries()).allowsAfter(1),
             ref.phase() == Phase.CANCEL && branch.result() != null,
             /* isDelivery= */ !isTry),

@@ -119,17 +119,18 @@ final class ReceiptRule {
    * the requests under its own key, and at an API without keys no later request.
    */
   private boolean mayHaveAppliedUnderAnotherKey() {
+    boolean hasKeys = situation.check().hasKeys();
+    if (api == null || (hasKeys && situation.isRetriable())) {
+      return false; // A retriable step's next attempt learns the result under each key.
+    }
     Map<List<?>, Exchange> latest = new HashMap<>();
     for (Exchange sent : exchanges) {
       Exchange each = interpret(sent);
-      if (api != null
-          && each.isChange()
-          && (each.mayHaveApplied() || each.receipt() == Receipt.REFUSED)) {
+      if (each.isChange() && (each.mayHaveApplied() || each.receipt() == Receipt.REFUSED)) {
         latest.merge(
             List.of(each.request(), each.ownKey()),
             each,
-            (before, next) ->
-                situation.check().hasKeys() && before.receipt() == Receipt.REFUSED ? before : next);
+            (before, next) -> hasKeys && before.receipt() == Receipt.REFUSED ? before : next);
       }
     }
     return latest.values().stream()

@@ -7,6 +7,7 @@ import io.quorate.core.tx.Phase;
  *
  * @param isRepeat whether a participant may have received this call before
  * @param isCompensatable whether the action can be undone
+ * @param isRetriable whether the action is repeated even after a refusal
  * @param isOnlyAttempt whether the retry policy allows a single attempt
  * @param undoesSuccess whether this is the cancel of an action that reported success
  * @param isDelivery whether this is a confirm or cancel of TCC, which by default is retried without
@@ -17,6 +18,7 @@ public record Situation(
     Phase phase,
     boolean isRepeat,
     boolean isCompensatable,
+    boolean isRetriable,
     boolean isOnlyAttempt,
     boolean undoesSuccess,
     boolean isDelivery) {}

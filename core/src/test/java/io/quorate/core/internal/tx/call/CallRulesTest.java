@@ -208,6 +208,7 @@ final class CallRulesTest {
             known.contains("cancel") ? Phase.CANCEL : Phase.TRY,
             known.contains("repeat"),
             !known.contains("pivot"),
+            /* isRetriable= */ false,
             known.contains("once"),
             known.contains("success"),
             known.contains("tcc"));
