@@ -26,7 +26,8 @@ import java.util.function.IntSupplier;
  *
  * <p>Shedding stops after {@link #CALM} without timeouts or rejections from the service, if the
  * limit was not reached in that time or latency is back to normal. It also stops if rejections
- * {@linkplain QuotaDetector do not fall with the limit}.
+ * {@linkplain QuotaDetector do not fall with the limit}, or if a queue started it and lowering the
+ * limit has not shortened latency.
  *
  * <p>Thread-safe. Only the first {@value #SAMPLES_MAX} calls of a window take the lock.
  */
@@ -107,6 +108,11 @@ final class AdaptiveLimit implements ConcurrencyLimit {
   /** Whether the service may still be working off calls that have already timed out. */
   private boolean isDraining;
 
+  /**
+   * The latency when a queue started the shedding; 0 if none did, or once that queue seems real.
+   */
+  private double queueLatency;
+
   private boolean wasSlow;
   private int normalWindows;
 
@@ -151,6 +157,7 @@ final class AdaptiveLimit implements ConcurrencyLimit {
       reachedAt = now;
       if (!isShedding && queue.hasQueue()) {
         base = Math.min(queue.latencyBefore(), usualLatency);
+        queueLatency = previous.latency();
         droppedAt = now;
         lower(now, queue.capacity() * target(previous));
         startShedding(
@@ -192,6 +199,11 @@ final class AdaptiveLimit implements ConcurrencyLimit {
       if (signal != Signal.RESPONSE) {
         droppedAt = now;
         wasRejected = signal == Signal.REJECTION;
+        if (signal == Signal.TIMEOUT) {
+          // The service may go on working on it, so later calls can be slow although few are in
+          // flight.
+          queueLatency = 0;
+        }
         if (isShedding && now - latencyNanos - loweredAt < 0) {
           return; // The limit has already been lowered for this call.
         }
@@ -207,7 +219,11 @@ final class AdaptiveLimit implements ConcurrencyLimit {
       long windowEnd = sample.from() + (isShedding ? SHEDDING_WINDOW : WINDOW);
       int needed = isShedding ? Math.min(SAMPLES_MIN, limit) : SAMPLES_MIN;
       boolean isFull = sample.calls() >= SAMPLES_MAX;
-      if (isFull || (sample.calls() >= needed && now - windowEnd >= 0)) {
+      // Slow calls that were admitted together can all end early in a window, and the next response
+      // would take another round trip.
+      boolean isConclusive =
+          sample.calls() >= limit - ConcurrencyGate.reserved(limit) && isMerelySlow(now, sample);
+      if (isFull || (sample.calls() >= needed && (now - windowEnd >= 0 || isConclusive))) {
         skipUntil(sample.from() + WINDOW);
         closeWindow(now);
       }
@@ -303,6 +319,7 @@ final class AdaptiveLimit implements ConcurrencyLimit {
     limit = max;
     critical = max;
     timeouts = 0;
+    queueLatency = 0;
     isDraining = false;
     queue.reset();
     if (isShedding) {
@@ -329,6 +346,14 @@ final class AdaptiveLimit implements ConcurrencyLimit {
     if (isCalm(now, droppedAt) && (isCalm(now, reachedAt) || normalWindows >= NORMAL_WINDOWS)) {
       lift();
       return;
+    }
+    if (isMerelySlow(now, window)) {
+      usualLatency = latency;
+      lift();
+      return;
+    }
+    if (latency * NOISE < queueLatency) {
+      queueLatency = 0; // The limit has shortened the queue, so there was one.
     }
     if (isProbing) {
       finishProbe(now, window);
@@ -357,6 +382,14 @@ final class AdaptiveLimit implements ConcurrencyLimit {
       set(Math.clamp(needed, exact, exact * gradient));
       skipUntil(now + (long) latency);
     }
+  }
+
+  /** Returns whether far fewer calls in flight are as slow as those that seemed to queue. */
+  private boolean isMerelySlow(long now, LoadSample window) {
+    return queueLatency > 0
+        && isCalm(now, droppedAt)
+        && window.latency() > Math.max(queueLatency / NOISE, target(window) * NOISE)
+        && window.inFlight() <= exact * NOISE;
   }
 
   private void finishProbe(long now, LoadSample window) {

@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A call counts from its arrival, including the time in which it waits for a thread. The limit
  * stays at its maximum until there is evidence of overload, like that of a {@link Policy}; calls
  * beyond it fail with {@code RESOURCE_EXHAUSTED}. Streaming calls are rejected while the limit is
- * reached, but hold no permit, because they may stay idle for hours.
+ * reached, but hold no permit, because they may stay idle for hours. Calls to {@code
+ * grpc.health.v1.Health} bypass the limit.
  */
 public final class ServerLimit {
-  /** Always critical, so that a busy server does not appear to be dead. */
   private static final String HEALTH = "grpc.health.v1.Health/";
 
   private static final Context.Key<Arrival> ARRIVAL = Context.key("quorate-arrival");
@@ -96,9 +96,20 @@ public final class ServerLimit {
   private final class Arrivals extends ServerStreamTracer.Factory {
     @Override
     public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-      return new Arrival(
-          method.startsWith(HEALTH) ? Importance.CRITICAL : CallContext.read(headers),
-          CallContext.timeoutNanos(headers));
+      return method.startsWith(HEALTH)
+          ? new HealthCheck()
+          : new Arrival(CallContext.read(headers), CallContext.timeoutNanos(headers));
+    }
+  }
+
+  /**
+   * Takes no permit, so that a busy server does not appear to be dead, and gives no latency sample,
+   * because its quick response would hide a queue. The calls that it makes are critical.
+   */
+  private static final class HealthCheck extends ServerStreamTracer {
+    @Override
+    public Context filterContext(Context context) {
+      return context.withValue(CallContext.IMPORTANCE, Importance.CRITICAL);
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -117,6 +118,60 @@ class OverloadScenarioTest {
           assertThat(run.successRate(START, run.end, Call::isCritical)).isGreaterThan(0.99);
           run.assertRecoveredAfter(0.5);
         });
+  }
+
+  /** Latency rises from 0.1 to 3 s within 3 s, as with a slower network, and no call queues. */
+  @Test
+  void a_service_that_only_becomes_slower_keeps_most_of_its_calls() {
+    Seeds.check(
+        SEEDS,
+        random -> {
+          SimWorld world = new SimWorld(random.nextLong());
+          SimulatedGuard guard = SimulatedGuard.policy(world, "timeout=5s, attemptTimeout=5s");
+          List<CompletableFuture<String>> slowed = new ArrayList<>();
+          for (int millis = -10_000; millis < 30_000; millis += 10) {
+            long latency = Math.clamp(100 + millis * 2_900L / 3_000, 100, 3_000);
+            var response = new CompletableFuture<String>();
+            world.after(
+                Duration.ofMillis(latency).plusNanos(random.below(1_000_000)),
+                () -> response.complete("found"));
+            var call = guard.call(() -> response, Importance.NORMAL, null);
+            if (millis >= 0) {
+              slowed.add(call);
+            }
+            world.advance(Duration.ofMillis(10));
+          }
+          world.advance(Duration.ofSeconds(10));
+
+          assertThat(served(slowed)).isGreaterThanOrEqualTo(slowed.size() * 3 / 4);
+        });
+  }
+
+  /** The first calls under the lowered limit are slow, because they queue behind abandoned ones. */
+  @Test
+  void an_overloaded_service_with_slow_calls_is_not_taken_for_one_that_became_slower() {
+    SimWorld world = new SimWorld(1);
+    SimulatedGuard guard = SimulatedGuard.policy(world, "timeout=5s, attemptTimeout=5s");
+    WorkerPool pool =
+        new WorkerPool(
+            world, 10, () -> Duration.ofMillis(500).plusNanos(world.random().below(10_000_000)));
+    List<CompletableFuture<String>> overloaded = new ArrayList<>();
+    for (int millis = -15_000; millis < 60_000; ) {
+      var call = guard.call(pool::call, Importance.NORMAL, null);
+      if (millis >= 0) {
+        overloaded.add(call);
+      }
+      int gap = millis < 0 ? 80 : 12;
+      world.advance(Duration.ofMillis(gap));
+      millis += gap;
+    }
+    world.advance(Duration.ofSeconds(10));
+
+    assertThat(served(overloaded)).as("of a capacity of 1,200").isGreaterThan(1_080);
+  }
+
+  private static long served(List<CompletableFuture<String>> calls) {
+    return calls.stream().filter(call -> call.state() == Future.State.SUCCESS).count();
   }
 
   @Test

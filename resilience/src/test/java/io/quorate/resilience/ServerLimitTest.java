@@ -110,6 +110,29 @@ class ServerLimitTest {
   }
 
   @Test
+  void health_checks_take_no_permit_are_never_refused_and_make_critical_calls() throws Exception {
+    MethodDescriptor<String, String> check = TextMethod.unary("grpc.health.v1.Health/Check", true);
+    TestServer.Handler health =
+        request -> {
+          handled.release();
+          release.await();
+          return String.valueOf(CallContext.IMPORTANCE.get());
+        };
+    try (TestServer server = TestServer.unary(check, health, limited(1))) {
+      ManagedChannel channel = server.channel();
+      var first = ClientCalls.futureUnaryCall(channel.newCall(check, CallOptions.DEFAULT), "");
+      handled.acquire();
+      assertThat(limit.get().inFlight()).isZero();
+      var second = ClientCalls.futureUnaryCall(channel.newCall(check, CallOptions.DEFAULT), "");
+      handled.acquire();
+
+      release.countDown();
+      assertThat(first.get()).isEqualTo("CRITICAL");
+      assertThat(second.get()).isEqualTo("CRITICAL");
+    }
+  }
+
+  @Test
   void a_refusal_does_not_open_the_circuit_breaker_of_the_caller() throws Exception {
     try (TestServer server = server(1)) {
       var unused = begin(server.channel(), CallOptions.DEFAULT);
