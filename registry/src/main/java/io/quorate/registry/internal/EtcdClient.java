@@ -13,8 +13,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
 import io.quorate.etcd.api.AuthGrpc;
-import io.quorate.etcd.api.AuthenticateRequest;
-import io.quorate.etcd.api.AuthenticateResponse;
 import io.quorate.etcd.api.KVGrpc;
 import io.quorate.etcd.api.LeaseTimeToLiveRequest;
 import io.quorate.etcd.api.RangeRequest;
@@ -22,6 +20,7 @@ import io.quorate.etcd.api.RangeResponse;
 import io.quorate.etcd.api.RequestOp;
 import io.quorate.etcd.api.ResponseHeader;
 import io.quorate.etcd.api.TxnRequest;
+import io.quorate.etcd.api.TxnResponse;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,9 +47,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class EtcdClient {
   private static final Logger log = LoggerFactory.getLogger(EtcdClient.class);
-
-  private static final Metadata.Key<String> TOKEN =
-      Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
   /** Makes a member without a leader reject requests instead of waiting for an election. */
   private static final Metadata.Key<String> HAS_LEADER =
@@ -77,12 +74,8 @@ public final class EtcdClient {
   private static final Status CLOSED = Status.CANCELLED.withDescription("closed");
   private static final Duration ELECTION_POLL = Duration.ofMillis(200);
 
-  /** Well below the five minutes after which a member forgets an unused token, by default. */
-  private static final Duration TOKEN_KEEP_ALIVE_INTERVAL = Duration.ofMinutes(1);
-
   private final EventLoop loop;
   private final List<Endpoint> members = new ArrayList<>();
-  private final @Nullable User user;
   private final Duration timeout;
   private final Reports reports;
   private final Members states;
@@ -93,8 +86,7 @@ public final class EtcdClient {
   /** When a unary request last succeeded. */
   private long lastResponseNanos;
 
-  private final SharedLogin login = new SharedLogin(this::authenticate);
-  private long tokenKeptAliveNanos;
+  private final SharedLogin login;
   private final Revisions revisions = new Revisions();
   private long interruptions;
   private boolean hasTimedOutWrite;
@@ -125,12 +117,16 @@ public final class EtcdClient {
           urls.size() == channels.size() ? withoutUser(urls.get(i)) : channel.authority();
       members.add(new Endpoint(channel, new FailureLog(log, loop, address), loop.nanos()));
     }
-    this.user = user;
     this.timeout = timeout;
     this.reports = reports;
-    states = new Members(loop, members, timeout, this::probe);
+    states =
+        new Members(
+            loop,
+            members,
+            timeout,
+            (each, needsLeader) -> probe(members.indexOf(each), needsLeader));
+    login = new SharedLogin(this, loop, user, timeout);
     lastResponseNanos = loop.nanos();
-    tokenKeptAliveNanos = loop.nanos();
   }
 
   /** Formats a URL for the log without its user info, which may contain a password. */
@@ -195,6 +191,11 @@ public final class EtcdClient {
     return present.thenApply(headers -> member(number, headers, used));
   }
 
+  /** Returns the member with this number, for requests with the given headers. */
+  Member member(int number, Metadata headers) {
+    return member(number, headers, login.number());
+  }
+
   private Member member(int number, Metadata headers, long loginNumber) {
     Endpoint endpoint = members.get(number);
     long now = loop.nanos();
@@ -207,38 +208,15 @@ public final class EtcdClient {
         now);
   }
 
-  private CompletableFuture<Metadata> authenticate(int number) {
+  /** Returns new headers with which a member that has no leader rejects a request. */
+  static Metadata requiringLeader() {
     Metadata headers = new Metadata();
     headers.put(HAS_LEADER, "true");
-    if (user == null) {
-      return CompletableFuture.completedFuture(headers);
-    }
-    AuthenticateRequest request =
-        AuthenticateRequest.newBuilder().setName(user.name()).setPassword(user.password()).build();
-    Member member = member(number, new Metadata(), login.number());
-    CompletableFuture<AuthenticateResponse> response =
-        send(member, AuthGrpc.getAuthenticateMethod(), request);
-    return response.handle(
-        (done, failed) -> {
-          if (failed == null) {
-            headers.put(TOKEN, done.getToken());
-          } else if (!isAuthenticationOff(failed)) {
-            Status status = Status.fromThrowable(failed);
-            failed(member, AuthGrpc.getAuthenticateMethod(), status);
-            throw new CompletionException(failed);
-          }
-          return headers;
-        });
+    return headers;
   }
 
-  /**
-   * Returns whether etcd has authentication disabled. The client then continues without a token,
-   * and authenticates again if etcd later rejects a request for the lack of one.
-   */
-  private static boolean isAuthenticationOff(Throwable failed) {
-    Status status = Status.fromThrowable(failed);
-    return status.getCode() == Status.Code.FAILED_PRECONDITION
-        && String.valueOf(status.getDescription()).contains("authentication is not enabled");
+  SharedLogin login() {
+    return login;
   }
 
   /**
@@ -285,41 +263,16 @@ public final class EtcdClient {
     CompletableFuture<R> result = call(method, request);
     if (members.size() > 1) {
       hedgeLater(result, method, request, delay);
-      var unused = result.thenRun(this::keepTokenAlive);
+      var unused = result.thenRun(login::keepAlive);
     }
     return result;
   }
 
-  /**
-   * Sends the token to every member in an empty transaction, if that is due. Each member forgets a
-   * simple token that it has not seen for a while. After a failover, all processes would then have
-   * to log in before they could renew their leases, and logins are slow.
-   */
-  private void keepTokenAlive() {
-    if (user == null
-        || !login.isSettled()
-        || loop.nanos() - tokenKeptAliveNanos < TOKEN_KEEP_ALIVE_INTERVAL.toNanos()) {
-      return;
-    }
-    tokenKeptAliveNanos = loop.nanos();
-    for (Member member : ownMembers()) {
-      var unused =
-          exchange(member, KVGrpc.getTxnMethod(), TxnRequest.getDefaultInstance())
-              .exceptionally(
-                  failed -> {
-                    if (Status.fromThrowable(failed).getCode() == Status.Code.UNAUTHENTICATED) {
-                      login.refresh(member.login, member.number);
-                    }
-                    return null;
-                  });
-    }
-  }
-
   /** Returns all members but those of another cluster, with the latest token. */
-  private List<Member> ownMembers() {
+  List<Member> ownMembers() {
     return IntStream.range(0, members.size())
         .filter(number -> members.get(number).state != Endpoint.State.FOREIGN)
-        .mapToObj(number -> member(number, login.latestHeaders(), login.number()))
+        .mapToObj(number -> member(number, login.latestHeaders()))
         .toList();
   }
 
@@ -375,7 +328,7 @@ public final class EtcdClient {
                     Status status = failed == null ? Status.OK : Status.fromThrowable(failed);
                     if (failed == null) {
                       result.complete(response);
-                    } else if (dropExpiredToken(member, status) && !hasRenewedToken) {
+                    } else if (login.dropIfExpired(member, status) && !hasRenewedToken) {
                       hasRenewedToken = true;
                       attempt();
                     } else {
@@ -417,26 +370,6 @@ public final class EtcdClient {
     }
   }
 
-  /**
-   * Makes the next request authenticate again if the status reports an expired token. As in etcd's
-   * own client, that includes tokens from before a change of users, roles or permissions.
-   *
-   * @return whether the token has expired
-   */
-  boolean dropExpiredToken(Member member, Status status) {
-    String why = String.valueOf(status.getDescription());
-    boolean isExpired =
-        user != null
-            && (status.getCode() == Status.Code.UNAUTHENTICATED
-                || (status.getCode() == Status.Code.INVALID_ARGUMENT
-                    && (why.contains("revision of auth store is old")
-                        || why.contains("user name is empty"))));
-    if (isExpired) {
-      login.drop(member.login);
-    }
-    return isExpired;
-  }
-
   /** Logs a failure, and moves on to the next member if this one is at fault. */
   void failed(Member member, MethodDescriptor<?, ?> method, Status status) {
     EtcdError error = EtcdError.of(status);
@@ -447,6 +380,9 @@ public final class EtcdClient {
     if (error.isMemberFault()) {
       interruptions++;
       states.failed(endpoint, status, member.chosenNanos);
+      if (error == EtcdError.TIMEOUT) {
+        login.checkAfterTimeout(member);
+      }
       return;
     }
     endpoint.failures.refused(method, status);
@@ -494,16 +430,15 @@ public final class EtcdClient {
    * Sends an empty transaction, which needs no permission or token, and which a learner refuses. A
    * member serves it from its own state, so its revision may lag and is ignored.
    */
-  private CompletableFuture<Long> probe(Endpoint endpoint, boolean needsLeader) {
-    Metadata headers = new Metadata();
-    if (needsLeader) {
-      headers.put(HAS_LEADER, "true");
-    }
-    return exchange(
-            member(members.indexOf(endpoint), headers, login.number()),
-            KVGrpc.getTxnMethod(),
-            TxnRequest.getDefaultInstance())
-        .thenApply(response -> response.getHeader().getClusterId())
+  CompletableFuture<ResponseHeader> ping(Member member) {
+    return exchange(member, KVGrpc.getTxnMethod(), TxnRequest.getDefaultInstance(), () -> false)
+        .thenApply(TxnResponse::getHeader);
+  }
+
+  /** Pings the member with this number without a token, and returns the ID of its cluster. */
+  CompletableFuture<Long> probe(int number, boolean needsLeader) {
+    return ping(member(number, needsLeader ? requiringLeader() : new Metadata()))
+        .thenApply(ResponseHeader::getClusterId)
         .exceptionally(
             failed -> {
               if (EtcdError.of(Status.fromThrowable(failed)).isMemberFault()) {
@@ -516,8 +451,14 @@ public final class EtcdClient {
 
   private <Q, R> CompletableFuture<R> send(
       Member member, MethodDescriptor<Q, R> method, Q request) {
+    return send(member, method, request, () -> false);
+  }
+
+  /** Sends one request to one member; see {@link SingleResponse#send} for {@code staysOpen}. */
+  <Q, R> CompletableFuture<R> send(
+      Member member, MethodDescriptor<Q, R> method, Q request, BooleanSupplier staysOpen) {
     long before = revisions.highest();
-    return exchange(member, method, request)
+    return exchange(member, method, request, staysOpen)
         .thenApply(
             response -> {
               Status origin = checkCluster(member, headerOf((Message) response));
@@ -532,14 +473,14 @@ public final class EtcdClient {
   }
 
   private <Q, R> CompletableFuture<R> exchange(
-      Member member, MethodDescriptor<Q, R> method, Q request) {
+      Member member, MethodDescriptor<Q, R> method, Q request, BooleanSupplier staysOpen) {
     if (isClosed) {
       return CompletableFuture.failedFuture(CLOSED.asException());
     }
     ClientCall<Q, R> call = member.channel.newCall(method, CallOptions.DEFAULT);
     inFlight.add(call);
     return SingleResponse.send(
-            loop, call, !method.getType().clientSendsOneMessage(), request, timeout)
+            loop, call, !method.getType().clientSendsOneMessage(), request, timeout, staysOpen)
         .whenComplete(
             (response, failed) -> {
               inFlight.remove(call);

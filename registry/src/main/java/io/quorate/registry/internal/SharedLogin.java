@@ -1,16 +1,26 @@
 package io.quorate.registry.internal;
 
 import io.grpc.Metadata;
+import io.grpc.Status;
+import io.quorate.registry.internal.EtcdClient.Member;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntFunction;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The login whose token all requests of an {@link EtcdClient} share. Used on the {@link EventLoop}.
+ * The login whose token all requests of an {@link EtcdClient} share. It decides when that token has
+ * to be replaced, and {@link LoginRequests} obtains the next one. Used on the {@link EventLoop}.
  */
 final class SharedLogin {
-  /** Logs in at the member with this number, and returns the headers for requests. */
-  private final IntFunction<CompletableFuture<Metadata>> authenticate;
+  /** Well below the five minutes after which a member forgets an unused token, by default. */
+  private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofMinutes(1);
+
+  private final EtcdClient client;
+  private final EventLoop loop;
+
+  /** Null without a user. */
+  private final @Nullable LoginRequests requests;
 
   /** Null before the first login, and after its token was dropped. */
   private @Nullable CompletableFuture<Metadata> current;
@@ -18,16 +28,25 @@ final class SharedLogin {
   private long number;
   private Metadata latestHeaders = new Metadata();
   private boolean isRefreshing;
+  private boolean isChecking;
+  private long keptAliveNanos;
 
-  SharedLogin(IntFunction<CompletableFuture<Metadata>> authenticate) {
-    this.authenticate = authenticate;
+  SharedLogin(EtcdClient client, EventLoop loop, EtcdClient.@Nullable User user, Duration timeout) {
+    this.client = client;
+    this.loop = loop;
+    requests = user == null ? null : new LoginRequests(client, loop, user, timeout, this::accept);
+    keptAliveNanos = loop.nanos();
   }
 
   /** Returns the headers for a request, after logging in at this member if there is no token. */
   CompletableFuture<Metadata> headers(int member) {
     if (current == null || current.isCompletedExceptionally()) {
       number++;
-      current = authenticate.apply(member).thenApply(headers -> latestHeaders = headers);
+      current =
+          (requests == null
+                  ? CompletableFuture.completedFuture(EtcdClient.requiringLeader())
+                  : requests.logIn(member))
+              .thenApply(headers -> latestHeaders = headers);
     }
     return current;
   }
@@ -42,41 +61,102 @@ final class SharedLogin {
     return latestHeaders;
   }
 
-  /** Returns whether there is a token, and no login is in progress. */
-  boolean isSettled() {
-    return current != null
-        && current.isDone()
-        && !current.isCompletedExceptionally()
+  /** Uses the headers of a successful login, even if no request is waiting for them any more. */
+  private void accept(Metadata headers) {
+    latestHeaders = headers;
+    if (current == null || !current.complete(headers)) {
+      number++;
+      current = CompletableFuture.completedFuture(headers);
+    }
+  }
+
+  /** Returns whether there is a token, and no request or refresh is waiting for another. */
+  private boolean isSettled() {
+    return requests != null
+        && current != null
+        && current.state() == Future.State.SUCCESS
         && !isRefreshing;
   }
 
-  /** Makes the next request log in, unless the rejected login has already been replaced. */
-  void drop(long rejected) {
-    if (rejected == number) {
+  /**
+   * Makes the next request authenticate again if the status reports an expired token, unless that
+   * has already been replaced. As in etcd's own client, this includes tokens from before a change
+   * of users, roles or permissions.
+   *
+   * @return whether the token has expired
+   */
+  boolean dropIfExpired(Member member, Status status) {
+    String why = String.valueOf(status.getDescription());
+    boolean isExpired =
+        requests != null
+            && (status.getCode() == Status.Code.UNAUTHENTICATED
+                || (status.getCode() == Status.Code.INVALID_ARGUMENT
+                    && (why.contains("revision of auth store is old")
+                        || why.contains("user name is empty"))));
+    if (isExpired && member.login() == number) {
       current = null;
+    }
+    return isExpired;
+  }
+
+  /**
+   * Sends the token to every member in an empty transaction, if that is due. Each member forgets a
+   * simple token that it has not seen for a while. After a failover, all processes would then have
+   * to log in before they could renew their leases, and logins are slow.
+   */
+  void keepAlive() {
+    if (!isSettled() || loop.nanos() - keptAliveNanos < KEEP_ALIVE_INTERVAL.toNanos()) {
+      return;
+    }
+    keptAliveNanos = loop.nanos();
+    for (Member member : client.ownMembers()) {
+      var unused =
+          client
+              .ping(member)
+              .whenComplete(
+                  (header, failed) -> {
+                    if (failed != null
+                        && Status.fromThrowable(failed).getCode() == Status.Code.UNAUTHENTICATED) {
+                      refresh(member);
+                    }
+                  });
     }
   }
 
   /**
-   * Replaces a rejected login in the background, unless another login has begun since. Requests
-   * keep the old token meanwhile, and also if this login fails.
+   * Logs in again if a member responds without the token, but times out with it. etcd holds a
+   * request until it has applied the log index at the end of its simple token, and a restore resets
+   * that index. Both requests leave together, so that an ordinary pause delays both.
    */
-  void refresh(long rejected, int member) {
-    if (rejected != number || !isSettled()) {
+  void checkAfterTimeout(Member member) {
+    if (isChecking || !isSettled() || member.login() != number) {
+      return;
+    }
+    isChecking = true;
+    CompletableFuture<?> withToken = client.ping(member);
+    CompletableFuture<?> withoutToken = client.probe(member.number(), /* needsLeader= */ true);
+    var unused =
+        withToken.whenComplete(
+            (header, failed) -> {
+              isChecking = false;
+              if (failed != null
+                  && EtcdError.of(Status.fromThrowable(failed)) == EtcdError.TIMEOUT
+                  && withoutToken.state() == Future.State.SUCCESS) {
+                refresh(member);
+              }
+            });
+  }
+
+  /**
+   * Logs in at a member in the background, unless another login has begun since its token was
+   * chosen. Requests keep the old token meanwhile, and also if this login fails.
+   */
+  private void refresh(Member member) {
+    if (requests == null || member.login() != number || !isSettled()) {
       return;
     }
     isRefreshing = true;
     var unused =
-        authenticate
-            .apply(member)
-            .whenComplete(
-                (headers, failed) -> {
-                  isRefreshing = false;
-                  if (failed == null && rejected == number) {
-                    number++;
-                    latestHeaders = headers;
-                    current = CompletableFuture.completedFuture(headers);
-                  }
-                });
+        requests.logIn(member.number()).whenComplete((headers, failed) -> isRefreshing = false);
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.core.time.Timers;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * A call that ends with its first response, or after a timeout. Its future completes on the loop.
@@ -38,6 +39,7 @@ final class SingleResponse<R> extends ClientCall.Listener<R> {
 
   private final CompletableFuture<R> response = new CompletableFuture<>();
   private final EventLoop loop;
+  private Timers.Timer limit = () -> {};
 
   private SingleResponse(EventLoop loop) {
     this.loop = loop;
@@ -46,12 +48,18 @@ final class SingleResponse<R> extends ClientCall.Listener<R> {
   /**
    * Sends the request. A stream stays open until the response, because etcd's grpc-proxy ends a
    * half-closed one without responding.
+   *
+   * @param staysOpen is asked after each timeout whether to wait for another one
    */
   static <Q, R> CompletableFuture<R> send(
-      EventLoop loop, ClientCall<Q, R> call, boolean isStream, Q request, Duration timeout) {
+      EventLoop loop,
+      ClientCall<Q, R> call,
+      boolean isStream,
+      Q request,
+      Duration timeout,
+      BooleanSupplier staysOpen) {
     SingleResponse<R> listener = new SingleResponse<>(loop);
-    Timers.Timer limit =
-        loop.after(timeout, () -> call.cancel(EtcdError.NO_RESPONSE + timeout, null));
+    listener.cancelAfter(timeout, call, staysOpen);
     call.start(listener, new Metadata());
     call.request(2);
     call.sendMessage(request);
@@ -60,11 +68,24 @@ final class SingleResponse<R> extends ClientCall.Listener<R> {
     }
     return listener.response.whenComplete(
         (value, failed) -> {
-          limit.cancel();
+          listener.limit.cancel();
           if (isStream && failed == null) {
             halfClose(call);
           }
         });
+  }
+
+  private void cancelAfter(Duration timeout, ClientCall<?, ?> call, BooleanSupplier staysOpen) {
+    limit =
+        loop.after(
+            timeout,
+            () -> {
+              if (staysOpen.getAsBoolean()) {
+                cancelAfter(timeout, call, staysOpen);
+              } else {
+                call.cancel(EtcdError.NO_RESPONSE + timeout, null);
+              }
+            });
   }
 
   private static void halfClose(ClientCall<?, ?> call) {

@@ -192,6 +192,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
       end("silent");
       fail(
           Status.UNAVAILABLE.withDescription("the watch stream was silent for " + livenessTimeout));
+      client.login().checkAfterTimeout(member);
     } else if (untilDue > 0) {
       checkAfter(untilDue);
     } else if (watchers.isEmpty()) {
@@ -299,7 +300,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
   private void reject(long watcher, String why) {
     Status status = Status.UNAUTHENTICATED.withDescription("watch: " + why);
     end(why);
-    if (client.dropExpiredToken(member, status) && owner.retries(watcher)) {
+    if (client.login().dropIfExpired(member, status) && owner.retries(watcher)) {
       return;
     }
     client.failed(member, WatchGrpc.getWatchMethod(), status);
@@ -323,7 +324,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> {
   }
 
   private void fail(Status status) {
-    client.dropExpiredToken(member, status);
+    client.login().dropIfExpired(member, status);
     client.failed(member, WatchGrpc.getWatchMethod(), status);
     owner.failed();
   }
