@@ -120,14 +120,15 @@ class StreamsInBrowserTest {
     }
   }
 
-  private static HttpServer pages(BlockingQueue<String> reports) throws IOException {
+  /** Serves a page, and collects the texts that it posts to {@code /report}. */
+  static HttpServer pages(String page, BlockingQueue<String> reports) throws IOException {
     HttpServer pages =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     pages.createContext(
         "/",
         exchange ->
             InstalledClientsTest.respond(
-                exchange, "text/html;charset=utf-8", PAGE.getBytes(UTF_8)));
+                exchange, "text/html;charset=utf-8", page.getBytes(UTF_8)));
     pages.createContext(
         "/report",
         exchange -> {
@@ -142,7 +143,7 @@ class StreamsInBrowserTest {
   void a_websocket_echoes_and_a_quiet_stream_stays_open_until_it_ends(@TempDir Path files)
       throws Exception {
     BlockingQueue<String> reports = new LinkedBlockingQueue<>();
-    HttpServer pages = pages(reports);
+    HttpServer pages = pages(PAGE, reports);
     EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     try (ScriptedShop shop = new ScriptedShop(files)) {
       Gateway gateway =
