@@ -53,6 +53,7 @@ navigation:
       - { page: gateway/README.md, title: { en: API gateway, zh: API 网关 } }
       - { page: docs/choosing-a-transaction.md }
       - { page: docs/long-running-sagas.md }
+      - { page: docs/recipes.md }
   - title: { en: Beyond Quorate, zh: 拓展阅读 }
     kind: guide
     pages:
@@ -214,7 +215,7 @@ bundles:
     - docs/reference/write-ahead-log.md
     - docs/formats.md
     - docs/reference/telemetry.md
-  saga: [saga/README.md, docs/long-running-sagas.md, docs/without-spring.md, docs/reference/saga.md, docs/operations/transactions.md, docs/operations/replicas.md]
+  saga: [saga/README.md, docs/long-running-sagas.md, docs/recipes.md, docs/without-spring.md, docs/reference/saga.md, docs/operations/transactions.md, docs/operations/replicas.md]
   tcc: [tcc/README.md, docs/spring/tcc.md, docs/reference/tcc.md, docs/operations/transactions.md]
   twopc: [twopc/README.md, docs/spring/jta.md, docs/reference/two-phase-commit.md, docs/operations/two-phase-commit.md]
   raft: [raft/README.md, docs/raft-safety.md, docs/reference/raft.md, docs/reference/raft-log.md, docs/formats.md, docs/operations/raft.md]
@@ -981,9 +982,13 @@ tasks:
   docs/long-running-sagas.md#lists: [loop over order items, repeat step per element, 遍历订单明细, 动态数量的步骤]
   docs/long-running-sagas.md#final-action: [notify customer when finished, run code after any outcome, 结束后发通知, 无论成败都执行]
   docs/long-running-sagas.md#request-and-reply: [drive steps through message queue, await asynchronous broker response, 通过消息队列调用, 等待 MQ 回复]
-  docs/long-running-sagas.md#schedules-and-child-sagas: [run saga daily, spawn sub workflow, recurring cron job, 每天定时执行, 启动子流程]
-  docs/long-running-sagas.md#ordering-by-key: [FIFO per account, run sagas of one key in order, 同一账户顺序执行, 先进先出]
   docs/long-running-sagas.md#testing: [fast forward test clock, test timeouts without sleeping, 测试快进时间, 模拟等待超时, test saga with fake clock]
+  docs/recipes.md#subscriptions: [charge customer every month, recurring billing, 每月自动续费, 周期扣款]
+  docs/recipes.md#reminders-and-escalation: [remind approver while waiting, escalate unanswered approval, 审批超时催办, 等待期间发提醒]
+  docs/recipes.md#an-early-result: [return payment URL before saga ends, read step result while pending, 提前拿到支付链接, 读取中间结果]
+  docs/recipes.md#a-batch-with-a-cursor: [process large table page by page, more than 1000 items, 分页处理大表, 超过一千个元素]
+  docs/recipes.md#schedules-and-child-sagas: [run saga daily, spawn sub workflow, recurring cron job, 每天定时执行, 启动子流程]
+  docs/recipes.md#ordering-by-key: [FIFO per account, run sagas of one key in order, 同一账户顺序执行, 先进先出]
   docs/operations/command-line.md#archive: [install the CLI, run tool without checkout, 安装命令行工具, 打包发行版]
   docs/operations/command-line.md#container-image: [build Docker image, swap base image, 构建镜像, 更换基础镜像]
   docs/operations/command-line.md#logging: [enable CLI debug output, change log level, 调整日志级别, 打开调试日志]

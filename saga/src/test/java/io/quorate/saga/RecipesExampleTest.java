@@ -18,8 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs three examples from the guide to long-running sagas: waiting for the first of several
- * signals, a scheduled saga, and a child saga.
+ * Runs three examples from the guides to long-running sagas and recipes: waiting for the first of
+ * several signals, a scheduled saga, and a child saga.
  */
 class RecipesExampleTest {
   private final Steps<String> steps = Step.on(String.class);
@@ -52,26 +52,29 @@ class RecipesExampleTest {
   Step<String, Boolean> shipped = steps.await("shipped", Boolean.class);
   SagaDefinition<String> child =
       SagaDefinition.named("shipment", 1, String.class)
+          .unchecked()
           .then(pickup)
           .onEnd(
               (call, parent) ->
                   sagas().signal(new TxId(parent), shipped, call.undoReason().isEmpty()))
           .build();
-  Step<String, Void> ship =
-      steps.pivot(
-          "ship",
-          (call, order) ->
-              sagas().start(child, new TxId(call.tx() + "/shipment"), call.tx().value()));
+  Step.Work<String> startChild =
+      (call, order) -> sagas().start(child, new TxId(call.tx() + "/shipment"), call.tx().value());
+  Step<String, Void> ship = steps.pivot("ship", startChild).unchecked();
   // #endregion
 
   private final SagaDefinition<String> parent =
       SagaDefinition.named("order", 1, String.class)
           .then(ship)
           .then(shipped)
-          .onEnd((call, order) -> results.add(call.result(shipped)))
+          .onEnd(
+              steps
+                  .retriable("note", (call, order) -> results.add(call.result(shipped)))
+                  .unchecked())
           .build();
 
-  private final TestSagas test = TestSagas.open(offer, report, child, parent);
+  private final TestSagas test =
+      TestSagas.open(offer, report, child.guardedByDefault(), parent.guardedByDefault());
 
   private SagaCoordinator sagas() {
     return test.coordinator();
