@@ -26,8 +26,9 @@ import java.util.function.IntSupplier;
  *
  * <p>Shedding stops after {@link #CALM} without timeouts or rejections from the service, if the
  * limit was not reached in that time or latency is back to normal. It also stops if rejections
- * {@linkplain QuotaDetector do not fall with the limit}, or if a queue started it and lowering the
- * limit has not shortened latency.
+ * {@linkplain QuotaDetector do not fall with the limit}. If a queue started it, but no call times
+ * out and lowering the limit leaves latency unchanged, the service has only become slower, and its
+ * usual load is admitted again.
  *
  * <p>Thread-safe. Only the first {@value #SAMPLES_MAX} calls of a window take the lock.
  */
@@ -38,6 +39,12 @@ final class AdaptiveLimit implements ConcurrencyLimit {
 
   /** Latencies within this factor of each other count as equal. */
   private static final double NOISE = 1.25;
+
+  /**
+   * Latency has not changed with the limit if it differs by less than this ratio. A queue that
+   * other clients keep filling is seldom that steady.
+   */
+  private static final double PLATEAU = 0.07;
 
   /** Below {@code 1 / TOLERANCE}, so that a probe finds no queue if the base latency is right. */
   private static final double PROBE_RATIO = 0.4;
@@ -83,6 +90,7 @@ final class AdaptiveLimit implements ConcurrencyLimit {
   private double usualLatency;
 
   private double usualInFlight;
+  private double usualThroughput;
 
   /** The calls that have timed out in consecutive windows. */
   private int timeouts;
@@ -109,7 +117,8 @@ final class AdaptiveLimit implements ConcurrencyLimit {
   private boolean isDraining;
 
   /**
-   * The latency when a queue started the shedding; 0 if none did, or once that queue seems real.
+   * The highest latency since a queue started the shedding; 0 if none did, or once that queue seems
+   * real.
    */
   private double queueLatency;
 
@@ -282,11 +291,13 @@ final class AdaptiveLimit implements ConcurrencyLimit {
     if (usualLatency == 0) {
       usualLatency = window.latency();
       usualInFlight = window.inFlight();
+      usualThroughput = window.throughput();
     } else if (window.latency() > usualLatency * TOLERANCE) {
       usualLatency *= 1.05; // Adapt slowly, so that a spike does not become the baseline.
     } else {
       usualLatency += (window.latency() - usualLatency) / 8;
       usualInFlight += (window.inFlight() - usualInFlight) / 8;
+      usualThroughput += (window.throughput() - usualThroughput) / 8;
     }
   }
 
@@ -348,12 +359,12 @@ final class AdaptiveLimit implements ConcurrencyLimit {
       return;
     }
     if (isMerelySlow(now, window)) {
-      usualLatency = latency;
-      lift();
+      admitUsualLoad(now, window);
       return;
     }
-    if (latency * NOISE < queueLatency) {
-      queueLatency = 0; // The limit has shortened the queue, so there was one.
+    if (queueLatency > 0) {
+      // If the limit has shortened latency, there was a queue.
+      queueLatency = latency * NOISE < queueLatency ? 0 : Math.max(queueLatency, latency);
     }
     if (isProbing) {
       finishProbe(now, window);
@@ -388,8 +399,23 @@ final class AdaptiveLimit implements ConcurrencyLimit {
   private boolean isMerelySlow(long now, LoadSample window) {
     return queueLatency > 0
         && isCalm(now, droppedAt)
-        && window.latency() > Math.max(queueLatency / NOISE, target(window) * NOISE)
+        && Math.abs(window.latency() - queueLatency) < queueLatency * PLATEAU
+        && window.latency() > target(window) * NOISE
         && window.inFlight() <= exact * NOISE;
+  }
+
+  /**
+   * Raises the limit to what the usual load needs at the new latency. Calls then stop reaching it,
+   * which ends the shedding. If the service is overloaded after all, the shedding continues.
+   */
+  private void admitUsualLoad(long now, LoadSample window) {
+    queueLatency = 0;
+    base = window.latency();
+    set(
+        Math.min(
+            usualThroughput * base * NOISE,
+            deadlineLimit(usualThroughput, window, DEADLINE_RATIO)));
+    skipUntil(now + (long) base);
   }
 
   private void finishProbe(long now, LoadSample window) {

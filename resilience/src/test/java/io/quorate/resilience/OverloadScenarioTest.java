@@ -9,11 +9,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The scenarios of the resilience benchmark in virtual time, with the same defaults as {@link
@@ -147,27 +151,48 @@ class OverloadScenarioTest {
         });
   }
 
-  /** The first calls under the lowered limit are slow, because they queue behind abandoned ones. */
-  @Test
-  void an_overloaded_service_with_slow_calls_is_not_taken_for_one_that_became_slower() {
-    SimWorld world = new SimWorld(1);
-    SimulatedGuard guard = SimulatedGuard.policy(world, "timeout=5s, attemptTimeout=5s");
-    WorkerPool pool =
-        new WorkerPool(
-            world, 10, () -> Duration.ofMillis(500).plusNanos(world.random().below(10_000_000)));
-    List<CompletableFuture<String>> overloaded = new ArrayList<>();
-    for (int millis = -15_000; millis < 60_000; ) {
-      var call = guard.call(pool::call, Importance.NORMAL, null);
-      if (millis >= 0) {
-        overloaded.add(call);
+  /**
+   * The first calls under a lowered limit are slow, because they queue behind abandoned calls or
+   * behind those of other clients.
+   */
+  @ParameterizedTest
+  @CsvSource({"1, 10, 500, 4, 5s, 0.9", "1, 10, 100, 8, 3s, 0.97", "3, 50, 400, 3, 3s, 0.97"})
+  void an_overloaded_service_is_not_taken_for_one_that_became_slower(
+      int clients, int threads, int workMillis, int overload, String timeout, double goodput) {
+    double capacity = threads * 1_000.0 / workMillis;
+    long served = 0;
+    for (long seed = 1; seed <= SEEDS; seed++) {
+      SimWorld world = new SimWorld(seed);
+      SplittableRandom random = new SplittableRandom(seed);
+      List<SimulatedGuard> guards =
+          Stream.generate(
+                  () ->
+                      SimulatedGuard.policy(
+                          world, "timeout=%1$s, attemptTimeout=%1$s".formatted(timeout)))
+              .limit(clients)
+              .toList();
+      WorkerPool pool =
+          new WorkerPool(
+              world,
+              threads,
+              () -> Duration.ofNanos((long) (workMillis * 1e6 * random.nextDouble(0.6, 1.4))));
+      List<CompletableFuture<String>> overloaded = new ArrayList<>();
+      for (double at = -15; at < 60; ) {
+        var call = guards.get(random.nextInt(clients)).call(pool::call, Importance.NORMAL, null);
+        if (at >= 0) {
+          overloaded.add(call);
+        }
+        double gap = random.nextExponential() / (capacity * (at < 0 ? 0.6 : overload));
+        world.advance(Duration.ofNanos((long) (gap * 1e9)));
+        at += gap;
       }
-      int gap = millis < 0 ? 80 : 12;
-      world.advance(Duration.ofMillis(gap));
-      millis += gap;
+      world.advance(Duration.ofSeconds(10));
+      served += served(overloaded);
     }
-    world.advance(Duration.ofSeconds(10));
 
-    assertThat(served(overloaded)).as("of a capacity of 1,200").isGreaterThan(1_080);
+    assertThat(served / (SEEDS * 60 * capacity))
+        .as("goodput, seeds 1 to %d", SEEDS)
+        .isGreaterThan(goodput);
   }
 
   private static long served(List<CompletableFuture<String>> calls) {
