@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executors;
 import javax.sql.DataSource;
 
 /**
@@ -86,21 +87,23 @@ final class KernelExample {
     // #endregion
   }
 
-  /** Serves a participant over HTTP, calls it once and returns its verdict. */
-  static Verdict overHttp(BranchHandler stock, BranchRef ref, byte[] body, Duration timeout)
-      throws IOException {
-    // #region over-http
+  // #region over-http
+  static HttpServer serve(BranchHandler stock) throws IOException {
     HttpServer server = HttpServer.create(new InetSocketAddress("localhost", 0), 0);
+    server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
     server.createContext("/stock", TxHttp.participant(stock));
     server.start();
-    String at = "http://localhost:" + server.getAddress().getPort() + "/stock";
-    try (var remote = HttpParticipant.builder(URI.create(at)).connectTimeout(timeout).build()) {
-      return remote.call(ref, body, timeout);
-    } finally {
-      server.stop(0);
-    }
-    // #endregion
+    return server;
   }
+
+  static Verdict call(int port, BranchRef ref, byte[] body, Duration timeout) {
+    URI stock = URI.create("http://localhost:" + port + "/stock");
+    try (var remote = HttpParticipant.builder(stock).connectTimeout(timeout).build()) {
+      return remote.call(ref, body, timeout);
+    }
+  }
+
+  // #endregion
 
   /** Returns the JSON that the built-in codec stores in the log for a Java record. */
   static String anOrderAsJson() {

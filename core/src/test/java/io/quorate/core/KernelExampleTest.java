@@ -3,6 +3,7 @@ package io.quorate.core;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import io.opentelemetry.api.OpenTelemetry;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Epoch;
@@ -18,6 +19,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,10 +70,49 @@ final class KernelExampleTest {
   @Tag("repeat")
   void a_participant_is_called_over_http() throws Exception {
     BranchHandler echoKey = (ref, body) -> new Verdict.Ok(ref.key().getBytes(UTF_8));
-    Verdict verdict =
-        KernelExample.overHttp(echoKey, REF, "lamp".getBytes(UTF_8), Duration.ofMinutes(1));
-    assertThat(verdict).isInstanceOf(Verdict.Ok.class);
-    assertThat(((Verdict.Ok) verdict).result()).asString(UTF_8).isEqualTo(REF.key());
+    HttpServer server = KernelExample.serve(echoKey);
+    try {
+      Verdict verdict = hold(server, "lamp");
+      assertThat(verdict).isInstanceOf(Verdict.Ok.class);
+      assertThat(((Verdict.Ok) verdict).result()).asString(UTF_8).isEqualTo(REF.key());
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  @Test
+  @Tag("repeat")
+  void a_blocked_call_does_not_hold_up_the_others() throws Exception {
+    var blocked = new CountDownLatch(1);
+    var unlocked = new CompletableFuture<Void>();
+    HttpServer server =
+        KernelExample.serve(
+            (ref, body) -> {
+              if (new String(body, UTF_8).equals("sofa")) {
+                blocked.countDown();
+                unlocked.join();
+              }
+              return new Verdict.Ok(body);
+            });
+    try {
+      var sofa =
+          CompletableFuture.supplyAsync(() -> hold(server, "sofa"), Thread::startVirtualThread);
+      assertThat(blocked.await(1, TimeUnit.MINUTES)).isTrue();
+      for (String item : List.of("lamp", "chair", "desk")) {
+        assertThat(hold(server, item)).isInstanceOf(Verdict.Ok.class);
+      }
+      assertThat(sofa).isNotDone();
+      unlocked.complete(null);
+      assertThat(sofa.get()).isInstanceOf(Verdict.Ok.class);
+    } finally {
+      unlocked.complete(null);
+      server.stop(0);
+    }
+  }
+
+  private static Verdict hold(HttpServer server, String item) {
+    int port = server.getAddress().getPort();
+    return KernelExample.call(port, REF, item.getBytes(UTF_8), Duration.ofMinutes(1));
   }
 
   @Test
