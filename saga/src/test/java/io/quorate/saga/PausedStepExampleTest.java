@@ -40,17 +40,28 @@ final class PausedStepExampleTest extends Running {
   private final List<String> charged = new CopyOnWriteArrayList<>();
   private final Set<TxId> called = ConcurrentHashMap.newKeySet();
   private final Semaphore readers = new Semaphore(0);
+  private final Semaphore failingReads = new Semaphore(0);
   private volatile boolean holdsReaders;
   private volatile boolean isPaused = true;
   private volatile Duration skipped = Duration.ZERO;
   private final TransactionLog memory = SimTransactionLog.on(() -> Instant.now().plus(skipped));
 
   // #region saga-pause
-  static final class Paused extends RuntimeException implements NotSent {}
+  static final class Paused extends RuntimeException implements NotSent {
+    Paused(String reason) {
+      super(reason);
+    }
+  }
 
   void chargeUnlessPaused(StepContext call, String order) {
-    if (paymentsArePaused()) {
-      throw new Paused();
+    boolean paused;
+    try {
+      paused = paymentsArePaused();
+    } catch (Exception failure) {
+      throw new Paused("cannot read the pause flag: " + failure);
+    }
+    if (paused) {
+      throw new Paused("payments are paused");
     }
     charge(call.key(), order);
   }
@@ -60,6 +71,9 @@ final class PausedStepExampleTest extends Running {
   // #endregion
 
   private boolean paymentsArePaused() {
+    if (failingReads.tryAcquire()) {
+      throw new IllegalStateException("the flag's table is unavailable");
+    }
     boolean flag = isPaused;
     if (holdsReaders) {
       readers.acquireUninterruptibly();
@@ -122,6 +136,20 @@ final class PausedStepExampleTest extends Running {
 
     assertThat(count(test.coordinator(), Outcome.Undone.class)).isEqualTo(ORDERS.size());
     assertThat(charged).isEmpty();
+  }
+
+  @Test
+  void a_cancellation_undoes_a_paused_pivot_after_a_failed_read_of_the_flag() {
+    TestSagas test = startAll(saga(1, pay));
+    failingReads.release();
+    test.advance(ofSeconds(5));
+    assertThat(failingReads.availablePermits()).isZero();
+    ORDERS.forEach(id -> test.coordinator().cancel(id, "withdrawn").join());
+    isPaused = false;
+    test.advance(ofMinutes(1));
+
+    assertThat(charged).isEmpty();
+    assertThat(count(test.coordinator(), Outcome.Undone.class)).isEqualTo(ORDERS.size());
   }
 
   @Test
