@@ -24,9 +24,10 @@ import org.jspecify.annotations.Nullable;
  * var authorize =
  *     steps.compensatable(
  *         "authorize",
+ *         String.class,
  *         (c, o) -> payment.authorize(c.key(), o.cents()),
- *         (c, o) -> payment.voidIt(c.actionKey()));
- * var capture = steps.pivot("capture", (c, o) -> payment.capture(c.key()));
+ *         (c, o, id) -> payment.voidIt(c.actionKey()));
+ * var capture = steps.pivot("capture", (c, o) -> payment.capture(c.key(), c.result(authorize)));
  * }</pre>
  *
  * <p>Choose the method by what the step does:

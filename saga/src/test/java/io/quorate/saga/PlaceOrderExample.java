@@ -23,11 +23,12 @@ final class PlaceOrderExample {
   }
 
   interface Payment {
-    void authorize(String key, long cents);
+    /** Returns the ID of the authorization. */
+    String authorize(String key, long cents);
 
     void voidIt(String key);
 
-    void capture(String key);
+    void capture(String key, String authorization);
   }
 
   interface Shipping {
@@ -49,9 +50,10 @@ final class PlaceOrderExample {
     var authorize =
         steps.compensatable(
             "authorize",
+            String.class,
             (c, o) -> payment.authorize(c.key(), o.cents()),
-            (c, o) -> payment.voidIt(c.actionKey()));
-    var capture = steps.pivot("capture", (c, o) -> payment.capture(c.key()));
+            (c, o, id) -> payment.voidIt(c.actionKey()));
+    var capture = steps.pivot("capture", (c, o) -> payment.capture(c.key(), c.result(authorize)));
     var ship = steps.retriable("ship", (c, o) -> shipping.ship(c.key(), c.result(hold).shelf()));
     var placeOrder =
         SagaDefinition.named("place-order", 1, Order.class)
