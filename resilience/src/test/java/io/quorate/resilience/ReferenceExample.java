@@ -2,8 +2,11 @@ package io.quorate.resilience;
 
 import io.github.resilience4j.circuitbreaker.CircuitBreakerRegistry;
 import io.grpc.stub.AbstractStub;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import org.slf4j.MDC;
 import redis.clients.jedis.UnifiedJedis;
 
@@ -11,12 +14,14 @@ import redis.clients.jedis.UnifiedJedis;
 final class ReferenceExample {
   private ReferenceExample() {}
 
-  static int options(Callable<Integer> readStock) throws Exception {
+  static final class StockClient {
     // #region policy-options
     Policy policy = Policy.of("stock", PolicyConfig.parse("timeout = 800ms, attempts = 2"));
-    int lamps = policy.idempotent().call(readStock);
+
+    HttpResponse<String> readStock(HttpClient client, HttpRequest request) throws Exception {
+      return policy.idempotent().call(() -> client.send(request, BodyHandlers.ofString()));
+    }
     // #endregion
-    return lamps;
   }
 
   static Policy classification(Policy policy) {
