@@ -47,6 +47,10 @@ record SagaWithTwoPhaseExample(
         : new Verdict.Unknown(outcome.toString()); // The barrier makes a retry safe.
   }
 
+  /**
+   * Changes the shop's database last. After a refusal, the barrier rolls back only the customer's
+   * database and the transaction still commits, so an earlier change to the shop's would stay.
+   */
   private byte[] transfer(TwoPhaseTransaction tx, long cents) throws SQLException {
     add(tx.connection(customer), -cents);
     add(tx.connection(shop), cents);
