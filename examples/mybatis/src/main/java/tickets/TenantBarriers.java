@@ -7,6 +7,8 @@ import jakarta.annotation.PostConstruct;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import lombok.RequiredArgsConstructor;
@@ -26,12 +28,17 @@ class TenantBarriers {
 
   private final Barrier barrier;
   private final DataSource dataSource;
+  private final Set<String> unprepared = new CopyOnWriteArraySet<>(Tenants.ALL);
 
   @PostConstruct
-  void createTables() throws SQLException {
-    for (String tenant : Tenants.ALL) {
+  @Scheduled(initialDelay = 10, fixedDelay = 10, timeUnit = TimeUnit.SECONDS)
+  void createTables() {
+    for (String tenant : unprepared) {
       try (Connection connection = poolOf(tenant).getConnection()) {
         barrier.createTable(connection);
+        unprepared.remove(tenant);
+      } catch (SQLException failure) {
+        log.warn("barrier setup failed tenant={}", tenant, failure);
       }
     }
   }

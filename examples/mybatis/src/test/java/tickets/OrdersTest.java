@@ -3,6 +3,7 @@ package tickets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.alibaba.druid.filter.stat.StatFilter;
 import com.alibaba.druid.pool.DruidDataSource;
@@ -103,6 +104,9 @@ class OrdersTest {
         checkErrors(application.getBean(Orders.class), application.getBean(Sagas.class));
         System.out.println("a paid order was issued after four errors in its tenant's database");
       }
+      checkUnavailableTenant(mysql);
+      System.out.println(
+          "the shop started without one tenant's database, and created its barrier later");
     }
     assertThat(walls).hasSize(6);
     for (WallFilter wall : walls) {
@@ -114,14 +118,18 @@ class OrdersTest {
     System.out.println("Druid rejected nothing");
   }
 
+  private static ConfigurableApplicationContext run(MySqlServer mysql, String northDatabase) {
+    return SpringApplication.run(
+        Application.class,
+        "--mysql.url=" + mysql.url(),
+        "--mysql.user=root",
+        "--spring.datasource.dynamic.datasource.north.url=${mysql.url}/" + northDatabase,
+        "--spring.main.banner-mode=off",
+        "--mybatis-plus.global-config.banner=false");
+  }
+
   private ConfigurableApplicationContext start(MySqlServer mysql) {
-    var application =
-        SpringApplication.run(
-            Application.class,
-            "--mysql.url=" + mysql.url(),
-            "--mysql.user=root",
-            "--spring.main.banner-mode=off",
-            "--mybatis-plus.global-config.banner=false");
+    var application = run(mysql, "north");
     for (var target :
         application.getBean(DynamicRoutingDataSource.class).getDataSources().values()) {
       var pool = (DruidDataSource) ((ItemDataSource) target).getRealDataSource();
@@ -240,6 +248,20 @@ class OrdersTest {
     checkOutcome(sagas, purchase);
     assertThat(count("north.attempt")).isEqualTo(5);
     assertThat(count("north.booking where order_id = 'unlucky' and issued")).isOne();
+  }
+
+  /** The first tenant's pool cannot connect until its database exists. */
+  private void checkUnavailableTenant(MySqlServer mysql) throws SQLException {
+    try (var application = assertTimeoutPreemptively(TIMEOUT, () -> run(mysql, "late"))) {
+      var orders = application.getBean(Orders.class);
+      var purchase = new Purchase("unaffected", "south", Scenario.PAID);
+      orders.place(new Order(purchase.id, purchase.tenant, purchase.scenario.seats, PRICE));
+      orders.pay(purchase.id, PRICE);
+      checkOutcome(application.getBean(Sagas.class), purchase);
+
+      jdbc.execute("create database late");
+      await().atMost(TIMEOUT).until(() -> strings("show tables in late").contains("tx_barrier"));
+    }
   }
 
   private static Stream<Purchase> committed() {
