@@ -1,9 +1,11 @@
 package io.quorate.docs;
 
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.resilience.RateLimiter;
@@ -11,11 +13,15 @@ import io.quorate.saga.SagaCoordinator;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.Step;
 import io.quorate.saga.StepContext;
+import io.quorate.saga.TestSagas;
 import io.quorate.testkit.sim.SimTransactionLog;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +41,9 @@ class SagaWithRateLimitTest {
     final AtomicInteger received = new AtomicInteger();
     final AtomicInteger inFlight = new AtomicInteger();
     final AtomicInteger inFlightMax = new AtomicInteger();
+    final Map<String, Integer> calls = new ConcurrentHashMap<>();
+    final List<String> charged = new CopyOnWriteArrayList<>();
+    volatile int failuresPerBill;
 
     void send(String key) throws Exception {
       if (!quota.tryAcquire("shop")) {
@@ -53,7 +62,11 @@ class SagaWithRateLimitTest {
     }
 
     void charge(StepContext call, String bill) throws Exception {
+      if (calls.merge(bill, 1, Integer::sum) <= failuresPerBill) {
+        throw new IOException("500 Internal Server Error: " + bill);
+      }
       send(call.key() + " " + bill);
+      charged.add(bill);
     }
 
     void refund(StepContext call, String bill) throws Exception {
@@ -75,9 +88,11 @@ class SagaWithRateLimitTest {
     };
   }
 
+  Retry anHour = Retry.forever().attempts(180);
   Step<String, Void> pay =
       Step.on(String.class)
           .compensatable("pay", limited(provider::charge), limited(provider::refund))
+          .retry(anHour)
           .atMost(2);
 
   // #endregion
@@ -103,5 +118,20 @@ class SagaWithRateLimitTest {
     assertThat(outcomes).hasOnlyElementsOfType(Outcome.Done.class);
     assertThat(provider.rejected).hasValue(0);
     assertThat(provider.inFlightMax).hasValueBetween(1, 2);
+  }
+
+  @Test
+  void every_bill_is_done_although_its_first_five_calls_fail() {
+    provider.failuresPerBill = 5;
+    var saga = SagaDefinition.named("billing", 1, String.class).then(pay).build();
+    var bills = IntStream.range(0, 10).mapToObj(i -> "bill/" + i).toList();
+    try (var test = TestSagas.open(saga)) {
+      bills.forEach(bill -> test.run(saga, new TxId(bill), bill));
+      test.advance(ofMinutes(5));
+
+      assertThat(bills.stream().map(bill -> test.outcome(new TxId(bill))))
+          .hasOnlyElementsOfType(Outcome.Done.class);
+    }
+    assertThat(provider.charged).containsExactlyInAnyOrderElementsOf(bills);
   }
 }

@@ -27,8 +27,7 @@ class ChargeSaga {
           kafka.send(request).get();
         };
     var charge = Step.on(Order.class).pivotRequest("charge", Void.class, send);
-    return SagaDefinition.named("payment", 1, Order.class)
-        .then(charge.retry(Retry.forever().attempts(180)))
-        .build();
+    var anHour = Retry.forever().attempts(180);
+    return SagaDefinition.named("payment", 1, Order.class).then(charge.retry(anHour)).build();
   }
 }

@@ -98,13 +98,14 @@ class BillingRunTest {
     // #region batch-definition
     @Bean
     SagaDefinition<Bill> billing(Invoices invoices) {
+      var anHour = Retry.forever().attempts(180);
       var invoice =
           Step.on(Bill.class)
               .compensatable(
                   "invoice",
                   (call, bill) -> invoices.issue(bill),
                   (call, bill) -> invoices.withdraw(bill))
-              .retry(Retry.forever().attempts(180))
+              .retry(anHour)
               .atMost(6);
       return SagaDefinition.named("billing", 1, Bill.class).then(invoice).build();
     }
