@@ -1,5 +1,6 @@
 package io.quorate.registry;
 
+import static io.quorate.testsupport.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -179,11 +180,14 @@ class JetcdAddressTest {
       builder.header("x-later", "yes").authority("later.example");
       try (Registry registry = Registry.connect(address, LONG_TIMEOUTS)) {
         assertThat(registry.services().join()).isEmpty();
+        await().until(() -> recorder.calls.size() >= 3);
       }
       recorder.disconnected.await();
       assertThat(recorder.calls)
-          .containsExactly(
-              "Authenticate etcd.example [x-a, x-b, x-c, x-d]", "Range etcd.example [x-a, x-b]");
+          .containsExactlyInAnyOrder(
+              "Txn etcd.example [x-a, x-b]",
+              "Authenticate etcd.example [x-a, x-b, x-c, x-d]",
+              "Range etcd.example [x-a, x-b]");
     } finally {
       server.shutdownNow();
     }

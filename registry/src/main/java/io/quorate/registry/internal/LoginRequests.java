@@ -7,8 +7,8 @@ import io.quorate.etcd.api.AuthGrpc;
 import io.quorate.etcd.api.AuthenticateRequest;
 import io.quorate.registry.internal.EtcdClient.Member;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -42,8 +42,10 @@ final class LoginRequests {
   private final Duration timeout;
   private final Consumer<Metadata> onLogin;
 
-  /** Open logins with the ID of their member, which a load balancer's address does not reveal. */
-  private final Map<CompletableFuture<Metadata>, Long> open = new LinkedHashMap<>();
+  /** A login with the ID of its member, which a load balancer's address does not reveal. */
+  private record OpenLogin(CompletableFuture<Metadata> headers, long memberId) {}
+
+  private final List<OpenLogin> open = new ArrayList<>();
 
   /**
    * Creates the sender.
@@ -71,13 +73,13 @@ final class LoginRequests {
   CompletableFuture<Metadata> logIn(int number) {
     Member member = client.member(number, new Metadata());
     CompletableFuture<Long> id = client.ping(member).thenApply(header -> header.getMemberId());
-    open.keySet().removeIf(CompletableFuture::isDone);
+    open.removeIf(each -> each.headers().isDone());
     CompletableFuture<Metadata> result =
         open.size() < OPEN_LOGINS_UNCHECKED
             ? send(member, id).copy()
             : id.thenCompose(known -> openAt(known).orElseGet(() -> send(member, id)));
-    for (CompletableFuture<Metadata> earlier : open.keySet()) {
-      var unused = earlier.thenAccept(result::complete);
+    for (OpenLogin earlier : open) {
+      var unused = earlier.headers().thenAccept(result::complete);
     }
     Status late = Status.CANCELLED.withDescription(EtcdError.NO_RESPONSE + timeout);
     Timers.Timer limit =
@@ -92,9 +94,9 @@ final class LoginRequests {
   }
 
   private Optional<CompletableFuture<Metadata>> openAt(long memberId) {
-    return open.entrySet().stream()
-        .filter(each -> each.getValue() == memberId)
-        .map(Map.Entry::getKey)
+    return open.stream()
+        .filter(each -> each.memberId() == memberId)
+        .map(OpenLogin::headers)
         .findFirst();
   }
 
@@ -118,7 +120,7 @@ final class LoginRequests {
                   onLogin.accept(headers);
                   return headers;
                 });
-    var unused = id.thenAccept(known -> open.put(login, known));
+    var unused = id.thenAccept(known -> open.add(new OpenLogin(login, known)));
     return login;
   }
 
