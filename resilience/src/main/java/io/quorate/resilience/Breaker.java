@@ -36,32 +36,32 @@ final class Breaker {
     long number();
 
     /**
-     * Admits all calls. While {@code isNew}, the resilience4j window has not been reset yet, so its
-     * open state must not reopen this breaker.
+     * Admits all calls. While {@code isClearing}, the resilience4j window has not been reset yet,
+     * so its open state must not reopen this breaker.
      */
-    record Closed(long number, boolean isNew) implements State {}
+    record Closed(long number, boolean isClearing) implements State {}
 
-    record Open(long number, int times, long sinceNanos, long untilNanos) implements State {}
+    record Open(long number, int openings, long sinceNanos, long untilNanos) implements State {}
 
     /** Admits {@code free} more probes, and closes after {@code missing} more successes. */
-    record HalfOpen(long number, int times, long sinceNanos, int free, int missing)
+    record HalfOpen(long number, int openings, long sinceNanos, int free, int missing)
         implements State {
 
       HalfOpen free(int more) {
-        return new HalfOpen(number, times, sinceNanos, free + more, missing);
+        return new HalfOpen(number, openings, sinceNanos, free + more, missing);
       }
 
       HalfOpen succeeded() {
-        return new HalfOpen(number, times, sinceNanos, free, missing - 1);
+        return new HalfOpen(number, openings, sinceNanos, free, missing - 1);
       }
     }
   }
 
   private final ResultWindow results;
-  private final CircuitBreaker window;
+  private final CircuitBreaker rates;
   private final Retry backoff;
   private final int probes;
-  private final long leaseNanos;
+  private final long probeTimeoutNanos;
   private final long seed;
   private final StateListener listener;
   private final AtomicReference<State> state = new AtomicReference<>(new State.Closed(0, false));
@@ -113,15 +113,15 @@ final class Breaker {
       ResultWindow results,
       Retry backoff,
       int probes,
-      long leaseNanos,
+      long probeTimeoutNanos,
       long seed,
       StateListener listener) {
     this.listener = listener;
     this.results = results;
-    this.window = results.breaker();
+    this.rates = results.breaker();
     this.backoff = backoff;
     this.probes = probes;
-    this.leaseNanos = leaseNanos;
+    this.probeTimeoutNanos = probeTimeoutNanos;
     this.seed = seed;
   }
 
@@ -133,7 +133,7 @@ final class Breaker {
   long tryEnter(long now) {
     for (; ; ) {
       State current = state.get();
-      CircuitBreaker.State shared = window.getState();
+      CircuitBreaker.State shared = rates.getState();
       if (shared == CircuitBreaker.State.FORCED_OPEN) {
         return REFUSED;
       }
@@ -141,7 +141,7 @@ final class Breaker {
           shared != CircuitBreaker.State.OPEN && shared != CircuitBreaker.State.HALF_OPEN;
       switch (current) {
         case State.Closed closed -> {
-          if (isWindowClosed || closed.isNew) {
+          if (isWindowClosed || closed.isClearing) {
             return closed.number;
           }
           open(closed, 1, now);
@@ -154,7 +154,7 @@ final class Breaker {
           } else if (now - open.untilNanos < 0) {
             return REFUSED;
           } else {
-            probe(open, open.times, now);
+            probe(open, open.openings, now);
           }
         }
         case State.HalfOpen half -> {
@@ -162,20 +162,20 @@ final class Breaker {
             if (state.compareAndSet(half, half.free(-1))) {
               return half.number;
             }
-          } else if (now - half.sinceNanos < leaseNanos) {
+          } else if (now - half.sinceNanos < probeTimeoutNanos) {
             return REFUSED;
           } else {
-            probe(half, half.times, now);
+            probe(half, half.openings, now);
           }
         }
       }
     }
   }
 
-  private boolean open(State from, int times, long now) {
+  private boolean open(State from, int openings, long now) {
     long number = from.number() + 1;
-    long pause = backoff.pauseAfter(times, seed + number).toNanos();
-    if (!state.compareAndSet(from, new State.Open(number, times, now, now + pause))) {
+    long pause = backoff.pauseAfter(openings, seed + number).toNanos();
+    if (!state.compareAndSet(from, new State.Open(number, openings, now, now + pause))) {
       return false;
     }
     listener.changed(
@@ -183,13 +183,13 @@ final class Breaker {
         String.format(
             Locale.ROOT,
             "%s; tries again in %.1f s",
-            times == 1 ? failureRates() : "a probe failed",
+            openings == 1 ? failureRates() : "a probe failed",
             pause / 1e9));
     return true;
   }
 
-  private void probe(State from, int times, long now) {
-    State next = new State.HalfOpen(from.number() + 1, times, now, probes, probes);
+  private void probe(State from, int openings, long now) {
+    State next = new State.HalfOpen(from.number() + 1, openings, now, probes, probes);
     if (state.compareAndSet(from, next) && from instanceof State.Open) {
       listener.changed(PolicyEvent.Type.BREAKER_HALF_OPENED, probes + " calls have to succeed");
     }
@@ -217,9 +217,9 @@ final class Breaker {
     } else {
       results.failed(latencyNanos, failure);
     }
-    if (window.getState() == CircuitBreaker.State.OPEN
+    if (rates.getState() == CircuitBreaker.State.OPEN
         && current instanceof State.Closed closed
-        && !closed.isNew) {
+        && !closed.isClearing) {
       open(current, 1, now);
     }
   }
@@ -231,7 +231,7 @@ final class Breaker {
       return state.compareAndSet(half, half.free(1));
     }
     if ((failure != null && results.isFailure(failure)) || results.isSlow(latencyNanos)) {
-      return open(half, half.times + 1, now);
+      return open(half, half.openings + 1, now);
     }
     if (half.missing > 1) {
       return state.compareAndSet(half, half.succeeded());
@@ -264,7 +264,7 @@ final class Breaker {
   }
 
   private String failureRates() {
-    CircuitBreaker.Metrics metrics = window.getMetrics();
+    CircuitBreaker.Metrics metrics = rates.getMetrics();
     return String.format(
         Locale.ROOT,
         "%.0f %% of the last %d calls failed, %.0f %% were slow",

@@ -74,17 +74,19 @@ final class CallRetries {
       @Nullable Object result,
       @Nullable Throwable failure,
       long now) {
-    Retry shared = settings.sharedRetry();
+    Retry resilience4j = settings.sharedRetry();
     boolean isRetryable =
-        shared == null
+        resilience4j == null
             ? isRetryable(classification, failure)
-            : isRetryable(shared.getRetryConfig(), result, failure);
+            : isRetryable(resilience4j.getRetryConfig(), result, failure);
     int attemptsMax =
-        shared == null ? settings.config().attempts() : shared.getRetryConfig().getMaxAttempts();
-    if (shared != null && (!isRetryable || attempts >= attemptsMax)) {
-      report(shared, result, failure);
+        resilience4j == null
+            ? settings.config().attempts()
+            : resilience4j.getRetryConfig().getMaxAttempts();
+    if (resilience4j != null && (!isRetryable || attempts >= attemptsMax)) {
+      report(resilience4j, result, failure);
       if (failure == null) {
-        context(shared).onComplete();
+        context(resilience4j).onComplete();
       }
     }
     if (!isRetryable || attemptsMax == 1 || !isAllowed(classification, failure)) {
@@ -92,13 +94,13 @@ final class CallRetries {
     }
     notePushback(classification, failure, now);
     if (attempts < attemptsMax && notBefore - endNanos < 0 && settings.budget().tryRetry(now)) {
-      long own =
-          shared == null
+      long delayNanos =
+          resilience4j == null
               ? settings.backoff().pauseAfter(attempts, environment.seeds().getAsLong()).toNanos()
-              : TimeUnit.MILLISECONDS.toNanos(report(shared, result, failure));
-      if (own >= 0 && own < endNanos - now) {
+              : TimeUnit.MILLISECONDS.toNanos(report(resilience4j, result, failure));
+      if (delayNanos >= 0 && delayNanos < endNanos - now) {
         environment.retried();
-        return Math.max(own, notBefore - now);
+        return Math.max(delayNanos, notBefore - now);
       }
       settings.budget().refund();
     }
@@ -138,13 +140,15 @@ final class CallRetries {
   }
 
   /** Reports an attempt to resilience4j, and returns its backoff in milliseconds. */
-  private long report(Retry shared, @Nullable Object result, @Nullable Throwable failure) {
-    return failure == null ? context(shared).onResult(result) : context(shared).onError(failure);
+  private long report(Retry resilience4j, @Nullable Object result, @Nullable Throwable failure) {
+    return failure == null
+        ? context(resilience4j).onResult(result)
+        : context(resilience4j).onError(failure);
   }
 
-  private Retry.AsyncContext<@Nullable Object> context(Retry shared) {
+  private Retry.AsyncContext<@Nullable Object> context(Retry resilience4j) {
     if (sharedContext == null) {
-      sharedContext = shared.asyncContext();
+      sharedContext = resilience4j.asyncContext();
     }
     return sharedContext;
   }

@@ -34,6 +34,10 @@ import org.jspecify.annotations.Nullable;
  * Encodes the facts of a record: a format byte (1), a two-byte count, and then for each fact a tag
  * byte followed by its fields, as written by {@link RecordFields}. Decoding rejects an unknown
  * format or tag.
+ *
+ * <p>{@link SagaFact.Ended} must stay the last fact of its record, followed at most by the record's
+ * time or the saga's tags. Core's {@code StoredEnd} and {@code UndoneFilter} find undone sagas by
+ * these last bytes.
  */
 final class FactCodec {
   static final byte[] NO_PREFIX = {};

@@ -40,26 +40,6 @@ public final class SagaDefinition<I> {
   private final String namespace;
   private final SagaChecks checks;
 
-  /** Kept because its signature is part of the released jars. */
-  SagaDefinition(
-      ProtocolId id,
-      Codec<I> input,
-      SagaShape<I> shape,
-      @Nullable Duration deadline,
-      Durability durability,
-      Map<Integer, Migration<I>> migrations) {
-    this(
-        id,
-        input,
-        shape,
-        deadline,
-        durability,
-        migrations,
-        new SagaTags<>(Map.of()),
-        KeyNamespace.NONE,
-        SagaChecks.NONE);
-  }
-
   SagaDefinition(
       ProtocolId id,
       Codec<I> input,

@@ -302,7 +302,7 @@ final class SagaPlan<I> {
   /** Returns whether the step needs a compensation, and all steps that depend on it are undone. */
   static boolean isNextToUndo(SagaState<?> state, String step) {
     SagaShape<?> shape = state.definition().shape();
-    Set<String> later = state.retired().containsKey(step) ? shape.names() : shape.before(step);
+    Set<String> later = state.retired().containsKey(step) ? shape.names() : shape.dependents(step);
     return state.step(step).needsUndo()
         && later.stream()
             .allMatch(

@@ -32,7 +32,7 @@ final class SagaShape<I> {
 
   private final Map<String, Step<I, ?>> steps;
   private final Map<String, Set<String>> after;
-  private final Map<String, Set<String>> before;
+  private final Map<String, Set<String>> dependents;
   private final List<Step<I, ?>> ordered;
   private final List<SagaFact.Outline> outline;
   private final List<ForEach<I, ?>> lists = new ArrayList<>();
@@ -41,12 +41,12 @@ final class SagaShape<I> {
   private SagaShape(
       Map<String, Step<I, ?>> steps,
       Map<String, Set<String>> after,
-      Map<String, Set<String>> before,
+      Map<String, Set<String>> dependents,
       @Nullable Step<I, ?> onEnd) {
     this.onEnd = onEnd;
     this.steps = steps;
     this.after = after;
-    this.before = before;
+    this.dependents = dependents;
     this.ordered = List.copyOf(steps.values());
     this.outline =
         ordered.stream()
@@ -329,8 +329,8 @@ final class SagaShape<I> {
   }
 
   /** The steps that wait for {@code name}. */
-  Set<String> before(String name) {
-    return before.getOrDefault(step(name).name(), Set.of());
+  Set<String> dependents(String name) {
+    return dependents.getOrDefault(step(name).name(), Set.of());
   }
 
   @Override

@@ -135,12 +135,6 @@ final class SegmentReader implements AutoCloseable {
     return end;
   }
 
-  /** Returns the bytes between two positions, truncated to the size of the window. */
-  ByteBuffer bytes(long from, long to) throws IOException {
-    int length = (int) Math.min(to - from, window.capacity());
-    return window.slice(load(from, length), length);
-  }
-
   /** Brings a range into the window; returns where in the window it starts. */
   private int load(long position, int length) throws IOException {
     long offset = segment.offsetOf(position);

@@ -184,10 +184,6 @@ final class CoreNode implements Effects {
     return !pending.isEmpty();
   }
 
-  int pendingWrites() {
-    return pending.size();
-  }
-
   /** Makes the oldest {@code writes} durable, and notifies the core once. */
   void persist(int writes) {
     for (int i = 0; i < writes; i++) {

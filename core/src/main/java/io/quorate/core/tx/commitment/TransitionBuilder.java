@@ -5,7 +5,6 @@ import io.quorate.core.internal.tx.call.CheckedCalls;
 import io.quorate.core.internal.tx.protocol.CrashCount;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Epoch;
-import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.commitment.BranchState.Status;
@@ -30,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * record. Each instance is used once.
  */
 final class TransitionBuilder {
-  private static final byte[] NOTHING = new byte[0];
+  private static final byte[] NO_RESULT = new byte[0];
 
   final CommitmentStateBuilder draft;
   final Instant now;
@@ -64,7 +63,7 @@ final class TransitionBuilder {
         new CommitmentStateBuilder(state),
         state.seq(),
         state.parked(),
-        NOTHING,
+        NO_RESULT,
         now);
   }
 
@@ -155,7 +154,7 @@ final class TransitionBuilder {
         cancels.add(branch.plan().name());
       }
     }
-    addFact(new Fact.Decided(false, why, NOTHING, List.of(), cancels));
+    addFact(new Fact.Decided(false, why, NO_RESULT, List.of(), cancels));
     emit(new TxEvent.Decided(tx, false, why));
   }
 
@@ -208,27 +207,32 @@ final class TransitionBuilder {
       return;
     }
     boolean waits = !draft.closed;
-    boolean allHeld = true;
     for (int i = 0; i < draft.branches.size(); i++) {
-      BranchState branch = draft.branches.get(i);
-      allHeld &= branch.is(Status.HELD);
-      if (branch.is(Status.ASKED)) {
+      if (draft.branches.get(i).is(Status.ASKED)) {
         waits = true;
         callIfDue(i, Phase.TRY);
       }
     }
-    // Committing does not require allHeld. A failed try has already cancelled its scope, so
-    // if that was the whole transaction, this method is not called. A branch that is neither
-    // asked nor held is therefore read-only, or belongs to a cancelled nested scope.
+    // A refused try has already cancelled its scope, so no vote is checked here.
     if (waits) {
-      if (draft.staging == Staging.PLANNED && lastSeq >= 0) {
-        addFact(new Fact.Staged());
-      }
-    } else if (allHeld && draft.staging == Staging.ON_RECORD) {
+      stageIfPlanned();
+    } else if (mayRespondEarly()) {
       commitImplicitly();
     } else {
       confirm();
     }
+  }
+
+  private void stageIfPlanned() {
+    if (draft.staging == Staging.PLANNED && lastSeq >= 0) {
+      addFact(new Fact.Staged());
+    }
+  }
+
+  /** A branch that is not held is read-only, or belongs to a cancelled nested scope. */
+  private boolean mayRespondEarly() {
+    return draft.staging == Staging.ON_RECORD
+        && draft.branches.stream().allMatch(branch -> branch.is(Status.HELD));
   }
 
   /**
@@ -251,7 +255,7 @@ final class TransitionBuilder {
     for (BranchState branch : draft.branches) {
       if (branch.is(Status.HELD)) {
         byte[] result = branch.result();
-        confirms.add(new Fact.Held(branch.plan().name(), result == null ? NOTHING : result));
+        confirms.add(new Fact.Held(branch.plan().name(), result == null ? NO_RESULT : result));
       } else if (branch.is(Status.CANCELLING)) {
         cancels.add(branch.plan().name());
       }
@@ -496,10 +500,5 @@ final class TransitionBuilder {
   /** Returns whether a successful try with this result needs a confirm or cancel. */
   boolean isHeld(BranchState branch, byte[] result) {
     return participants.isHeld(branch.plan().participant(), result);
-  }
-
-  /** Reports an outcome to the callers that are currently waiting. */
-  void answer(Outcome<byte[]> outcome) {
-    effects.add(new Effect.Answer(outcome));
   }
 }

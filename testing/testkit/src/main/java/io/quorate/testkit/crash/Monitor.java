@@ -6,7 +6,6 @@ import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.machine.Call;
 import io.quorate.core.tx.machine.Standing;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,10 +36,6 @@ final class Monitor {
       transactions.put(id, known);
     }
     return known;
-  }
-
-  Collection<TxFacts> transactions() {
-    return transactions.values();
   }
 
   void acquired(Epoch epoch) {

@@ -14,11 +14,19 @@ import java.util.List;
  * before the tags, and its {@code END} record has no facts. An abandoned saga has no such fact.
  */
 public final class StoredEnd {
+  // The tags of the saga's facts.
+  private static final char RESOLVED = 10;
+  private static final char ENDED = 12;
+  private static final char ABANDONED = 24;
+
   // These strings have one character for each byte.
   private static final String FAMILY = "\4" + StoredTags.FAMILY;
-  private static final String UNDONE = "\14\0";
-  private static final String ONLY_ABANDONED = "\1\0\1\30";
-  private static final String TIME = "\12\0\0\0\6#trace\4\0\0\0\1#\0\0\0\5#time";
+  private static final String UNDONE = ENDED + "\0";
+
+  /** The format, a count of one fact, and its tag. */
+  private static final String ONLY_ABANDONED = "\1\0\1" + ABANDONED;
+
+  private static final String TIME = RESOLVED + "\0\0\0\6#trace\4\0\0\0\1#\0\0\0\5#time";
 
   /** The size of a record's time, including its marker. */
   public static final int TIME_BYTES = TIME.length() + Long.BYTES + Integer.BYTES;
