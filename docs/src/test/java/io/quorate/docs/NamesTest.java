@@ -58,6 +58,20 @@ final class NamesTest {
   }
 
   @Test
+  void the_methods_that_the_chapters_name_exist() {
+    var methods = new MethodNames(texts);
+
+    assertThat(texts.stream().flatMap(page -> MethodNames.named(page).stream()))
+        .hasSizeGreaterThan(200)
+        .filteredOn(name -> !methods.exists(name.message()))
+        .isEmpty();
+    assertThat(List.of("SagaPlan.advance", "Math.min")).allMatch(methods::exists);
+    // SagaPlan only calls the second one.
+    assertThat(List.of("SagaPlan.absent", "SagaPlan.needsUndo", "Absent.advance"))
+        .noneMatch(methods::exists);
+  }
+
+  @Test
   void a_forgotten_column_is_found() {
     String page =
         """
