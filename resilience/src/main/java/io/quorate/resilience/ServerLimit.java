@@ -35,6 +35,10 @@ import org.jspecify.annotations.Nullable;
  * grpc.health.v1.Health} bypass the limit.
  */
 public final class ServerLimit {
+  /**
+   * Takes no permit, so that a busy server does not appear to be dead, and gives no latency sample,
+   * because its quick responses would hide a queue.
+   */
   private static final String HEALTH = "grpc.health.v1.Health/";
 
   private static final Context.Key<Arrival> ARRIVAL = Context.key("quorate-arrival");
@@ -96,20 +100,11 @@ public final class ServerLimit {
   private final class Arrivals extends ServerStreamTracer.Factory {
     @Override
     public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-      return method.startsWith(HEALTH)
-          ? new HealthCheck()
-          : new Arrival(CallContext.read(headers), CallContext.timeoutNanos(headers));
-    }
-  }
-
-  /**
-   * Takes no permit, so that a busy server does not appear to be dead, and gives no latency sample,
-   * because its quick response would hide a queue. The calls that it makes are critical.
-   */
-  private static final class HealthCheck extends ServerStreamTracer {
-    @Override
-    public Context filterContext(Context context) {
-      return context.withValue(CallContext.IMPORTANCE, Importance.CRITICAL);
+      boolean isHealthCheck = method.startsWith(HEALTH);
+      return new Arrival(
+          isHealthCheck ? Importance.CRITICAL : CallContext.read(headers),
+          CallContext.timeoutNanos(headers),
+          /* needsPermit= */ !isHealthCheck);
     }
   }
 
@@ -117,6 +112,7 @@ public final class ServerLimit {
   private final class Arrival extends ServerStreamTracer {
     private final Importance importance;
     private final long timeoutNanos;
+    private final boolean needsPermit;
     private final long begunNanos = ticker.nanos();
     private final AtomicBoolean holdsPermit = new AtomicBoolean();
     private volatile int permit = ConcurrencyGate.REFUSED;
@@ -124,13 +120,14 @@ public final class ServerLimit {
     private volatile @Nullable InterruptibleListener<?> work;
     private volatile boolean hasResponded;
 
-    Arrival(Importance importance, long timeoutNanos) {
+    Arrival(Importance importance, long timeoutNanos, boolean needsPermit) {
+      this.needsPermit = needsPermit;
       this.importance = importance;
       this.timeoutNanos = timeoutNanos;
     }
 
     boolean isRefused() {
-      return permit == ConcurrencyGate.REFUSED;
+      return needsPermit && permit == ConcurrencyGate.REFUSED;
     }
 
     /**
@@ -139,8 +136,10 @@ public final class ServerLimit {
      */
     @Override
     public Context filterContext(Context context) {
-      permit = gate.tryEnter(importance, begunNanos);
-      holdsPermit.set(permit != ConcurrencyGate.REFUSED);
+      if (needsPermit) {
+        permit = gate.tryEnter(importance, begunNanos);
+        holdsPermit.set(permit != ConcurrencyGate.REFUSED);
+      }
       return context.withValues(ARRIVAL, this, CallContext.IMPORTANCE, importance);
     }
 

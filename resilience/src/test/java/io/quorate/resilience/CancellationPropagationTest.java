@@ -137,14 +137,16 @@ class CancellationPropagationTest {
   }
 
   /** The handlers occupy both executor threads, which gRPC also needs to deliver a cancellation. */
-  @Test
-  void handlers_are_interrupted_even_if_all_server_threads_are_busy() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"Stock/Find", "grpc.health.v1.Health/Check"})
+  void handlers_are_interrupted_even_if_all_server_threads_are_busy(String name) throws Exception {
+    var method = TextMethod.unary(name, true);
     Semaphore arrived = new Semaphore(0);
     Semaphore interrupted = new Semaphore(0);
     ExecutorService two = Executors.newFixedThreadPool(2);
     try (TestServer server =
         TestServer.unary(
-            FIND,
+            method,
             request -> {
               arrived.release();
               try {
@@ -156,8 +158,8 @@ class CancellationPropagationTest {
             },
             builder -> ServerLimit.protect(builder.executor(two), "stock", 4, 4))) {
       Channel channel = server.channel();
-      var first = ClientCalls.futureUnaryCall(channel.newCall(FIND, CallOptions.DEFAULT), "any");
-      var second = ClientCalls.futureUnaryCall(channel.newCall(FIND, CallOptions.DEFAULT), "any");
+      var first = ClientCalls.futureUnaryCall(channel.newCall(method, CallOptions.DEFAULT), "any");
+      var second = ClientCalls.futureUnaryCall(channel.newCall(method, CallOptions.DEFAULT), "any");
       arrived.acquire(2);
       first.cancel(true);
       second.cancel(true);
