@@ -33,7 +33,7 @@ class TenantBarriers {
   @PostConstruct
   @Scheduled(initialDelay = 10, fixedDelay = 10, timeUnit = TimeUnit.SECONDS)
   void createTables() {
-    for (String tenant : unprepared) {
+    for (String tenant : Set.copyOf(unprepared)) {
       try (Connection connection = poolOf(tenant).getConnection()) {
         barrier.createTable(connection);
         unprepared.remove(tenant);
