@@ -78,6 +78,10 @@ enum Invariant {
    * outcome and direction must match what the participants have done, unless a one-phase commit
    * became a {@code Hazard} because its server crashed.
    *
+   * <p>A {@code START_DURABLE} saga fsyncs its end only if it is old, which a replica whose clock
+   * has stood still cannot see. If a barrier then rejects the repeated steps as too old, a saga
+   * that was reported as done is parked. It is never undone.
+   *
    * <p>After lost records: does not hold.
    */
   STABLE_OUTCOME,

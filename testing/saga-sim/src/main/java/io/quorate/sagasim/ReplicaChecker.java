@@ -43,6 +43,9 @@ final class ReplicaChecker {
 
   void onOutcome(Outcome<?> outcome) {
     TxId tx = outcome.id();
+    if (outcome instanceof Outcome.Done && replica.mayHaveReadStaleClock()) {
+      sim.workload.onDoneWithStaleClock(tx);
+    }
     if (outcome instanceof Outcome.Parked
         && !replica.process.isDead()
         && !skipped.contains(tx)

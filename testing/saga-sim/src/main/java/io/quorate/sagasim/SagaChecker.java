@@ -65,6 +65,7 @@ final class SagaChecker {
   private final List<Signal> sent = new ArrayList<>();
   private final List<Signal> refused = new ArrayList<>();
   private final Set<State> reported = EnumSet.noneOf(State.class);
+  private boolean wasDoneWithStaleClock;
 
   /** The items whose action or compensation was sent, whether or not it arrived. */
   private final Set<String> begunItems = new TreeSet<>();
@@ -144,6 +145,19 @@ final class SagaChecker {
 
   void onReported(State outcome) {
     reported.add(outcome);
+  }
+
+  void onDoneWithStaleClock() {
+    wasDoneWithStaleClock = true;
+  }
+
+  /** Returns whether this is the one exception that {@link Invariant#STABLE_OUTCOME} states. */
+  private boolean isParkedAfterAStaleClock() {
+    return scenario.durability() == Durability.START_DURABLE
+        && wasDoneWithStaleClock
+        && effects.hasMetTooOld()
+        && timeline.course() == State.RUNNING
+        && !reported.contains(State.UNDONE);
   }
 
   Signal newSignal(String step, Payload value) {
@@ -481,7 +495,7 @@ final class SagaChecker {
     State outcome = timeline.course() == State.UNDOING ? State.UNDONE : timeline.course();
     if (!hasLostRecords() && outcome != State.ABANDONED) {
       require(
-          reported.stream().allMatch(outcome::equals),
+          reported.stream().allMatch(outcome::equals) || isParkedAfterAStaleClock(),
           Invariant.STABLE_OUTCOME,
           "it is " + outcome + ", but was reported as " + reported);
       require(

@@ -48,6 +48,10 @@ final class SagaEffects {
     }
   }
 
+  boolean hasMetTooOld() {
+    return !tooOld.isEmpty();
+  }
+
   void onTooOld(BranchRef ref) {
     tooOld.put(Release.baseName(ref.branch()) + ref.phase(), ref.branch());
   }

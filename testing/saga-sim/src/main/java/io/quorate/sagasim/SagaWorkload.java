@@ -70,6 +70,11 @@ final class SagaWorkload implements Workload {
   }
 
   @Override
+  public void onDoneWithStaleClock(TxId tx) {
+    checker(tx).onDoneWithStaleClock();
+  }
+
+  @Override
   public boolean wasParked(TxId tx) {
     return checker(tx).wasParked();
   }

@@ -48,6 +48,9 @@ interface Workload {
   /** Returns whether the committed history has ever parked a branch. */
   boolean wasParked(TxId tx);
 
+  /** Notes that a replica has reported success while its clock may have been behind. */
+  default void onDoneWithStaleClock(TxId tx) {}
+
   /**
    * Runs every second once the faults have stopped, and returns whether all work is finished.
    *

@@ -82,6 +82,12 @@ final class SagaSimulationTest {
     assertThat(Simulation.run(Kind.SAGA, 12862657386837L, SimTrace.hashed()).violation()).isNull();
   }
 
+  @Test
+  @Tag("integration")
+  void a_saga_that_a_suspended_replica_reported_as_done_is_at_worst_parked() {
+    assertThat(Simulation.run(Kind.SAGA, 21466578994679L, SimTrace.hashed()).violation()).isNull();
+  }
+
   @ParameterizedTest
   @CsvSource({"TCC, 920003527", "SAGA, 920001781", "SAGA, 920000028"})
   @Tag("integration")
