@@ -226,6 +226,16 @@ class RecoveryTest {
     assertThat(saga.calls()).containsExactly("~hold");
   }
 
+  @Test
+  void a_start_durable_saga_fsyncs_its_end_only_once_it_is_old() {
+    var young =
+        SagaDriver.begin(startDurable(), Shop.ORDER).ok("hold").ok("authorize").ok("capture");
+    var old = SagaDriver.begin(startDurable(), Shop.ORDER).ok("hold").ok("authorize").ok("capture");
+
+    assertThat(young.ok("ship").written()).containsExactly("END?");
+    assertThat(old.advanceTime(ofMinutes(60)).ok("ship").written()).containsExactly("END");
+  }
+
   private SagaDefinition<Shop.Order> startDurable() {
     return shop.named("lazy")
         .then(shop.hold)
