@@ -24,15 +24,13 @@ abstract class Recipes {
 
   SagaDefinition<Renewal> renewal(int version) {
     var steps = Step.on(Renewal.class);
+    String sql =
+        "update subscriptions set due = ?, attempt = attempt + 1 where id = ? and attempt = ?";
     Step.Work<Renewal> advance =
         (call, renewal) -> {
           boolean isPaid = call.undoReason().isEmpty();
-          update(
-              "update subscriptions set due = ?, attempt = attempt + 1 where id = ? and attempt ="
-                  + " ?",
-              now().plus(ofDays(isPaid ? 30 : 1)),
-              renewal.subscription(),
-              renewal.attempt());
+          Instant due = now().plus(ofDays(isPaid ? 30 : 1));
+          update(sql, due, renewal.subscription(), renewal.attempt());
         };
     return SagaDefinition.named("renewal", version, Renewal.class)
         .then(steps.pivot("charge", this::charge).retry(anHour).atMost(6))
