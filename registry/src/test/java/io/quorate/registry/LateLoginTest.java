@@ -184,6 +184,24 @@ final class LateLoginTest {
   }
 
   @Test
+  void logins_that_were_lost_during_an_election_do_not_hold_up_the_next_one() {
+    first.hasLeader = false;
+    first.swallowsLogins = true;
+    Registry registry = open(1);
+    for (int i = 0; i < 3; i++) {
+      var unused = registry.services();
+      world.advance(TIMEOUT.plusMillis(500));
+    }
+
+    first.hasLeader = true;
+    first.swallowsLogins = false;
+    CompletableFuture<?> read = registry.services();
+    world.advance(Duration.ofMillis(500));
+
+    assertThat(read).isCompleted();
+  }
+
+  @Test
   void closing_cancels_an_open_login() {
     first.swallowsLogins = true;
     Registry registry = open(1);

@@ -58,6 +58,8 @@ final class PasswordEtcd implements AutoCloseable {
     /** Whether the member accepts logins, but never answers them. */
     boolean swallowsLogins;
 
+    boolean hasLeader = true;
+
     private final long id;
     private long hashingUntilNanos = world.nanos();
 
@@ -116,6 +118,9 @@ final class PasswordEtcd implements AutoCloseable {
 
       @Override
       protected void checkedStart(Listener<R> listener, Metadata headers) {
+        if (!hasLeader && headers.keys().contains("hasleader")) {
+          throw Status.UNAVAILABLE.withDescription("etcdserver: no leader").asRuntimeException();
+        }
         String token = headers.get(TOKEN);
         if (ahead.contains(token)) {
           isHeld = checksToken;

@@ -72,7 +72,11 @@ final class LoginRequests {
    */
   CompletableFuture<Metadata> logIn(int number) {
     Member member = client.member(number, new Metadata());
-    CompletableFuture<Long> id = client.ping(member).thenApply(header -> header.getMemberId());
+    // Without a leader, a login waits for an election rather than for its hash.
+    CompletableFuture<Long> id =
+        client
+            .ping(client.member(number, EtcdClient.requiringLeader()))
+            .thenApply(header -> header.getMemberId());
     open.removeIf(each -> each.headers().isDone());
     CompletableFuture<Metadata> result =
         open.size() < OPEN_LOGINS_UNCHECKED
