@@ -7,6 +7,9 @@ import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.machine.TxEvent;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +30,24 @@ final class SagaLocks {
     builder.waitForLock(
         step.name(), new SagaState.LockWait(lock, since, tries, builder.now().plus(pause), holder));
     builder.emit(new TxEvent.WaitingForLock(builder.tx(), lock, holder));
+  }
+
+  /** Returns the locks that the saga's steps wait for. */
+  static List<String> awaited(SagaState<?> state) {
+    return state.lockWaits().isEmpty()
+        ? List.of()
+        : state.lockWaits().values().stream().map(SagaState.LockWait::lock).toList();
+  }
+
+  /** Makes the steps that wait for one lock due. The waits for other locks keep their backoff. */
+  static <I> SagaState<I> withoutBackoff(SagaState<I> state, String lock, Instant now) {
+    Map<String, SagaState.LockWait> waits = new LinkedHashMap<>(state.lockWaits());
+    waits.replaceAll(
+        (step, wait) ->
+            wait.lock().equals(lock)
+                ? new SagaState.LockWait(lock, wait.since(), wait.tries(), now, wait.holder())
+                : wait);
+    return state.with(state.inFlight(), waits, state.polls());
   }
 
   /** Returns whether the step's lock timeout has expired. */

@@ -1,0 +1,100 @@
+package io.quorate.core.internal.tx.engine;
+
+import io.quorate.core.internal.tx.protocol.LockingProtocol;
+import io.quorate.core.tx.log.LogRecord;
+import io.quorate.core.tx.log.TransactionLogException;
+import io.quorate.core.tx.machine.UnreadableHistoryException;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The semantic locks that one in-memory transaction holds or waits for. It keeps the engine's
+ * {@link LockWaiters} current, and wakes them when the transaction ends. Except for {@link #wake},
+ * it is accessed only by the transaction's jobs.
+ */
+final class LiveLocks<S> {
+  private final Collaborators with;
+  private final LiveTransaction<S> live;
+  private final @Nullable LockingProtocol<S> protocol;
+
+  /** Sorted, so that a simulation wakes the waiters of several locks in a reproducible order. */
+  private final Set<String> held = new TreeSet<>();
+
+  /** The locks for which this transaction is among the {@link LockWaiters}. */
+  private List<String> awaited = List.of();
+
+  @SuppressWarnings("unchecked") // A protocol has one type of state.
+  LiveLocks(Collaborators with, LiveTransaction<S> live) {
+    this.with = with;
+    this.live = live;
+    protocol = live.protocol() instanceof LockingProtocol<?> own ? (LockingProtocol<S>) own : null;
+  }
+
+  /** Notes the locks that records in the log have acquired. */
+  void onAcquired(List<LogRecord> records) {
+    for (LogRecord record : records) {
+      held.addAll(record.locks());
+    }
+  }
+
+  /** Follows a transition whose state is published. */
+  void onTransition(List<LogRecord> records) {
+    onAcquired(records);
+    if (protocol != null) {
+      await(protocol.awaitedLocks(live.state()));
+    }
+    if (!records.isEmpty() && records.getLast().kind() == LogRecord.Kind.END) {
+      held.forEach(with.lockWaiters()::wakeOldest);
+    }
+  }
+
+  void onEvicted() {
+    await(List.of());
+  }
+
+  /** Replaces the awaited locks. A wait that continues keeps its place. */
+  private void await(List<String> locks) {
+    if (locks.equals(awaited)) {
+      return;
+    }
+    for (String lock : awaited) {
+      if (!locks.contains(lock)) {
+        with.lockWaiters().remove(lock, this);
+      }
+    }
+    locks.forEach(lock -> with.lockWaiters().add(lock, this));
+    awaited = locks;
+  }
+
+  /**
+   * Requests a released lock in the background. A closing engine wakes nobody: each waiter would
+   * prolong the shutdown, and the last one would hold the lock until it is recovered.
+   */
+  void wake(String lock) {
+    if (with.lifecycle().isRunning()) {
+      with.table().submit(live.tx(), entry -> request(lock));
+    }
+  }
+
+  private void request(String lock) throws TransactionLogException, UnreadableHistoryException {
+    try {
+      if (protocol != null && awaited.contains(lock)) {
+        Loggers.ignoringFailure(
+            () ->
+                Loggers.of(with.port()).debug("lock waiter woken tx={} lock={}", live.tx(), lock));
+        live.tickFrom(protocol.withoutBackoff(live.state(), lock, live.now()));
+      }
+    } catch (Throwable failed) {
+      onEvicted(); // The failure is about to evict the transaction.
+      throw failed;
+    } finally {
+      // A waiter that was cancelled, has timed out or has left memory passes the wake-up on. One
+      // that still waits has lost the lock to a new holder, whose end wakes it again.
+      if (!held.contains(lock) && !awaited.contains(lock)) {
+        with.lockWaiters().wakeOldest(lock);
+      }
+    }
+  }
+}
