@@ -143,17 +143,21 @@ class OperatorHttpTest {
   }
 
   @Test
-  void the_host_check_is_optional_and_covers_the_api_and_its_console() throws Exception {
+  void the_host_check_covers_the_api_and_its_console() throws Exception {
     server.createContext("/named/", TxHttp.operator(sagas.operator(), Set.of("Ops.example")));
 
     for (String request :
-        List.of("GET /ops/inventory", "POST /ops/cancel/a", "GET /ops/console/")) {
+        List.of(
+            "GET /ops/inventory",
+            "POST /ops/cancel/a",
+            "GET /ops/console/",
+            "GET /bare/inventory")) {
       assertThat(sendWithHost("ops.example", request)).contains(" 403 ", "Host: ops.example");
     }
-    for (String path : List.of("/named/inventory", "/named/console/", "/bare/inventory")) {
+    for (String path : List.of("/named/inventory", "/named/console/")) {
       assertThat(sendWithHost("ops.example:8090", "GET " + path)).startsWith("HTTP/1.1 200");
     }
-    assertThat(sendWithHost("localhost", "GET /ops/inventory")).startsWith("HTTP/1.1 200");
+    assertThat(sendWithHost("localhost", "GET /bare/inventory")).startsWith("HTTP/1.1 200");
     assertThatThrownBy(() -> TxHttp.operator(sagas.operator(), Set.of("ops.example:80")))
         .hasMessageContaining("host: \"ops.example:80\" (expected: a host name");
   }
@@ -364,6 +368,36 @@ class OperatorHttpTest {
     assertReply(post("/ops/retry-search?definition=slow", audit), 200, "\"retried\":0");
     assertReply(post("/ops/retry-search?definition=deliver", audit), 200, "\"retried\":2");
     assertReply(get("/ops/transactions/b"), 200, "\"by\":\"ann\",\"why\":\"T-1\"");
+  }
+
+  @Test
+  void a_plus_sign_is_a_space_in_a_query_but_not_in_a_path() throws Exception {
+    park("a+b");
+    String audit = "{\"by\":\"ann\",\"why\":\"T-1\"}";
+
+    assertReply(get("/ops/transactions/a+b"), 200, "\"id\":\"a+b\"");
+    assertReply(post("/ops/retry-all?cause=Exception:%2Bno", audit), 200, "\"retried\":0");
+    assertReply(post("/ops/retry-all?cause=Exception:+no", audit), 200, "\"retried\":1");
+  }
+
+  @Test
+  void a_step_that_is_still_being_retried_can_be_resolved() throws Exception {
+    Step<Shop.Order, Void> ship =
+        shop.steps.retriable(
+            "ship",
+            (call, order) -> {
+              throw new IllegalStateException("no truck");
+            });
+    var retried = shop.named("retried").then(ship).build();
+    try (TestSagas virtual = TestSagas.open(retried)) {
+      server.createContext("/virtual/", TxHttp.operator(virtual.coordinator().operator()));
+      virtual.run(retried, new TxId("a"), ORDER);
+      virtual.advance(Duration.ofMinutes(5));
+      String done =
+          "{\"branch\":\"ship\",\"action\":\"TAKE_AS_DONE\",\"by\":\"ann\",\"why\":\"x\"}";
+
+      assertReply(post("/virtual/resolve/a", done), 200, "\"outcome\":\"done\"");
+    }
   }
 
   @Test

@@ -1,5 +1,8 @@
 package io.quorate.core.tx.remote.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URLDecoder;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -13,7 +16,7 @@ record RequestQuery(Map<String, String> values) {
   }
 
   /**
-   * Parses a query string.
+   * Parses a query string in the encoding of HTML forms, where a plus sign is a space.
    *
    * @param raw the percent-encoded query, or {@code null} if there is none
    * @param names the allowed parameters
@@ -24,13 +27,13 @@ record RequestQuery(Map<String, String> values) {
     if (raw != null && !raw.isEmpty()) {
       for (String pair : raw.split("&", -1)) {
         int equals = pair.indexOf('=');
-        String name = RequestPath.decoded(equals < 0 ? pair : pair.substring(0, equals));
+        String name = URLDecoder.decode(equals < 0 ? pair : pair.substring(0, equals), UTF_8);
         if (!names.contains(name)) {
           throw new IllegalArgumentException(
               "parameter: \"%s\" (expected: one of %s)"
                   .formatted(name, names.stream().sorted().toList()));
         }
-        String value = equals < 0 ? "" : RequestPath.decoded(pair.substring(equals + 1));
+        String value = equals < 0 ? "" : URLDecoder.decode(pair.substring(equals + 1), UTF_8);
         if (values.put(name, value) != null) {
           throw new IllegalArgumentException(name + ": twice (expected: once)");
         }
