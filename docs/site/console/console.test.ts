@@ -40,7 +40,7 @@ test('an operator finds a parked saga by tag, reads its error and retries it, by
   await event(page, /Failed.*attempts 1–2/).waitFor();
   await event(page, /Started.*Payload hidden/).waitFor();
   await button(page, 'approval Skipped signal').waitFor();
-  await button(page, 'charge-card Done pivot unchecked').waitFor();
+  await button(page, 'charge-card Done pivot default').waitFor();
 
   await button(page, 'Retry').press('Enter');
   await page.keyboard.type('carrier is back\n');

@@ -83,6 +83,34 @@ final class ConsoleTest {
   }
 
   @Test
+  void a_step_that_is_still_being_retried_offers_its_resolutions() throws IOException {
+    Step.Work<String> fail =
+        (context, input) -> {
+          throw new IOException("no carrier");
+        };
+    var retried =
+        SagaDefinition.named("order", 1, String.class)
+            .then(Step.on(String.class).retriable("ship", fail))
+            .build();
+    try (TestSagas other = TestSagas.open(retried)) {
+      var console =
+          new ConsoleClient(
+              TxConsole.builder()
+                  .coordinator("shop", other.coordinator()::operator)
+                  .authorizer(caller -> caller.header("User"))
+                  .build());
+      other.run(retried, ID, "");
+      other.advance(Duration.ofMinutes(5));
+      assertThat(console.show("a"))
+          .contains("'state':'RETRYING'", "'actions':['RETRY','TAKE_AS_DONE']");
+
+      console.act("'id':'a','action':'TAKE_AS_DONE','step':'ship','why':'T-1'", OPERATOR);
+
+      assertThat(other.outcome(ID)).isInstanceOf(Outcome.Done.class);
+    }
+  }
+
+  @Test
   void a_cancellation_without_effect_is_an_error() throws IOException {
     assertThat(client.act(CANCEL, OPERATOR).status()).isEqualTo(200);
     assertThat(showToOperator("a")).contains("T-1 (by on-call)", "'canCancel':false");
