@@ -3,9 +3,7 @@ package io.quorate.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.quorate.harness.Installed;
 import io.quorate.saga.TestSagas;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -56,14 +54,14 @@ final class InventoryGaugeTest {
                 series("a", 2, false),
                 series("b", 2, true));
 
-    check(directory, test);
+    AlertRules.check(directory, test);
   }
 
   @Test
   @Tag("integration")
   void the_alert_for_a_stuck_branch_fires_only_while_it_keeps_failing(@TempDir Path directory)
       throws Exception {
-    check(
+    AlertRules.check(
         directory,
         """
         rule_files: ['%s/docs/operations/services-alerts.yaml']
@@ -78,18 +76,6 @@ final class InventoryGaugeTest {
                 exp_samples: [{labels: '{quorate_tx_branch="stock"}', value: 1}]
         """
             .formatted(System.getProperty("quorate.root")));
-  }
-
-  private static void check(Path directory, String test) throws Exception {
-    var result =
-        Installed.command(
-                "promtool",
-                "test",
-                "rules",
-                Files.writeString(directory.resolve("test.yaml"), test))
-            .run();
-
-    assertThat(result.exitCode()).as(result.output()).isZero();
   }
 
   private static String series(String instance, int version, boolean isRunnable) {
