@@ -47,7 +47,11 @@ record ConsoleGuard(Set<String> hosts) {
     String name = hostHeader.toLowerCase(Locale.ROOT).replaceFirst(":\\d+$", "");
     if (!LITERAL.matcher(name).matches() && !hosts.contains(name)) {
       throw new AdminException(
-          403, "Host: " + name + " (expected: localhost, an IP address, or an allowed host name)");
+          403,
+          "Host: "
+              + name
+              + " (expected: localhost, an IP address, or a name that is allowed by"
+              + " TxHttp.operator(), allowHost() or quorate.console.allowed-hosts)");
     }
   }
 
