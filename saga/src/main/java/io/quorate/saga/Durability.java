@@ -19,7 +19,7 @@ public enum Durability {
    * <p>After a crash or a restart, including a deployment, a saga that had begun to run only moves
    * forward, because its caller may already have received a successful outcome: its deadline and
    * cancellation requests no longer apply, and a step that exhausts its retries is parked instead
-   * of undoing the saga.
+   * of undoing the saga. An operator cannot undo it either, except by taking its pivot as undone.
    *
    * <p>A saga with a wait, a request or an external step cannot use this durability.
    */

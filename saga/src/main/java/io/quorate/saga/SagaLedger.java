@@ -1,5 +1,6 @@
 package io.quorate.saga;
 
+import io.quorate.core.internal.tx.call.Causes;
 import io.quorate.core.tx.Phase;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -85,6 +86,14 @@ record SagaLedger(
 
   boolean forward() {
     return undoing == null;
+  }
+
+  /**
+   * Returns the reason for the rollback as callers and steps may read it, without the error that it
+   * quotes for operators; {@code null} while the saga moves forward.
+   */
+  @Nullable String undoReason() {
+    return undoing == null ? null : Causes.withoutError(undoing);
   }
 
   /** Returns the steps that have no result, but may have been called under the current version. */
