@@ -17,7 +17,8 @@ import java.time.Instant;
  * @param attempt the attempt number, starting at 1 for each phase
  * @param epoch the coordinator's fencing token
  * @param startedAt when the transaction began, by the log's clock; lets a participant reject a
- *     transaction that is older than its retained deduplication records
+ *     transaction that is older than its retained deduplication records, and tell it from another
+ *     with the same ID. It must be the same in every call of the transaction
  */
 public record BranchRef(
     TxId tx, String branch, Phase phase, int attempt, Epoch epoch, Instant startedAt) {

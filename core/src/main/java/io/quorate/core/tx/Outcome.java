@@ -23,7 +23,8 @@ public sealed interface Outcome<R> {
    * Returns the stable JSON form of this outcome, which Jackson 2 and 3 write automatically: {@code
    * kind} ({@code done}, {@code undone}, {@code pending}, {@code parked} or {@code hazard}),
    * followed by the record's components. IDs are strings, the direction is in lower case, and a
-   * {@code null} value is omitted.
+   * {@code null} value is omitted. This form is meant for customers, so the reason of a {@link
+   * Parked} and the facts of a {@link Hazard} are replaced by {@code waits for an operator}.
    */
   @JsonValue // Has no arguments, because javac warns about them in projects without Jackson.
   default Map<String, Object> toMap() {
@@ -61,7 +62,8 @@ public sealed interface Outcome<R> {
   /**
    * The transaction was rolled back, and none of its effects remain. This outcome is final.
    *
-   * @param why the original cause of the rollback
+   * @param why the original cause of the rollback. A caller gets the text of a refusal, but not
+   *     that of an error, which can quote other customers' data; operators see it in the timeline
    */
   record Undone<R>(TxId id, String why) implements Outcome<R> {
     public Undone {
@@ -91,7 +93,7 @@ public sealed interface Outcome<R> {
    * safely be repeated, or the records do not match the definition.
    *
    * @param branch the name of the stuck branch
-   * @param why the error of the last attempt
+   * @param why the error of the last attempt, which is for operators and can quote any data
    * @param attempts the number of attempts made
    */
   record Parked<R>(TxId id, String branch, String why, int attempts) implements Outcome<R> {

@@ -1,7 +1,10 @@
 package io.quorate.core.internal.tx.call;
 
 import io.quorate.core.tx.Verdict;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** How the application's code ended. */
 public sealed interface Ending {
@@ -18,13 +21,15 @@ public sealed interface Ending {
 
     /** Returns whether the exception or one of its causes matches. */
     boolean matches(Predicate<Throwable> test) {
-      Throwable each = thrown;
-      for (int depth = 0; each != null && depth < CAUSES_MAX; depth++, each = each.getCause()) {
-        if (test.test(each)) {
-          return true;
-        }
-      }
-      return false;
+      return find(test).isPresent();
+    }
+
+    /** Returns the first that matches, of the exception and its causes. */
+    Optional<Throwable> find(Predicate<Throwable> test) {
+      return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+          .limit(CAUSES_MAX)
+          .filter(test)
+          .findFirst();
     }
   }
 

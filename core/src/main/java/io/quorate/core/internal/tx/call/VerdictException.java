@@ -26,6 +26,6 @@ public final class VerdictException extends RuntimeException {
         return carrier.verdict;
       }
     }
-    return Verdict.Unknown.of(thrown);
+    return RejectedCallException.verdictOr(Verdict.Unknown.of(thrown), thrown);
   }
 }

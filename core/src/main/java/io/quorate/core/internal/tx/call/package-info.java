@@ -15,7 +15,8 @@
  *   <li>A <em>change</em> is a request that may modify a participant's data.
  *   <li>A step's <em>check</em> is the evidence that its verdict needs. A <em>guarded</em> step
  *       needs receipts, an <em>external</em> one the declared statuses of another party's API, and
- *       an <em>unchecked</em> one only a normal return.
+ *       an <em>unchecked</em> one only a normal return. By <em>default</em>, a step needs a normal
+ *       return that no recorded change contradicts.
  * </ul>
  */
 @NullMarked

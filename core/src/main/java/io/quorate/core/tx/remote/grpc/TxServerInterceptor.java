@@ -1,5 +1,7 @@
 package io.quorate.core.tx.remote.grpc;
 
+import static java.util.Objects.requireNonNull;
+
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall;
@@ -8,8 +10,10 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.remote.MalformedHeaderException;
 
 /** Reads the branch from calls; see {@link TxGrpc#serverInterceptor}. */
@@ -34,14 +38,24 @@ final class TxServerInterceptor implements ServerInterceptor {
         new ForwardingServerCall.SimpleForwardingServerCall<>(call) {
           @Override
           public void close(Status status, Metadata trailers) {
+            if (attempt.exchanges().isEmpty()) {
+              super.close(status, trailers);
+              return;
+            }
+            Verdict claim =
+                status.isOk()
+                    ? new Verdict.Ok(new byte[0])
+                    : TxGrpc.verdictOf(status.asRuntimeException(trailers));
+            Verdict verdict = attempt.confirm(claim);
+            StatusRuntimeException other = verdict.equals(claim) ? null : TxGrpc.failureOf(verdict);
             // The service may reuse its trailers, as those of a constant exception.
             Metadata all = new Metadata();
-            all.merge(trailers);
+            all.merge(other == null ? trailers : requireNonNull(other.getTrailers()));
             all.discardAll(TxMetadata.RECEIPT);
             attempt
                 .receipt()
                 .ifPresent(receipt -> all.put(TxMetadata.RECEIPT, receipt.format(ref)));
-            super.close(status, attempt.exchanges().isEmpty() ? trailers : all);
+            super.close(other == null ? status : other.getStatus(), all);
           }
         };
     // The context is cancelled when the call ends, in whichever way.
