@@ -1,5 +1,6 @@
 package io.quorate.core.wal;
 
+import io.quorate.core.internal.cli.Shell;
 import java.util.List;
 
 /**
@@ -16,7 +17,7 @@ public final class WalCorruptException extends WalException {
   WalCorruptException(String directory, List<LostRange> lost) {
     super(
         "%s: cannot read %s, so acknowledged records may be lost; inspect the log with ./quorate wal verify %s"
-                .formatted(directory, lost, directory)
+                .formatted(directory, lost, Shell.quote(directory))
             + " (WalTool), restore a copy, or open with onRot REPORT to skip the lost"
             + " records",
         null);

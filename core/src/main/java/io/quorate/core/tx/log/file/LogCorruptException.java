@@ -1,5 +1,6 @@
 package io.quorate.core.tx.log.file;
 
+import io.quorate.core.internal.cli.Shell;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,10 +18,9 @@ public final class LogCorruptException extends RuntimeException {
    */
   LogCorruptException(String directory, String at, String what, @Nullable Throwable cause) {
     super(
-        "%s%s: %s (the log is damaged); inspect it with ./quorate txlog list %s"
-                .formatted(directory, at, what, directory)
-            + " (TransactionLogTool) and ./quorate wal verify %s (WalTool), and restore a copy"
-                .formatted(directory),
+        ("%s%s: %s (the log is damaged); inspect it with ./quorate txlog list %4$s"
+             + " (TransactionLogTool) and ./quorate wal verify %4$s (WalTool), and restore a copy")
+            .formatted(directory, at, what, Shell.quote(directory)),
         cause);
   }
 }
