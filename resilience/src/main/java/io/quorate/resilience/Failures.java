@@ -84,7 +84,7 @@ final class Failures {
             });
   }
 
-  /** Returns whether no connection could be made, so that the request was not sent. */
+  /** Returns whether no connection could be made, so that one request was not sent. */
   static boolean isBeforeService(Throwable failure) {
     return chain(failure).stream().anyMatch(ConnectException.class::isInstance);
   }

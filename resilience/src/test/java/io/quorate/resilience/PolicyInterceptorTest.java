@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
@@ -22,7 +25,9 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.ServerCalls;
+import io.quorate.harness.Ports;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -33,6 +38,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Unary gRPC calls under a policy, with blocking stubs. */
 @Timeout(300)
@@ -107,6 +114,33 @@ class PolicyInterceptorTest {
   void an_idempotent_method_is_retried() {
     assertThat(call(FIND, "once UNAVAILABLE", "")).isEqualTo("once UNAVAILABLE");
     assertThat(requests).hasValue(2);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"UNARY", "SERVER_STREAMING"})
+  void any_method_is_retried_while_the_connection_is_refused(MethodDescriptor.MethodType type) {
+    ClientInterceptor counter =
+        new ClientInterceptor() {
+          @Override
+          public <Q, A> ClientCall<Q, A> interceptCall(
+              MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+            requests.incrementAndGet();
+            return next.newCall(method, options);
+          }
+        };
+    Policy policy = Policy.of("stock", PolicyConfig.parse("timeout=1h, backoff=1ms, attempts=3"));
+    channel.shutdownNow();
+    channel =
+        policy.channel(
+            ManagedChannelBuilder.forAddress("127.0.0.1", Ports.reserve())
+                .usePlaintext()
+                .intercept(counter));
+    MethodDescriptor<String, String> take = TextMethod.of(type, "Stock/Take", false);
+
+    assertThatThrownBy(
+            () -> ClientCalls.blockingUnaryCall(channel, take, CallOptions.DEFAULT, "lamp"))
+        .hasRootCauseInstanceOf(ConnectException.class);
+    assertThat(requests).hasValue(3);
   }
 
   /** Otherwise gRPC's retries would multiply those of the policy. */

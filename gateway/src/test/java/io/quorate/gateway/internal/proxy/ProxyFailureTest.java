@@ -180,6 +180,21 @@ class ProxyFailureTest {
   }
 
   @Test
+  void policy_retries_a_post_whose_connection_was_refused() throws Exception {
+    int status = Ports.reserve();
+    site.configure(
+        """
+        status: 127.0.0.1:%d
+        routes: {name: web, to: 'http://127.0.0.1:%d', policy: 'timeout=5min, attempts=2, backoff=1ms'}
+        """
+            .formatted(status, Ports.reserve()));
+
+    assertThat(site.connect().send(post("POST", 5)).read().status()).isEqualTo(503);
+    assertThat(ReplicasTest.get(status, "/metrics").body())
+        .containsPattern("(?m)^quorate_resilience_retries_total\\S* 1.0$");
+  }
+
+  @Test
   void policy_does_not_repeat_a_post_whose_connection_broke() throws Exception {
     site.route("to: $A, policy: 'timeout=5min, attempts=3, backoff=1ms'");
     once(site.a, (request, wire) -> wire.close());
