@@ -7,10 +7,15 @@ import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKMatcher;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.OctetSequenceKey;
+import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -20,10 +25,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Key caching, refresh and issuer outages, on a manual clock. */
+/** Key caching, refresh and issuer outages, on a manual clock; the encodings of key files. */
 @Timeout(300)
 class IssuerKeysTest {
+  private static final String KEY_SET =
+      "{\"keys\": [{\"kty\": \"oct\", \"kid\": \"clé\", \"k\": \"AA\"}]}";
+
   private final AtomicLong now = new AtomicLong();
   private final AtomicInteger fetches = new AtomicInteger();
   private volatile CompletableFuture<JWKSet> response = new CompletableFuture<>();
@@ -135,5 +146,28 @@ class IssuerKeysTest {
       }
     }
     assertThat(fetches).hasValue(1);
+  }
+
+  private static IssuerKeys inFile(Path file) {
+    return IssuerKeys.of(new TokenIssuer("https://login.example", Set.of("shop"), file.toString()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void key_file_with_a_byte_order_mark_is_read(String charset, @TempDir Path directory)
+      throws IOException {
+    Path file = Files.write(directory.resolve("keys"), ("\uFEFF" + KEY_SET).getBytes(charset));
+    assertThat(inFile(file).find(new JWKMatcher.Builder().keyID("clé").build())).hasSize(1);
+  }
+
+  @Test
+  void unreadable_key_file_is_rejected_with_the_cause(@TempDir Path directory) throws IOException {
+    Path file = directory.resolve("keys");
+    assertThatThrownBy(() -> inFile(file)).hasCauseInstanceOf(FileNotFoundException.class);
+
+    Files.writeString(file, KEY_SET, StandardCharsets.ISO_8859_1);
+    assertThatThrownBy(() -> inFile(file))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageStartingWith(file + ": not valid UTF-8");
   }
 }

@@ -46,6 +46,16 @@ class TlsIdentityTest {
     return "written.key";
   }
 
+  @ParameterizedTest
+  @CsvSource({"UTF-8, \uFEFF", "UTF-16LE, \uFEFF", "UTF-16BE, \uFEFF", "ISO-8859-1, '# Zürich\n'"})
+  void pem_is_read_in_any_encoding(String charset, String before) throws IOException {
+    for (String kind : List.of(".crt", ".key")) {
+      String pem = Files.readString(folder.resolve("own" + kind));
+      Files.write(folder.resolve("saved" + kind), (before + pem).getBytes(charset));
+    }
+    assertThat(read("saved.crt", "saved.key")).isEqualTo(read("own.crt", "own.key"));
+  }
+
   @Test
   void ec_key_in_sec_1_is_read() throws IOException {
     PrivateKey key = read("own.crt", "own.key");
