@@ -168,7 +168,7 @@ class EtcdProcessTest {
   }
 
   @Test
-  void clients_and_members_can_use_tls() throws Exception {
+  void clients_and_members_can_use_tls_and_a_trusted_ca_requires_certificates() throws Exception {
     members.scheme = "https";
     String[] names = new String[NODES];
     for (int node = 0; node < NODES; node++) {
@@ -222,11 +222,9 @@ class EtcdProcessTest {
       "--cert-file=" + certificate,
       "--key-file=" + key,
       "--trusted-ca-file=" + trust,
-      "--client-cert-auth",
       "--peer-cert-file=" + certificate,
       "--peer-key-file=" + key,
-      "--peer-trusted-ca-file=" + trust,
-      "--peer-client-cert-auth"
+      "--peer-trusted-ca-file=" + trust
     };
   }
 
