@@ -64,6 +64,15 @@ public interface StateMachine {
    */
   void restore(InputStream in) throws IOException;
 
+  /**
+   * Returns the limit of the {@link io.quorate.raft.session.SessionMachine} that receives this
+   * machine's commands, or 0 if there is none. A node stores the value, and refuses to replay its
+   * log under another one. Override this method only to forward it to a machine that you wrap.
+   */
+  default int sessionsMax() {
+    return 0;
+  }
+
   /** An immutable view of the state at one index. */
   interface View extends AutoCloseable {
 

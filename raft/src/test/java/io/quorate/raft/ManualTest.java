@@ -34,21 +34,10 @@ final class ManualTest {
 
   @TempDir Path directory;
 
-  /** Returns the manual, with the earlier restore procedures after the backup that they use. */
-  private static String manual() throws IOException {
-    String manual = Files.readString(Path.of("../docs/operations/raft.md"));
-    String older = Files.readString(Path.of("../docs/upgrading-older.md"));
-    String first = "### Restore on one node";
-    String next = "## When a majority is lost";
-    assertThat(older).containsSubsequence(first, "### Restore by copying");
-    assertThat(manual).containsOnlyOnce(next);
-    return manual.replace(next, older.substring(older.indexOf(first)) + next);
-  }
-
   private static String script() throws IOException {
     StringBuilder script =
         new StringBuilder(Files.readString(Path.of("src/test/resources/manual.sh")));
-    Matcher part = PART.matcher(manual());
+    Matcher part = PART.matcher(Files.readString(Path.of("../docs/operations/raft.md")));
     String heading = "";
     while (part.find()) {
       if (part.group(1) != null) {
