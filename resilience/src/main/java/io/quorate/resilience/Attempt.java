@@ -12,6 +12,12 @@ import org.jspecify.annotations.Nullable;
  * until either {@link #close} or {@link #cancel} is called.
  */
 abstract class Attempt extends CallWatch.Watched {
+  /**
+   * The attempts of a transaction's call whose errors the circuit breaker counts. A saga retries
+   * for up to an hour, so one order with a bug would otherwise keep a quiet service's breaker open.
+   */
+  private static final int STEP_ATTEMPTS_COUNTED = 3;
+
   private static final VarHandle COUNTED;
 
   static {
@@ -29,6 +35,7 @@ abstract class Attempt extends CallWatch.Watched {
   private final long begunNanos;
   private final long slowNanos;
   private final long endNanos;
+  private final boolean isLateRetryOfStep = isLateRetryOfStep();
 
   /** Whether the breaker has received the result. */
   private volatile boolean counted;
@@ -69,6 +76,11 @@ abstract class Attempt extends CallWatch.Watched {
     long slow = now + settings.slowNanos();
     slowNanos = slow - this.endNanos < 0 ? slow : this.endNanos;
     dueNanos = slowNanos;
+  }
+
+  private static boolean isLateRetryOfStep() {
+    var step = io.quorate.core.internal.tx.call.Attempt.current();
+    return step != null && step.ref().attempt() > STEP_ATTEMPTS_COUNTED;
   }
 
   @Override
@@ -152,6 +164,8 @@ abstract class Attempt extends CallWatch.Watched {
         // Release a second probe permit, so that inconclusive business exceptions widen a
         // half-open breaker instead of throttling a healthy service indefinitely.
         settings.breaker().cancel(entered);
+      } else if (isLateRetryOfStep && found.kind() == Kind.FAILURE && !isLate) {
+        uncount();
       } else {
         count(now, settings.breaker().window().toRecord(found, result, failure));
       }
