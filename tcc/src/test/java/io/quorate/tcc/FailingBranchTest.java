@@ -121,6 +121,28 @@ final class FailingBranchTest {
   }
 
   @Test
+  void a_long_outage_leaves_a_short_history_from_which_a_restart_continues() throws Exception {
+    var outage = new Outage();
+    try (var log = open();
+        var tcc = TccCoordinator.open(log, outage.stock)) {
+      var unused = tcc.runAsync(ID, TIMEOUT, outage.stock.with("sofa"));
+      outage.awaitCalls(200);
+    }
+    int attempts = outage.calls.size();
+    outage.calls.clear();
+
+    try (var log = open();
+        var tcc = TccCoordinator.open(log, outage.stock)) {
+      outage.awaitCalls(1);
+      outage.isRepaired = true;
+
+      assertThat(tcc.run(ID, TIMEOUT, outage.stock.with("sofa"))).isInstanceOf(Outcome.Done.class);
+      assertThat(outage.calls.getFirst().attempt()).isBetween(129, attempts + 1);
+      assertThat(log.read(ID)).hasSizeLessThan(50);
+    }
+  }
+
+  @Test
   void a_leased_transaction_is_fsynced_before_it_is_reported_as_pending() throws Exception {
     var stock = stock(false);
     try (var log = open();

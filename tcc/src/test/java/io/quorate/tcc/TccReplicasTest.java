@@ -3,6 +3,7 @@ package io.quorate.tcc;
 import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.TxId;
@@ -10,6 +11,8 @@ import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
+import io.quorate.core.tx.machine.Resolution;
+import io.quorate.core.tx.machine.Resolution.Action;
 import io.quorate.core.tx.remote.Inquiry;
 import io.quorate.core.tx.runtime.CoordinatorState;
 import io.quorate.core.tx.runtime.RuntimeConfig;
@@ -118,6 +121,33 @@ class TccReplicasTest {
         .isInstanceOf(isConfirmed ? Outcome.Done.class : Outcome.Undone.class);
     assertThat(hotel.confirmed()).hasSize(isConfirmed ? 1 : 0);
     assertThat(hotel.held()).isEmpty();
+  }
+
+  @Test
+  void a_long_outage_stays_with_its_owner_is_taken_over_and_can_be_resolved_on_any_replica()
+      throws Exception {
+    var outage = new Outage();
+    first.close();
+    second.close();
+    first = TccCoordinator.share(log, CONFIG, outage.stock);
+    second = TccCoordinator.share(log, CONFIG, outage.stock);
+    var unused = first.runAsync(ID, LONG, outage.stock.with("sofa"));
+
+    outage.awaitCalls(100);
+    assertThat(outage.calls)
+        .extracting(BranchRef::epoch)
+        .containsOnly(outage.calls.getFirst().epoch());
+    assertThat(outage.calls).extracting(BranchRef::attempt).isSorted().doesNotHaveDuplicates();
+
+    first.close();
+    outage.calls.clear();
+    outage.awaitCalls(100);
+    try (var third = TccCoordinator.share(log, CONFIG, outage.stock)) {
+      third.operator().resolve(ID, new Resolution("stock", Action.TAKE_AS_DONE, "ann", "by hand"));
+
+      assertThat(third.run(ID, LONG, outage.stock.with("sofa"))).isInstanceOf(Outcome.Done.class);
+    }
+    assertThat(log.read(ID)).hasSizeLessThan(50);
   }
 
   @Test

@@ -215,6 +215,10 @@ final class TxDriver {
         .toList();
   }
 
+  List<LogRecord> history() {
+    return history;
+  }
+
   /** Returns the outcomes reported to callers so far. */
   List<Outcome<byte[]>> outcomes() {
     return outcomes;
