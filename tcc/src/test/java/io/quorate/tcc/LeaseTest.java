@@ -46,6 +46,7 @@ class LeaseTest {
 
   private final CountDownLatch tryStartedAtB = new CountDownLatch(1);
   private volatile CountDownLatch resumeB = new CountDownLatch(0);
+  private volatile Instant startedAt = Instant.EPOCH;
   private Bank a;
   private Bank b;
   private Participant<Move, String> bankA;
@@ -62,6 +63,7 @@ class LeaseTest {
             new Resource<>() {
               @Override
               public String reserve(TccCall<String> call, Move move) throws Exception {
+                startedAt = call.branch().startedAt();
                 tryStartedAtB.countDown();
                 TccCoordinatorTest.await(resumeB);
                 return accounts.reserve(call, move);
@@ -176,7 +178,7 @@ class LeaseTest {
   }
 
   @Test
-  void a_rerun_that_commits_between_the_inquiry_and_the_cancel_is_not_undone() throws Exception {
+  void a_rerun_before_the_sweep_is_refused_and_the_orphans_are_released() throws Exception {
     orphanReservations();
     try (var next = log.openAnother();
         var second = coordinator(next)) {
@@ -190,11 +192,14 @@ class LeaseTest {
             return finding;
           };
       try (var sweeper = sweeper(overtaken)) {
-        assertThat(sweeper.sweep()).isZero();
+        assertThat(sweeper.sweep()).isEqualTo(2);
       }
-      assertThat(again.get()).isInstanceOf(Outcome.Done.class);
-      assertThat(a.free()).isEqualTo(700);
-      assertThat(b.free()).isEqualTo(300);
+      assertThat(again.get())
+          .isInstanceOfSatisfying(
+              Outcome.Undone.class,
+              undone -> assertThat(undone.why()).contains("refused: id used by two transactions"));
+      assertThat(a.free()).isEqualTo(1000);
+      assertThat(a.held() + b.held() + b.free()).isZero();
     }
   }
 
@@ -203,7 +208,7 @@ class LeaseTest {
     orphanReservations();
     try (var next = log.openAnother();
         var second = coordinator(next)) {
-      BranchRef again = new BranchRef(TX, "bank-a", Phase.TRY, 1, second.epoch(), Instant.now());
+      BranchRef again = new BranchRef(TX, "bank-a", Phase.TRY, 1, second.epoch(), startedAt);
       Inquiry overtaken =
           tx -> {
             Inquiry.Finding finding = second.ask(tx);
