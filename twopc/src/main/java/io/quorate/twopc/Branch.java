@@ -71,6 +71,11 @@ interface Branch {
    */
   Verdict prepare();
 
+  /** Returns whether the branch, which must be prepared, is listed by no registered participant. */
+  default boolean wouldBeMissedByRecovery() {
+    return false;
+  }
+
   /** Commits the prepared branch. */
   Verdict commit(int attempt);
 

@@ -101,7 +101,7 @@ final class LastResourceCommit {
       Duration timeout) {
     PreparedBranches prepared = new PreparedBranches(writers.length);
     for (EnlistedBranch part : writers) {
-      String refusal = part.equals(lastResource) ? null : prepared.prepare(part);
+      RollbackReason refusal = part.equals(lastResource) ? null : prepared.prepare(part);
       if (refusal != null) {
         return completedFuture(strategies.outcomes().undo(tx, refusal));
       }
@@ -116,7 +116,8 @@ final class LastResourceCommit {
       log.append(
           branch.rawConnection(), epoch, protocol.enlist(tx.id(), prepared.opening().encode(), at));
     } catch (Throwable refused) {
-      return completedFuture(strategies.outcomes().undo(tx, String.valueOf(refused.getMessage())));
+      RollbackReason reason = RollbackReason.notLogged(String.valueOf(refused.getMessage()));
+      return completedFuture(strategies.outcomes().undo(tx, reason));
     }
     Verdict verdict = lastResource.commitOnePhase();
     if (verdict instanceof Verdict.Unknown) {
@@ -186,7 +187,11 @@ final class LastResourceCommit {
         tx.retainBranches(prepared.parts());
         yield strategies.deliverCommit(tx, prepared.opening(), at);
       }
-      case Verdict.No(String reason) -> completedFuture(strategies.outcomes().undo(tx, reason));
+      case Verdict.No(String error) ->
+          completedFuture(
+              strategies
+                  .outcomes()
+                  .undo(tx, new RollbackReason("the log's database did not commit", error)));
       case Verdict.Conflict conflict -> null;
       case Verdict.Unknown unknown -> null;
       case Verdict.Ongoing ongoing -> null;

@@ -44,9 +44,10 @@ final class PreCommitChecks {
   }
 
   /** Returns the reason why the transaction must roll back, or {@code null} if it may commit. */
-  static @Nullable String rollbackReason(TwoPhaseTransaction tx) throws SQLException {
-    if (tx.rollbackReason() != null) {
-      return tx.rollbackReason();
+  static @Nullable RollbackReason rollbackReason(TwoPhaseTransaction tx) throws SQLException {
+    String marked = tx.rollbackReason();
+    if (marked != null) {
+      return RollbackReason.of(marked);
     }
     for (EnlistedBranch part : tx.parts()) {
       EnlistedConnection enlisted = part.branch().enlistedConnection();
@@ -56,10 +57,11 @@ final class PreCommitChecks {
       enlisted.revoke();
       SQLException failure = enlisted.guard().failure();
       if (failure != null) {
-        return part.name() + ": " + TransactionGuard.aborted(failure);
+        return new RollbackReason(
+            part.name() + ": " + TransactionGuard.ABORTED, String.valueOf(failure.getMessage()));
       }
       if (enlisted.guard().wasEndedByApplication(false)) {
-        return part.name() + " was ended by the application";
+        return RollbackReason.of(part.name() + " was ended by the application");
       }
     }
     return null;

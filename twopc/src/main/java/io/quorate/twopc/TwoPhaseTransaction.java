@@ -126,8 +126,8 @@ public final class TwoPhaseTransaction implements AutoCloseable {
    * Enlists an XA resource that the application has opened itself, so that its subsequent work
    * belongs to this transaction. The resource must stay open until the transaction has ended. For
    * recovery, the coordinator must be opened with a {@link Participant#xa} for the same database,
-   * or a {@link Participant#resource} for the same resource. Otherwise a failure can leave the
-   * branch prepared, even in a transaction that is reported as {@code Done}.
+   * or a {@link Participant#resource} for the same resource. The commit checks this for the first
+   * prepared branch of each class of resource, and rolls back if no such participant lists it.
    *
    * @throws XAException if the resource rejects the request
    * @throws IllegalStateException if the transaction has ended
@@ -225,7 +225,8 @@ public final class TwoPhaseTransaction implements AutoCloseable {
 
   /**
    * Commits the transaction in all databases or in none. Database failures are reported in the
-   * outcome and not thrown. The thread's interrupt status is preserved.
+   * outcome and not thrown; a database's error message is logged, and not part of the reason in
+   * {@code Undone}. The thread's interrupt status is preserved.
    *
    * @return {@code Done} once every database has committed; {@code Undone} once it is certain that
    *     none will; {@code Pending}, with the direction if it has been decided, after {@link

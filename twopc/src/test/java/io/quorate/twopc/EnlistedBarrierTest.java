@@ -1,7 +1,7 @@
 package io.quorate.twopc;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.agroal.api.AgroalDataSource;
 import io.agroal.api.configuration.supplier.AgroalDataSourceConfigurationSupplier;
@@ -15,8 +15,6 @@ import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.barrier.Barrier;
 import io.quorate.harness.Postgres;
 import io.quorate.twopc.jta.JtaTransactions;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -58,8 +56,7 @@ class EnlistedBarrierTest {
   }
 
   @Test
-  void only_a_call_inside_a_transaction_is_warned_of_and_only_once(@TempDir Path directory)
-      throws Exception {
+  void only_a_plain_call_inside_a_transaction_is_refused(@TempDir Path directory) throws Exception {
     PGSimpleDataSource database = Postgres.shared().newDatabase();
     try (Connection connection = database.getConnection()) {
       barrier.createTable(connection);
@@ -69,34 +66,28 @@ class EnlistedBarrierTest {
     JtaTransactions jta = JtaTransactions.of(banks.coordinator);
     TransactionTemplate transaction = new TransactionTemplate(new JtaTransactionManager(jta, jta));
     DataSource pool = agroal(jta, database.getURL());
-    var log = new ByteArrayOutputStream();
-    PrintStream before = System.err;
-    System.setErr(new PrintStream(log, true, UTF_8));
-    try {
-      assertThat(barrier.execute(pool, ref("outside"), on -> new byte[0]))
-          .isInstanceOf(Verdict.Ok.class);
-      assertThat(
-              barrier.execute(
-                  pool,
-                  task -> transaction.executeWithoutResult(tx -> task.run()),
-                  ref("overload"),
-                  on -> new byte[0]))
-          .isInstanceOf(Verdict.Ok.class);
-      assertThat(log.toString(UTF_8)).doesNotContain("JTA");
 
-      for (int call = 0; call < 2; call++) {
-        jta.begin();
-        try {
-          var unused = barrier.execute(pool, ref("inside-" + call), on -> new byte[0]);
-        } finally {
-          jta.rollback();
-        }
+    assertThat(barrier.execute(pool, ref("outside"), on -> new byte[0]))
+        .isInstanceOf(Verdict.Ok.class);
+    assertThat(
+            barrier.execute(
+                pool,
+                task -> transaction.executeWithoutResult(tx -> task.run()),
+                ref("overload"),
+                on -> new byte[0]))
+        .isInstanceOf(Verdict.Ok.class);
+    for (int call = 0; call < 2; call++) {
+      jta.begin();
+      try {
+        assertThatIllegalStateException()
+            .isThrownBy(() -> barrier.execute(pool, ref("inside"), on -> new byte[0]))
+            .withMessageContaining("execute(dataSource, transactions, ref, work)");
+      } finally {
+        jta.rollback();
       }
-    } finally {
-      System.setErr(before);
     }
 
-    assertThat(log.toString(UTF_8))
-        .containsOnlyOnce("execute(dataSource, transactions, ref, work)");
+    assertThat(Sql.texts(database, "select tx from tx_barrier"))
+        .containsExactlyInAnyOrder("outside", "overload");
   }
 }

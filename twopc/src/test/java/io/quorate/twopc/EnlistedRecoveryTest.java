@@ -1,7 +1,7 @@
 package io.quorate.twopc;
 
 import static io.quorate.testsupport.Await.await;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.quorate.twopc.Logged.logOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,8 +12,6 @@ import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.log.file.FileTransactionLog;
 import io.quorate.testsupport.Thrown;
 import io.quorate.twopc.jta.JtaTransactions;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -26,7 +24,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -59,30 +56,66 @@ final class EnlistedRecoveryTest {
     return opened.add(TwoPhaseCoordinator.open(log, Banks.CONFIG, () -> 0, participants));
   }
 
-  private Outcome<TxId> commitOnLostConnection(TwoPhaseCoordinator coordinator) throws Exception {
-    ScriptedXaResource lost = new ScriptedXaResource();
+  private static Outcome<TxId> commit(TwoPhaseCoordinator coordinator, XAResource... resources)
+      throws Exception {
     TwoPhaseTransaction tx = coordinator.begin();
-    tx.enlist(lost);
-    tx.enlist(
-        new ScriptedXaResource()
-            .whilePreparing(
-                () -> {
-                  broker.prepared.addAll(lost.prepared);
-                  lost.unavailable = true;
-                }));
+    for (XAResource resource : resources) {
+      tx.enlist(resource);
+    }
     return tx.commit();
   }
 
-  private static String logOf(Executable action) throws Throwable {
-    ByteArrayOutputStream log = new ByteArrayOutputStream();
-    PrintStream before = System.err;
-    System.setErr(new PrintStream(log, true, UTF_8));
-    try {
-      action.execute();
-    } finally {
-      System.setErr(before);
+  /** Commits a branch of the broker, whose connection is lost while another one prepares. */
+  private Outcome<TxId> commitOnLostConnection(TwoPhaseCoordinator coordinator) throws Exception {
+    ScriptedXaResource lost = broker.newConnection();
+    return commit(
+        coordinator, lost, other.newConnection().whilePreparing(() -> lost.unavailable = true));
+  }
+
+  @Test
+  void an_unregistered_resource_rolls_back_every_transaction_and_names_the_remedy()
+      throws Exception {
+    TwoPhaseCoordinator coordinator = open(atOther);
+
+    for (int i = 0; i < 2; i++) {
+      ScriptedXaResource sender = broker.newConnection();
+      Outcome<TxId> outcome = commit(coordinator, sender, other.newConnection());
+
+      assertThat(outcome)
+          .isEqualTo(
+              new Outcome.Undone<>(
+                  outcome.id(),
+                  "xa-1 could not be recovered after a crash; open the coordinator with a"
+                      + " Participant.resource or Participant.xa for its resource"));
+      assertThat(sender.calls).endsWith("prepare", "rollback");
     }
-    return log.toString(UTF_8);
+    assertThat(broker.prepared).isEmpty();
+    assertThat(other.prepared).isEmpty();
+  }
+
+  @Test
+  void a_class_of_resources_is_looked_up_only_once() throws Exception {
+    TwoPhaseCoordinator coordinator = open(atBroker);
+
+    for (int i = 0; i < 3; i++) {
+      assertThat(commit(coordinator, broker.newConnection(), broker.newConnection()))
+          .isInstanceOf(Outcome.Done.class);
+    }
+
+    assertThat(broker.calls).containsExactly("recover");
+  }
+
+  @Test
+  void an_unavailable_participant_refuses_nothing_and_postpones_the_lookup() throws Exception {
+    TwoPhaseCoordinator coordinator = open(atOther);
+
+    other.unavailable = true;
+    assertThat(commit(coordinator, broker.newConnection(), broker.newConnection()))
+        .isInstanceOf(Outcome.Done.class);
+
+    other.unavailable = false;
+    assertThat(commit(coordinator, broker.newConnection(), broker.newConnection()))
+        .isInstanceOf(Outcome.Undone.class);
   }
 
   @Test
@@ -94,14 +127,17 @@ final class EnlistedRecoveryTest {
             () -> assertThat(commitOnLostConnection(coordinator)).isInstanceOf(Outcome.Done.class));
 
     assertThat(log).doesNotContain("presumed committed");
-    assertThat(broker.calls).containsExactly("recover", "commit");
+    assertThat(broker.calls).containsExactly("recover", "recover", "commit");
     assertThat(connections).hasValue(0);
   }
 
   @Test
-  void an_unregistered_resource_is_reported_and_commits_once_it_is_registered() throws Throwable {
+  void a_second_resource_of_a_known_class_is_reported_and_commits_once_it_is_registered()
+      throws Throwable {
     try (var log = FileTransactionLog.open(directory, Banks.LOG);
         var coordinator = TwoPhaseCoordinator.open(log, Banks.CONFIG, () -> 0, atOther)) {
+      assertThat(commit(coordinator, other.newConnection(), other.newConnection()))
+          .isInstanceOf(Outcome.Done.class);
       assertThat(logOf(() -> commitOnLostConnection(coordinator)))
           .containsOnlyOnce("enlisted branch presumed committed")
           .contains(XaResourceManager.text(broker.prepared.getFirst()), "Participant.resource");

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** A fake XA resource that records its calls and fails as scripted. */
 final class ScriptedXaResource implements XAResource {
   final List<String> calls = new ArrayList<>();
-  final List<Xid> prepared = new ArrayList<>();
+  final List<Xid> prepared;
   private final Map<String, Integer> errors = new HashMap<>();
   private final Map<String, Thrown> failures = new HashMap<>();
   private int vote = XA_OK;
@@ -25,6 +25,19 @@ final class ScriptedXaResource implements XAResource {
 
   /** If true, every call fails with XAER_RMFAIL. */
   volatile boolean unavailable;
+
+  ScriptedXaResource() {
+    this(new ArrayList<>());
+  }
+
+  private ScriptedXaResource(List<Xid> prepared) {
+    this.prepared = prepared;
+  }
+
+  /** Returns another connection to the same resource manager. */
+  ScriptedXaResource newConnection() {
+    return new ScriptedXaResource(prepared);
+  }
 
   /** Makes the next call of an operation fail with an XA error code. */
   ScriptedXaResource fails(String operation, int code) {

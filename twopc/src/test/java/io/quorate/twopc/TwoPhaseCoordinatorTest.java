@@ -64,7 +64,8 @@ class TwoPhaseCoordinatorTest {
             });
 
     assertThat(outcome).isInstanceOf(Outcome.Undone.class);
-    assertThat(((Outcome.Undone<String>) outcome).why()).contains("aborted");
+    assertThat(((Outcome.Undone<String>) outcome).why())
+        .isEqualTo("a: current transaction is aborted by an earlier error");
     assertThat(banks.cents(banks.a)).isEqualTo(100);
     assertThat(banks.cents(banks.b)).isEqualTo(100);
   }
@@ -96,7 +97,12 @@ class TwoPhaseCoordinatorTest {
             });
 
     assertThat(outcome).isInstanceOf(Outcome.Undone.class);
-    assertThat(((Outcome.Undone<String>) outcome).why()).contains("foreign key");
+    assertThat(((Outcome.Undone<String>) outcome).why()).isEqualTo("b refused");
+    assertThat(banks.coordinator.outcome(outcome.id())).get().isEqualTo(outcome);
+    assertThat(banks.coordinator.operator().show(outcome.id()))
+        .get()
+        .asString()
+        .contains("foreign key");
     assertThat(banks.cents(banks.a)).isEqualTo(100);
   }
 
