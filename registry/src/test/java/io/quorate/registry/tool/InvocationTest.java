@@ -33,6 +33,19 @@ class InvocationTest {
   }
 
   @Test
+  void a_password_on_the_command_line_overrides_the_variable() {
+    Map<String, String> environment = Map.of("ETCDCTL_USER", "ops", "ETCDCTL_PASSWORD", "a:b");
+    assertUser(parse(environment, "list"), "ops", "a:b");
+    assertUser(parse(environment, "list", "--password", "c"), "ops", "c");
+    assertUser(parse(environment, "list", "--user", "root:d:e"), "root", "d:e");
+    assertUser(parse(environment, "list", "--user", "a:b", "--password", "c"), "a:b", "c");
+  }
+
+  private static void assertUser(Invocation parsed, String name, String password) {
+    assertThat(parsed.etcd()).extracting("user", "password").containsExactly(name, password);
+  }
+
+  @Test
   void the_request_timeout_allows_for_a_cold_start() {
     assertThat(parse(Map.of(), "list").config().timeout()).hasSeconds(10);
   }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
 import io.quorate.etcd.EtcdFake;
+import io.quorate.etcd.EtcdNode;
+import io.quorate.harness.Command;
 import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.Instance;
 import io.quorate.registry.Registry;
@@ -16,10 +18,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,6 +95,25 @@ class RegistryToolTest {
     assertThatThrownBy(() -> run(false, "config", "load", "db", directory + "/b.yaml"))
         .hasMessageEndingWith("b.yaml: no such file (expected: a readable file)");
     assertThat(run(false, "config", "get", "db")).isEqualTo("pool.size=10");
+  }
+
+  @Test
+  @Tag("integration")
+  void without_a_locale_the_output_and_errors_are_utf_8(@TempDir Path directory) throws Exception {
+    Path twice = Files.writeString(directory.resolve("a.yaml"), "城市: 1\n城市: 2\n");
+    try (EtcdNode node = EtcdNode.temporary();
+        Registry writer = Registry.connect(EtcdAddress.of(node.endpoint()), LONG_TIMEOUTS)) {
+      writer.configuration("shop").change(now -> Map.of("city", "北京")).join();
+      assertThat(withoutLocale(node).with("get", "shop").runSuccessfully()).contains("city=北京");
+      assertThat(withoutLocale(node).with("load", "shop", twice).run().output()).contains("城市");
+    }
+  }
+
+  private static Command withoutLocale(EtcdNode node) {
+    return Command.java(RegistryTool.class, Command.SHORT_LIVED.toArray())
+        .withoutVariables("ETCDCTL_")
+        .environment(Map.of("LC_ALL", "C"))
+        .with("--etcd", node.endpoint(), "config");
   }
 
   @Test

@@ -29,6 +29,16 @@ final class ArgumentsTest {
   }
 
   @Test
+  void an_argument_that_the_jvm_could_not_decode_is_rejected_without_being_shown() {
+    assertThatThrownBy(() -> parse("show secret\uFFFD"))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageMatching(
+            "an argument is not valid in the locale's encoding, \\S+; set LC_ALL=C.UTF-8 and pass"
+                + " UTF-8");
+    assertThat(parse("city=北京").operands()).containsExactly("city=北京");
+  }
+
+  @Test
   void operands_may_look_like_options_after_two_dashes() {
     Arguments parsed = parse("--json=false -a=1 -- --seed");
     assertThat(parsed.expect("ENTRY...")).containsExactly("-a=1", "--seed");
