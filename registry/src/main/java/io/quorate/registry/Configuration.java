@@ -13,6 +13,7 @@ import io.quorate.etcd.api.TxnRequest;
 import io.quorate.etcd.api.TxnResponse;
 import io.quorate.registry.internal.Conditions;
 import io.quorate.registry.internal.EtcdClient;
+import io.quorate.registry.internal.EtcdError;
 import io.quorate.registry.internal.KeyMirror;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,14 +37,17 @@ import java.util.function.UnaryOperator;
  * <p>A configuration holds up to 3 MiB of names and values. One change, or one rollback, may affect
  * any number of entries, but must fit into an etcd request of 1.5 MiB.
  *
+ * <p><b>Order.</b> The changes and rollbacks that one {@link Registry} makes to a configuration
+ * take effect in the order of their calls. If a request to etcd fails, those that wait behind it
+ * fail without being sent. A change that got no response may still take effect, but not after a
+ * later one has succeeded. Cancelling a future does not withdraw its change, and reads do not wait
+ * for changes.
+ *
  * <p><b>Threads.</b> Thread-safe; no method waits for etcd.
  */
 public final class Configuration {
   /** The maximum size of all names and values, below gRPC's default message limit of 4 MiB. */
   static final int BYTES_MAX = 3 << 20;
-
-  /** etcd's default request limit, less a reserve for the version's operations and the header. */
-  private static final int REQUEST_BYTES_MAX = (3 << 19) - (16 << 10);
 
   /** etcd's default limit for the operations, and for the conditions, of a transaction. */
   private static final int OPERATIONS_MAX = 128;
@@ -72,13 +76,16 @@ public final class Configuration {
   /**
    * The configuration at one revision of etcd.
    *
+   * @param entries has U+FFFD for the bytes of {@code stored} that are not UTF-8
    * @param latest the number of the latest version, or 0 if there is none
    */
-  private record State(long revision, Map<String, String> entries, long latest) {}
+  private record State(
+      long revision, StoredEntries stored, Map<String, String> entries, long latest) {}
 
   private final String name;
   private final RegistryMetrics metrics;
   private final Results results;
+  private final WriteOrder order;
   private final EtcdClient client;
   private final InstantSource clock;
   private final ByteString prefix;
@@ -88,6 +95,7 @@ public final class Configuration {
       String name,
       RegistryMetrics metrics,
       Results results,
+      WriteOrder order,
       EtcdClient client,
       InstantSource clock,
       ByteString entries,
@@ -95,15 +103,16 @@ public final class Configuration {
     this.name = name;
     this.metrics = metrics;
     this.results = results;
+    this.order = order;
     this.client = client;
     this.clock = clock;
     this.prefix = entries;
     this.history = new ConfigHistory(client, versions);
   }
 
-  /** Reads the current entries. */
+  /** Reads the current entries. Fails with an {@link IllegalStateException} if one is not UTF-8. */
   public CompletableFuture<Map<String, String>> entries() {
-    return results.callOnLoop(() -> read().thenApply(state -> Map.copyOf(state.entries)));
+    return results.callOnLoop(() -> read().thenApply(state -> Map.copyOf(state.stored.decode())));
   }
 
   /** Reads the stored versions, newest first. A corrupt version is skipped and logged. */
@@ -117,12 +126,18 @@ public final class Configuration {
    * the first 22 if more than 120 entries change; otherwise it takes effect as if it came later.
    *
    * @param change receives the current entries and returns all entries of the new version; may be
-   *     called more than once
+   *     called more than once. Later changes wait for it
    * @return the number of the version that has those entries, which is the latest one if nothing
-   *     changed; fails with an {@link IllegalArgumentException} if the change is too large
+   *     changed; fails with an {@link IllegalArgumentException} if the change is too large, and
+   *     with an {@link IllegalStateException} if it keeps an entry that is not UTF-8 in etcd
    */
   public CompletableFuture<Long> change(UnaryOperator<Map<String, String>> change) {
-    return metrics.traced("configure", name, () -> results.callOnLoop(() -> write(change)));
+    return submit(0, change);
+  }
+
+  private CompletableFuture<Long> submit(long bytes, UnaryOperator<Map<String, String>> change) {
+    return metrics.traced(
+        "configure", name, () -> order.submit(prefix, bytes, () -> write(change)));
   }
 
   /**
@@ -137,7 +152,7 @@ public final class Configuration {
     if (loaded.isEmpty()) {
       throw new IllegalArgumentException(file + ": no entries (expected: at least one)");
     }
-    return change(current -> loaded);
+    return submit(bytes(loaded), current -> loaded);
   }
 
   /**
@@ -147,7 +162,9 @@ public final class Configuration {
    *     history does not contain the requested one
    */
   public CompletableFuture<Long> rollback(long number) {
-    return results.callOnLoop(
+    return order.submit(
+        prefix,
+        0,
         () ->
             history
                 .read(number)
@@ -180,15 +197,13 @@ public final class Configuration {
   }
 
   private State state(TxnResponse response) {
-    Map<String, String> entries = new TreeMap<>();
-    for (KeyValue each : response.getResponses(0).getResponseRange().getKvsList()) {
-      entries.put(
-          each.getKey().substring(prefix.size()).toStringUtf8(), each.getValue().toStringUtf8());
-    }
+    StoredEntries stored =
+        new StoredEntries(prefix.size(), response.getResponses(0).getResponseRange().getKvsList());
     List<KeyValue> latest = response.getResponses(1).getResponseRange().getKvsList();
     return new State(
         response.getHeader().getRevision(),
-        entries,
+        stored,
+        stored.decodeLeniently(),
         latest.isEmpty() ? 0 : history.number(latest.getFirst()));
   }
 
@@ -196,20 +211,23 @@ public final class Configuration {
     return read()
         .thenCompose(
             state ->
-                results
-                    .from(() -> Map.copyOf(change.apply(new TreeMap<>(state.entries))))
+                order
+                    .apply(() -> Map.copyOf(change.apply(new TreeMap<>(state.entries))))
                     .thenCompose(desired -> write(state, desired, change)));
   }
 
   private CompletableFuture<Long> write(
       State state, Map<String, String> desired, UnaryOperator<Map<String, String>> change) {
+    state.stored.requireRepairedIn(desired);
     // Built first, so that a change that is too large is rejected before anything is written.
     TxnRequest update = transaction(state, desired);
     return isRecorded(state)
         .thenCompose(
             isRecorded -> {
               long present = isRecorded ? state.latest : state.latest + 1;
-              long next = desired.equals(state.entries) ? present : present + 1;
+              // Using up the next number keeps a change that is still in transit from committing.
+              boolean isInDoubt = order.configurationsInDoubt().contains(prefix);
+              long next = desired.equals(state.entries) && !isInDoubt ? present : present + 1;
               CompletableFuture<Boolean> recorded =
                   isRecorded
                       ? completedFuture(true)
@@ -226,6 +244,9 @@ public final class Configuration {
 
   /** Returns false if another program has changed entries since the latest version. */
   private CompletableFuture<Boolean> isRecorded(State state) {
+    if (!state.stored.areValid()) {
+      return completedFuture(true); // A version holds only text, so it would restore other bytes.
+    }
     if (state.latest == 0) {
       return completedFuture(state.entries.isEmpty());
     }
@@ -240,7 +261,7 @@ public final class Configuration {
     return history
         .prepare(
             new Version(number, clock.instant(), entries),
-            REQUEST_BYTES_MAX - update.getSerializedSize())
+            RequestLimit.BYTES_MAX - update.getSerializedSize())
         .thenCompose(
             version ->
                 client.call(
@@ -249,7 +270,15 @@ public final class Configuration {
                         .addCompare(history.isUnused(number))
                         .addAllSuccess(version)
                         .build()))
-        .thenApply(TxnResponse::getSucceeded);
+        .thenApply(TxnResponse::getSucceeded)
+        .whenComplete(
+            (isCommitted, failed) -> {
+              if (failed != null && EtcdError.mayTakeEffectLater(failed)) {
+                order.configurationsInDoubt().add(prefix);
+              } else if (failed == null && isCommitted) {
+                order.configurationsInDoubt().remove(prefix);
+              }
+            });
   }
 
   /**
@@ -257,7 +286,7 @@ public final class Configuration {
    * read.
    */
   private TxnRequest transaction(State state, Map<String, String> desired) {
-    List<RequestOp> operations = differences(state.entries, desired);
+    List<RequestOp> operations = differences(state, desired);
     boolean isFlat = operations.size() <= OPERATIONS_MAX - VERSION_OPERATIONS;
     TxnRequest.Builder request =
         TxnRequest.newBuilder()
@@ -271,28 +300,28 @@ public final class Configuration {
                     .setModRevision(state.revision + 1));
     // The range comparison cannot detect a deleted key, so also require the keys to exist. Two of
     // the allowed comparisons are reserved for the range and the version number.
-    state.entries.keySet().stream()
+    state.stored.keys().stream()
         .limit((isFlat ? OPERATIONS_MAX : NESTED_OPERATIONS) - 2)
-        .forEach(entry -> request.addCompare(Conditions.exists(key(entry))));
+        .forEach(entry -> request.addCompare(Conditions.exists(entry.getKey())));
     TxnRequest built = request.build();
-    requireSize("change", built.getSerializedSize(), REQUEST_BYTES_MAX);
+    RequestLimit.require("change", built.getSerializedSize(), RequestLimit.BYTES_MAX);
     // If other programs have exceeded the limit, a change that does not add to it is accepted.
-    requireSize("entries", bytes(desired), Math.max(BYTES_MAX, bytes(state.entries)));
+    RequestLimit.require("entries", bytes(desired), Math.max(BYTES_MAX, bytes(state.entries)));
     return built;
   }
 
-  private List<RequestOp> differences(Map<String, String> before, Map<String, String> after) {
+  private List<RequestOp> differences(State before, Map<String, String> after) {
     List<RequestOp> operations = new ArrayList<>();
     new TreeMap<>(after)
         .forEach(
             (entry, value) -> {
-              if (!value.equals(before.get(entry))) {
+              if (!value.equals(before.entries.get(entry))) {
                 operations.add(ConfigHistory.put(key(entry), ByteString.copyFromUtf8(value)));
               }
             });
-    for (String entry : before.keySet()) {
-      if (!after.containsKey(entry)) {
-        operations.add(ConfigHistory.delete(key(entry), ByteString.EMPTY));
+    for (KeyValue entry : before.stored.keys()) {
+      if (!after.containsKey(before.stored.name(entry))) {
+        operations.add(ConfigHistory.delete(entry.getKey(), ByteString.EMPTY));
       }
     }
     return operations;
@@ -323,12 +352,5 @@ public final class Configuration {
     return entries.entrySet().stream()
         .mapToLong(each -> (each.getKey() + each.getValue()).getBytes(UTF_8).length)
         .sum();
-  }
-
-  private static void requireSize(String what, long bytes, long bytesMax) {
-    if (bytes > bytesMax) {
-      throw new IllegalArgumentException(
-          "%s: %d bytes (expected: at most %d)".formatted(what, bytes, bytesMax));
-    }
   }
 }

@@ -136,6 +136,26 @@ public final class ServiceLayout {
     return prefix(instance.service()).concat(ByteString.copyFromUtf8(name));
   }
 
+  /** Throws an {@link IllegalArgumentException} if etcd could never store the instance. */
+  void requireStorable(Instance instance) {
+    requireUnicode("host", instance.host());
+    requireUnicode("zone", instance.zone());
+    instance.ports().keySet().forEach(name -> requireUnicode("port " + name, name));
+    instance
+        .metadata()
+        .forEach((name, value) -> requireUnicode("metadata " + name, name + "=" + value));
+    // With one status for all, a change of status is never rejected.
+    ByteString value = write(instance.status(Instance.Status.SERVING), "", 0);
+    RequestLimit.require("instance", value.size(), RequestLimit.BYTES_MAX);
+  }
+
+  private static void requireUnicode(String field, String text) {
+    if (!UTF_8.newEncoder().canEncode(text)) {
+      throw new IllegalArgumentException(
+          field + ": an unpaired surrogate (expected: Unicode text)");
+    }
+  }
+
   private static long digest(String text) {
     return UUID.nameUUIDFromBytes(text.getBytes(UTF_8)).getMostSignificantBits() >>> 1;
   }

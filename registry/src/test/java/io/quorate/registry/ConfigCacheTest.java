@@ -87,6 +87,20 @@ final class ConfigCacheTest {
   }
 
   @Test
+  void a_process_that_started_from_the_cache_keeps_it_when_etcd_comes_back_empty() {
+    world.put(POOL, "10");
+    limits();
+    world.kill();
+    restart("quorate").close();
+    ConfigView<String> view = registry.config("limits", all -> all.getOrDefault("pool", "default"));
+    world.wipe();
+    world.await(() -> assertThat(view.first()).isCompleted());
+    assertThat(view.current().value()).contains("10");
+    assertThat(view.current().rejected().orElseThrow()).startsWith("all entries have vanished");
+    assertThat(file).content().contains("\"pool\":\"10\"");
+  }
+
+  @Test
   void only_the_owner_can_read_the_file_and_no_other_is_left() throws IOException {
     assumeTrue(file.getFileSystem().supportedFileAttributeViews().contains("posix"));
     world.put(POOL, "10");

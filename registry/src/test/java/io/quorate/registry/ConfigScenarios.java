@@ -1,15 +1,20 @@
 package io.quorate.registry;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.etcd.api.KeyValue;
+import io.quorate.etcd.api.PutRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -87,6 +92,64 @@ abstract class ConfigScenarios {
     set(2, 3);
     awaitValue(2, 3);
     assertThat(view.current().rejected()).isEmpty();
+  }
+
+  @Test
+  void a_view_keeps_its_value_when_etcd_comes_back_empty_but_follows_a_deletion() {
+    ConfigView<String> payments =
+        registry.config("limits", entries -> entries.getOrDefault("payments", "on"));
+    configuration.change(now -> Map.of("payments", "off")).join();
+    world.await(() -> assertThat(payments.current().value()).contains("off"));
+
+    world.wipe();
+    world.await(
+        () ->
+            assertThat(payments.current().rejected())
+                .contains(
+                    "all entries have vanished from etcd, which may have lost its data; load them"
+                        + " again"));
+    assertThat(payments.current().value()).contains("off");
+    ConfigView<Map<String, String>> later = registry.config("limits", Map::copyOf);
+    world.await(() -> assertThat(later.current().value()).contains(Map.of()));
+
+    world.put("quorate/v1/config/limits/payments", "slow");
+    world.await(() -> assertThat(payments.current().value()).contains("slow"));
+    assertThat(payments.current().rejected()).isEmpty();
+    world.delete("quorate/v1/config/limits/payments");
+    world.await(() -> assertThat(payments.current().value()).contains("on"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"city=Köln", "straße=1"})
+  void an_entry_that_is_not_utf_8_is_rejected_until_a_change_replaces_it(String entry) {
+    set(1, 2);
+    awaitValue(1, 2);
+    String[] parts = entry.split("=");
+    world
+        .keys()
+        .put(
+            PutRequest.newBuilder()
+                .setKey(ByteString.copyFrom("quorate/v1/config/limits/" + parts[0], ISO_8859_1))
+                .setValue(ByteString.copyFrom(parts[1], ISO_8859_1))
+                .build());
+    String why =
+        parts[0].replace('ß', '?')
+            + ": not valid UTF-8 in etcd; write the entry again as UTF-8, or delete it";
+    world.await(() -> assertThat(view.current().rejected()).contains(why));
+    assertThat(view.current().value()).contains(new Limits(1, 2));
+    for (CompletableFuture<?> call :
+        List.of(configuration.entries(), configuration.change(now -> now))) {
+      assertThatThrownBy(call::join)
+          .cause()
+          .isInstanceOf(IllegalStateException.class)
+          .hasMessage(why);
+    }
+
+    Map<String, String> repaired = Map.of("low", "3", "high", "4", parts[0], parts[1]);
+    assertThat(configuration.change(now -> repaired).join()).isEqualTo(2);
+    awaitValue(3, 4);
+    assertThat(configuration.entries().join()).isEqualTo(repaired);
+    assertThat(history(configuration)).containsExactly(repaired, Map.of("low", "1", "high", "2"));
   }
 
   @Test

@@ -133,6 +133,10 @@ final class Faults implements ClientInterceptor {
         });
   }
 
+  long count() {
+    return calls.size();
+  }
+
   long count(MethodDescriptor<?, ?> method) {
     return calls.stream().filter(method.getFullMethodName()::equals).count();
   }

@@ -76,7 +76,9 @@ final class ReconciliationTest {
     Path file = directory.resolve("config/limits.json");
 
     world.wipe();
-    world.await(() -> assertThat(view.current().value()).contains(Map.of()));
+    world.await(() -> assertThat(view.current().rejected()).isPresent());
+    assertThat(view.current().value()).contains(Map.of("pool", "10"));
+    assertThat(registry.config("limits", Map::copyOf).first().join().value()).contains(Map.of());
     assertThat(file).content().contains("pool");
 
     world.put(POOL, "20");

@@ -39,6 +39,29 @@ class ResultsTest {
   }
 
   @Test
+  void a_callback_or_change_function_can_block_on_a_write_to_its_own_key() throws IOException {
+    try (EtcdNode etcd = EtcdNode.temporary();
+        Registry registry = Registry.connect(EtcdAddress.of(etcd.endpoint()), LONG_TIMEOUTS)) {
+      HeldLock lock = registry.lock("jobs").join();
+      CompletableFuture<Long> first = lock.put("report", new byte[1]);
+      CompletableFuture<Long> second = first.thenApply(done -> lock.delete("report").join());
+      assertThat(second.join()).isGreaterThan(first.join());
+
+      Configuration orders = registry.configuration("orders");
+      CompletableFuture<Long> outer =
+          orders.change(
+              before -> {
+                if (before.isEmpty()) {
+                  orders.change(none -> Map.of("limit", "5")).join();
+                }
+                return Map.of("limit", before.get("limit") + "0");
+              });
+      assertThat(outer.join()).isEqualTo(2);
+      assertThat(orders.entries().join()).isEqualTo(Map.of("limit", "50"));
+    }
+  }
+
+  @Test
   void a_change_function_or_config_reader_can_block_on_another_configuration() throws IOException {
     try (EtcdNode etcd = EtcdNode.temporary();
         Registry registry = Registry.connect(EtcdAddress.of(etcd.endpoint()), LONG_TIMEOUTS)) {

@@ -89,6 +89,11 @@ public enum EtcdError {
     return this == NO_LEADER || this == TIMEOUT;
   }
 
+  /** Returns whether a failed request may still be on its way into etcd's log. */
+  public static boolean mayTakeEffectLater(Throwable failed) {
+    return of(Status.fromThrowable(failed)).isMemberFault() && !hadNoEffect(failed);
+  }
+
   /** Returns whether a failed request has certainly not reached etcd's log. */
   public static boolean hadNoEffect(Throwable failed) {
     Status status = Status.fromThrowable(failed);

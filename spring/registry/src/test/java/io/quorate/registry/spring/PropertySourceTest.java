@@ -1,8 +1,13 @@
 package io.quorate.registry.spring;
 
 import static io.quorate.testsupport.Await.await;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import io.quorate.etcd.api.KVGrpc;
+import io.quorate.etcd.api.PutRequest;
 import io.quorate.registry.Registry;
 import java.util.Map;
 import java.util.Set;
@@ -73,6 +78,21 @@ class PropertySourceTest {
     var context = applications.client("quorate.registry.config=orders", "shop.greeting=local");
 
     assertThat(context.getEnvironment().getProperty("shop.greeting")).isEqualTo("local");
+  }
+
+  @Test
+  void an_entry_that_is_not_utf_8_fails_the_start_with_that_cause() {
+    KVGrpc.newBlockingStub(applications.etcd.channel())
+        .put(
+            PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("quorate/v1/config/orders/shop.greeting"))
+                .setValue(ByteString.copyFrom("Grüß Gott", ISO_8859_1))
+                .build());
+
+    assertThatThrownBy(() -> applications.client("quorate.registry.config=orders"))
+        .hasMessage(
+            "quorate.registry.config: orders was rejected: shop.greeting: not valid UTF-8 in etcd;"
+                + " write the entry again as UTF-8, or delete it");
   }
 
   @Test
