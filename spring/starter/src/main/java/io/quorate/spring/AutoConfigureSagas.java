@@ -16,7 +16,9 @@ import org.springframework.context.annotation.Import;
  * The other coordinators keep the real log.
  *
  * <p>Add it to a {@code SpringBootTest} or to any slice. With {@code SpringJUnitConfig} and only
- * the class that defines the sagas, a test needs neither a database nor a web server.
+ * the class that defines the sagas, a test needs neither a database nor a web server. A whole
+ * application with HTTP clients must set {@code quorate.receipts}, as in production; a slice has no
+ * adapted clients, and need not.
  */
 @Documented
 @Inherited

@@ -147,6 +147,7 @@ class SystemTest {
                   "management.endpoints.web.exposure.include=prometheus",
                   "management.endpoints.web.base-path=/",
                   "management.endpoints.web.path-mapping.prometheus=metrics",
+                  "quorate.receipts=optional",
                   "quorate.registry.enabled=true",
                   "quorate.registry.etcd=" + etcd.endpoint());
       services.put(
