@@ -2,28 +2,14 @@ package io.quorate.spring;
 
 import io.quorate.saga.SagaDefinition;
 import io.quorate.spring.internal.SetupException;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The context's saga definitions, with the options of {@code quorate.sagas} applied. */
 record SagaDefinitions(List<SagaDefinition<?>> all, QuorateProperties properties) {
-
-  private static final Logger LOG = LoggerFactory.getLogger(Sagas.class);
-
-  /**
-   * Returns the definitions to register, and warns of those that outlast the barrier's retention.
-   */
+  /** Returns the definitions to register. */
   SagaDefinition<?>[] configured() {
-    List<SagaDefinition<?>> configured = new ArrayList<>();
-    for (SagaDefinition<?> saga : all) {
-      configured.add(configure(saga));
-      warnIfNotRetained(configured.getLast());
-    }
-    return configured.toArray(SagaDefinition<?>[]::new);
+    return all.stream().map(this::configure).toArray(SagaDefinition<?>[]::new);
   }
 
   <I> SagaDefinition<I> configure(SagaDefinition<I> original) {
@@ -73,19 +59,6 @@ record SagaDefinitions(List<SagaDefinition<?>> all, QuorateProperties properties
           "%s: no such name (expected: one of %s)".formatted(property, known),
           "Correct or remove the property. Write a name with special characters as \"[a/b]\".",
           null);
-    }
-  }
-
-  private void warnIfNotRetained(SagaDefinition<?> saga) {
-    Duration retention = properties.barrier().retention();
-    if (saga.longestDuration().compareTo(retention) > 0) {
-      LOG.warn(
-          "saga can outlast the barrier's rows definition={} duration={}"
-              + " quorate.barrier.retention={}; upgrade all replicas of its participants first, and"
-              + " pass the header Tx-Due on to them",
-          saga.id(),
-          saga.longestDuration(),
-          retention);
     }
   }
 }
