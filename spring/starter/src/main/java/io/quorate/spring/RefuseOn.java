@@ -12,6 +12,8 @@ import java.lang.annotation.Target;
  * is the simple name of the exception's class, so the saga's {@link
  * io.quorate.saga.StepContext#undoReason} is, for example, {@code charge refused: NoFunds}. On a
  * class, the annotation applies to the methods that have none of their own.
+ *
+ * <p>The saga's caller can read the reason, so name only exceptions whose message is meant for it.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -4,7 +4,9 @@ import static io.quorate.testsupport.Await.await;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.TxId;
 import io.quorate.harness.Postgres;
+import io.quorate.saga.SagaCoordinator;
 import io.quorate.saga.SagaResults;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -142,6 +144,11 @@ final class Applications implements AutoCloseable {
         .until(
             () -> sagas.outcome(id).filter(now -> !(now instanceof Outcome.Pending)).isPresent());
     return sagas.outcome(id).orElseThrow();
+  }
+
+  /** Returns an outcome as operators see it. */
+  static Outcome<?> withErrors(SagaCoordinator sagas, String id) {
+    return sagas.operator().show(new TxId(id)).orElseThrow().standing().outcome();
   }
 
   @Override

@@ -17,20 +17,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.parallel.Isolated;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The warning about steps that change a mutable input. */
-@Isolated
-@ExtendWith(OutputCaptureExtension.class)
+/** A step that changes a mutable input is parked. */
 class ChangedInputTest {
-  private static final String WARNING = "input changed during a step";
-
   /** An entity without {@code equals}, as Lombok's getters and setters leave it. */
   public static class Booking {
     public long key;
@@ -48,55 +38,57 @@ class ChangedInputTest {
     return SagaDefinition.named("trip", 1, codec);
   }
 
-  private static void run(SagaBuilder<Booking> builder, int count) {
+  /** Runs sagas one after another, and returns the outcome of the last. */
+  private static Outcome<?> run(SagaBuilder<Booking> builder, int count) {
     SagaDefinition<Booking> saga = builder.build();
     try (var sagas = TestSagas.open(saga)) {
-      for (int n = 0; n < count; n++) {
-        assertThat(sagas.run(saga, new TxId("trip-" + n), new Booking()))
-            .isInstanceOf(Outcome.Done.class);
+      for (int n = 1; n < count; n++) {
+        assertDone(sagas.run(saga, new TxId("trip-" + n), new Booking()));
       }
+      return sagas.run(saga, new TxId("last"), new Booking());
     }
   }
 
-  @Test
-  void a_change_is_reported_once_and_later_steps_still_see_it(CapturedOutput output) {
-    List<Long> seen = new CopyOnWriteArrayList<>();
+  private static void assertDone(Outcome<?> outcome) {
+    assertThat(outcome).isInstanceOf(Outcome.Done.class);
+  }
 
-    run(
+  private static void assertParked(Outcome<?> outcome, String step) {
+    assertThat(outcome)
+        .isInstanceOfSatisfying(
+            Outcome.Parked.class,
+            parked -> {
+              assertThat(parked.branch()).isEqualTo(step);
+              assertThat(parked.why()).contains("input", "copy");
+            });
+  }
+
+  @Test
+  void a_change_parks_its_step_before_a_later_one_sees_it() {
+    List<Long> seen = new CopyOnWriteArrayList<>();
+    var trip =
         trip()
             .then(step("insert", booking -> booking.key = 7))
-            .then(step("read", booking -> seen.add(booking.key))),
-        3);
+            .then(step("read", booking -> seen.add(booking.key)));
 
-    assertThat(output).containsOnlyOnce(WARNING).contains("step=insert:");
-    assertThat(seen).containsExactly(7L, 7L, 7L);
+    assertParked(run(trip, 1), "insert");
+    assertThat(seen).isEmpty();
   }
 
   @Test
-  void changed_items_are_reported_once_for_their_list(CapturedOutput output) {
-    run(
-        trip()
-            .forEach(
-                "rooms",
-                booking -> List.of(booking, booking),
-                codec,
-                step("insert", room -> room.key = 7)),
-        2);
+  void a_changed_item_parks_its_step() {
+    var insert = step("insert", room -> room.key = 7);
+    var trip = trip().forEach("rooms", booking -> List.of(booking, booking), codec, insert);
 
-    assertThat(output).containsOnlyOnce(WARNING).contains("step=rooms:");
+    assertParked(run(trip, 1), "rooms/0");
   }
 
-  @ParameterizedTest
-  @CsvSource({"100, true", "101, false"})
-  void only_the_first_hundred_calls_are_checked(
-      int changing, boolean warns, CapturedOutput output) {
+  @Test
+  void every_call_is_checked() {
     var calls = new AtomicInteger();
+    var trip = trip().then(step("insert", booking -> booking.key = calls.incrementAndGet() / 101));
 
-    run(
-        trip().then(step("insert", booking -> booking.key = calls.incrementAndGet() / changing)),
-        changing);
-
-    assertThat(output.getAll().contains(WARNING)).isEqualTo(warns);
+    assertParked(run(trip, 101), "insert");
   }
 
   /** Has a property that differs whenever it is read. */
@@ -109,19 +101,11 @@ class ChangedInputTest {
   }
 
   @Test
-  void a_computed_property_is_no_change(CapturedOutput output) {
+  void a_computed_property_is_no_change() {
     var read = Step.on(Ticking.class).compensatable("read", (c, item) -> {}, (c, item) -> {});
+    var clocks = JacksonCodecs.of(new JsonMapper(), Ticking.class);
 
-    run(
-        trip()
-            .forEach(
-                "clocks",
-                booking -> List.of(new Ticking()),
-                JacksonCodecs.of(new JsonMapper(), Ticking.class),
-                read),
-        1);
-
-    assertThat(output).doesNotContain(WARNING);
+    assertDone(run(trip().forEach("clocks", booking -> List.of(new Ticking()), clocks, read), 1));
   }
 
   /** Has a property whose getter, like an encrypting serializer, could send a request. */
@@ -141,19 +125,18 @@ class ChangedInputTest {
     var pay = Step.on(Encrypted.class).compensatable("pay", (c, item) -> {}, (c, item) -> {});
     var cards = JacksonCodecs.of(new JsonMapper(), Encrypted.class);
 
-    run(trip().forEach("cards", booking -> List.of(new Encrypted()), cards, pay), 1);
+    assertDone(run(trip().forEach("cards", booking -> List.of(new Encrypted()), cards, pay), 1));
 
     assertThat(Encrypted.IS_IN_ATTEMPT).hasSizeGreaterThan(2).containsOnly(false);
   }
 
   @Test
-  void an_input_that_can_no_longer_be_encoded_fails_nothing(CapturedOutput output) {
-    run(
+  void an_input_that_can_no_longer_be_encoded_fails_nothing() {
+    var trip =
         trip()
             .then(step("link", booking -> booking.parts.add(booking)))
-            .then(step("read", booking -> {})),
-        1);
+            .then(step("read", booking -> {}));
 
-    assertThat(output).doesNotContain(WARNING);
+    assertDone(run(trip, 1));
   }
 }

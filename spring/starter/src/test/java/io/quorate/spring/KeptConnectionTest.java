@@ -15,11 +15,14 @@ import jakarta.persistence.EntityManagerFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.mock.web.MockHttpServletRequest;
@@ -66,13 +69,8 @@ class KeptConnectionTest {
             "spring.datasource.type=" + DriverManagerDataSource.class.getName(),
             "spring.jpa.properties." + PROPERTY + "=" + ofFactory);
     EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
-    Runnable saga = () -> context.getBean(Sagas.class).run(ORDER, "order", "lamp", TIMEOUT);
-    Runnable tcc =
-        () ->
-            context
-                .getBean(TccCoordinator.class)
-                .runAsync(new TxId("trip"), TIMEOUT, SEATS.with("1A"))
-                .join();
+    Runnable saga = saga(context);
+    Runnable tcc = tcc(context);
 
     for (Runnable wait : List.of(saga, tcc)) {
       assertThat(keepsTenant(factory, Map.of(), wait)).isEqualTo(ofFactory);
@@ -85,24 +83,63 @@ class KeptConnectionTest {
     assertThat(keepsTenant(factory, Map.of(PROPERTY, "yes"), tcc)).isTrue();
   }
 
+  @Test
+  void a_connection_is_kept_while_it_holds_an_advisory_lock() {
+    var context =
+        applications.start(
+            Trips.class,
+            Applications.JPA,
+            "spring.datasource.type=" + DriverManagerDataSource.class.getName());
+    String session = "select pg_backend_pid()";
+
+    for (Runnable wait : List.of(saga(context), tcc(context))) {
+      boolean isReleasedAfterUnlock =
+          inRequest(
+              context.getBean(EntityManagerFactory.class),
+              entities -> {
+                assertThat(query(entities, "select pg_try_advisory_lock(7)")).isEqualTo(true);
+                Object holder = query(entities, session);
+                wait.run();
+                assertThat(query(entities, "select pg_advisory_unlock(7)")).isEqualTo(true);
+                wait.run();
+                return !query(entities, session).equals(holder);
+              });
+      assertThat(isReleasedAfterUnlock).isTrue();
+    }
+  }
+
+  private static Runnable saga(ApplicationContext context) {
+    return () -> context.getBean(Sagas.class).run(ORDER, "order", "lamp", TIMEOUT);
+  }
+
+  private static Runnable tcc(ApplicationContext context) {
+    TccCoordinator tcc = context.getBean(TccCoordinator.class);
+    return () -> tcc.runAsync(new TxId("trip"), TIMEOUT, SEATS.with("1A")).join();
+  }
+
+  private static Object query(EntityManager entities, String sql) {
+    return entities.createNativeQuery(sql).getSingleResult();
+  }
+
   private static boolean keepsTenant(
       EntityManagerFactory factory, Map<String, Object> properties, Runnable wait) {
+    return inRequest(
+        factory,
+        entities -> {
+          properties.forEach(entities::setProperty);
+          query(entities, "select set_config('app.tenant', 'north', false)");
+          wait.run();
+          return "north".equals(query(entities, "select current_setting('app.tenant', true)"));
+        });
+  }
+
+  private static boolean inRequest(EntityManagerFactory factory, Predicate<EntityManager> handler) {
     var view = new OpenEntityManagerInViewInterceptor();
     view.setEntityManagerFactory(factory);
     var request = new ServletWebRequest(new MockHttpServletRequest());
     view.preHandle(request);
     try {
-      EntityManager entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
-      properties.forEach(entities::setProperty);
-      entities
-          .createNativeQuery("select set_config('app.tenant', 'north', false)")
-          .getSingleResult();
-      wait.run();
-      return "north"
-          .equals(
-              entities
-                  .createNativeQuery("select current_setting('app.tenant', true)")
-                  .getSingleResult());
+      return handler.test(SharedEntityManagerCreator.createSharedEntityManager(factory));
     } finally {
       view.afterCompletion(request, null);
     }

@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.baomidou.dynamic.datasource.DynamicRoutingDataSource;
@@ -12,39 +13,41 @@ import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.codec.Codec;
 import io.quorate.harness.Postgres;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.Step;
+import io.quorate.tcc.Participant;
+import io.quorate.tcc.TccCoordinator;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import javax.sql.DataSource;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 
 /** An application with dynamic-datasource's router and transactions. */
-@Isolated
 @Tag("integration")
 @Timeout(300)
-@ExtendWith(OutputCaptureExtension.class)
 class RoutedDataSourceTest {
   private static final Step<String, String> PAID =
       Step.on(String.class).await("paid", String.class, Duration.ofDays(1));
+  private static final Participant<String, String> SEATS =
+      Participant.named("seats", Codec.string(), Codec.string())
+          .calls((ref, input) -> new Verdict.Ok(new byte[0]));
 
   @AutoClose private final Applications applications = new Applications();
 
@@ -69,32 +72,48 @@ class RoutedDataSourceTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void a_start_or_signal_in_its_transaction_warns_once_and_outlives_the_rollback(
-      boolean isStart, CapturedOutput output) throws Exception {
-    Sagas sagas = applications.start(Shop.class).getBean(Sagas.class);
-    Runnable start = () -> sagas.start(sagas.definition("order", String.class), "7", "lamp");
-    Runnable signal = () -> sagas.signal("7", PAID, "card");
-    if (!isStart) {
-      start.run();
+  @Import(Shop.class)
+  static class Trips {
+    @Bean
+    Participant<String, String> seats() {
+      return SEATS;
     }
-    assertThat(output).doesNotContain("@DSTransactional");
+  }
+
+  @Import({Trips.class, TestSagasConfiguration.class})
+  static class TestedTrips {}
+
+  @ParameterizedTest
+  @ValueSource(classes = {Trips.class, TestedTrips.class})
+  void nothing_begins_in_its_transaction(Class<?> application) throws Exception {
+    var context = applications.start(application);
+    Sagas sagas = context.getBean(Sagas.class);
+    TccCoordinator tcc = context.getBean(TccCoordinator.class);
+    SagaDefinition<String> order = sagas.definition("order", String.class);
+    Duration wait = Duration.ofMinutes(1);
+    sagas.start(order, "waiting", "lamp");
 
     String transaction = LocalTxUtil.startTransaction();
     try {
-      for (int n = 0; n < 2; n++) {
-        (isStart ? start : signal).run();
-      }
+      assertRejected(() -> sagas.start(order, "7", "lamp"), "startWithin");
+      assertRejected(() -> sagas.signal("waiting", PAID, "rolled back"), "signalWithin");
+      assertRejected(() -> sagas.run(order, "7", "lamp", wait), "call run() outside it");
+      assertRejected(() -> tcc.run(new TxId("8"), wait, SEATS.with("1A")), "call TCC outside it");
     } finally {
-      LocalTxUtil.rollback(transaction);
-    }
-    if (isStart) {
-      signal.run();
+      LocalTxUtil.commit(transaction);
     }
 
-    assertThat(output).containsOnlyOnce("does not join @DSTransactional");
-    assertThat(Applications.awaitOutcome(sagas, "7")).isInstanceOf(Outcome.Done.class);
+    assertThat(sagas.outcome("7")).isEmpty();
+    assertThat(tcc.outcome(new TxId("8"))).isEmpty();
+    sagas.signal("waiting", PAID, "card"); // A second, different signal would be rejected.
+    assertThat(Applications.awaitOutcome(sagas, "waiting")).isInstanceOf(Outcome.Done.class);
+    assertThat(tcc.run(new TxId("8"), wait, SEATS.with("1A"))).isInstanceOf(Outcome.Done.class);
+  }
+
+  private static void assertRejected(ThrowingCallable call, String remedy) {
+    assertThatIllegalStateException()
+        .isThrownBy(call)
+        .withMessageContainingAll("@DSTransactional", remedy);
   }
 
   static class Payments {

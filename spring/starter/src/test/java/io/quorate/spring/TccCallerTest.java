@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
@@ -16,17 +17,15 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.hibernate.Session;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -34,6 +33,8 @@ import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -43,7 +44,6 @@ import org.springframework.web.context.request.ServletWebRequest;
 @Tag("integration")
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@ExtendWith(OutputCaptureExtension.class)
 class TccCallerTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Participant<String, String> REMOTE =
@@ -173,21 +173,63 @@ class TccCallerTest {
         });
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"RUN", "RUN_ASYNC", "RUN_HERE", "RESERVE"})
+  void a_run_inside_an_open_transaction_throws_before_it_begins(Wait wait) {
+    TxId id = new TxId("inside-" + wait);
+    Reservation<String> remote = REMOTE.with("1A");
+    ThrowingCallable run =
+        switch (wait) {
+          case RUN -> () -> tcc.run(id, TIMEOUT, remote);
+          case RUN_ASYNC -> () -> tcc.runAsync(id, TIMEOUT, remote).isDone();
+          case RUN_HERE -> () -> tcc.runHere(id, TIMEOUT, remote);
+          default -> () -> betweenQueries(id, tx -> tx.reserve(remote));
+        };
+
+    context
+        .getBean(TransactionTemplate.class)
+        .executeWithoutResult(
+            status ->
+                assertThatIllegalStateException()
+                    .isThrownBy(run)
+                    .withMessage(
+                        "transaction %s: TCC was called within a transaction, and either could"
+                            + " commit while the other rolls back; call TCC outside it, and make"
+                            + " the local change a TCC participant",
+                        id));
+
+    assertThat(tcc.outcome(id)).isEmpty();
+  }
+
   @Test
-  void a_run_inside_an_open_transaction_proceeds_and_is_logged_once(CapturedOutput output) {
-    String warning = "TCC used inside a Spring transaction";
-    var transaction = context.getBean(TransactionTemplate.class);
-    // For a manager that is not a bean, a callback cannot tell whether the transaction has ended.
-    var unobserved = new TransactionTemplate(new JpaTransactionManager(factory));
-    book("outside");
+  void a_run_proceeds_where_the_caller_has_nothing_to_commit() {
+    var manager = context.getBean(PlatformTransactionManager.class);
+    var transaction = new TransactionTemplate(manager);
+    var readOnly = new TransactionTemplate(manager);
+    readOnly.setReadOnly(true);
+    var suspending = new TransactionTemplate(manager);
+    suspending.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+
+    readOnly.executeWithoutResult(status -> book("read-only"));
     transaction.executeWithoutResult(status -> bookAfterCommit("committed"));
-    unobserved.executeWithoutResult(status -> bookAfterCommit("unobserved"));
-    assertThat(output).doesNotContain(warning);
+    transaction.executeWithoutResult(
+        status -> suspending.executeWithoutResult(none -> book("suspended")));
 
-    transaction.executeWithoutResult(status -> book("first"));
-    transaction.executeWithoutResult(status -> book("second"));
+    assertThatIllegalStateException()
+        .as("a read-only method that joins a writing transaction")
+        .isThrownBy(
+            () ->
+                transaction.executeWithoutResult(
+                    status -> readOnly.executeWithoutResult(joined -> book("joined"))));
+  }
 
-    assertThat(output).containsOnlyOnce(warning).contains(warning + " tx=first");
+  @Test
+  void a_callback_is_rejected_if_its_transaction_manager_is_no_bean() {
+    var unobserved = new TransactionTemplate(new JpaTransactionManager(factory));
+
+    assertThatIllegalStateException()
+        .isThrownBy(() -> unobserved.executeWithoutResult(status -> bookAfterCommit("unobserved")))
+        .withMessageContaining("declare the transaction manager as a bean");
   }
 
   private void bookAfterCommit(String id) {

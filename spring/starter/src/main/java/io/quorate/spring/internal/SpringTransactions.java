@@ -118,7 +118,7 @@ public final class SpringTransactions implements BeanPostProcessor, PriorityOrde
     }
     throw new IllegalStateException(
         "the current transaction may have ended already; declare the transaction"
-            + " manager as a bean, or make this call before the commit");
+            + " manager as a bean, or make this call outside the transaction's callbacks");
   }
 
   /** Returns the connection of an open transaction on one of the data sources. Do not close it. */
