@@ -108,8 +108,8 @@ class NamespaceTest {
 
   @ParameterizedTest
   @CsvSource({"shop,1,true", "store,2,false"})
-  void two_applications_share_a_charge_only_in_one_namespace_and_with_a_warning(
-      String second, int charges, boolean warns) throws Exception {
+  void a_second_application_with_the_same_id_is_parked_unless_it_has_its_own_namespace(
+      String second, int charges, boolean isParked) throws Exception {
     JdbcDataSource source = new JdbcDataSource();
     source.setURL("jdbc:h2:mem:" + UUID.randomUUID());
     AtomicInteger charged = new AtomicInteger();
@@ -126,22 +126,17 @@ class NamespaceTest {
                                     call.branch(),
                                     on -> new byte[charged.incrementAndGet()])))
             .build();
-    ByteArrayOutputStream log = new ByteArrayOutputStream();
-    PrintStream before = System.err;
-    System.setErr(new PrintStream(log, true, UTF_8));
     try (Connection connection = source.getConnection();
         TestSagas one = TestSagas.open(order.inNamespace("shop"));
         TestSagas other = TestSagas.open(order.inNamespace(second))) {
       Barrier.h2().createTable(connection);
       one.run(order, ID, "lamp");
       other.advance(Duration.ofSeconds(1));
-      other.run(order, ID, "desk");
-    } finally {
-      System.setErr(before);
-    }
+      Outcome<?> outcome = other.run(order, ID, "desk");
 
+      assertThat(outcome).isInstanceOf(isParked ? Outcome.Parked.class : Outcome.Done.class);
+      assertThat(outcome.toString().contains("id used by two transactions")).isEqualTo(isParked);
+    }
     assertThat(charged).hasValue(charges);
-    assertThat(log.toString(UTF_8).contains("id used by two transactions key=shop::42"))
-        .isEqualTo(warns);
   }
 }

@@ -351,13 +351,31 @@ abstract class ReplicaScenarios {
   }
 
   @Test
-  void an_id_that_was_purged_runs_again_on_a_member_with_an_older_number() throws Exception {
+  void an_id_that_was_purged_is_parked_on_a_member_with_an_older_number() throws Exception {
     Instance older = replicas.start(order);
     assertCompletes(replicas.start(order));
     await().until(() -> older.log().purge(1) == 1);
     older.awaitPolls();
 
-    assertCompletes(older);
+    assertThat(older.sagas().run(order, id, "lamp"))
+        .isInstanceOf(Outcome.Parked.class)
+        .asString()
+        .contains("branch=hold", "id used by two transactions");
+    assertThat(replicas.effects(id)).isEqualTo(ALL_STEPS);
+  }
+
+  @Test
+  void a_purged_id_gets_a_higher_token_even_on_a_member_with_an_older_number() throws Exception {
+    List<Long> tokens = new CopyOnWriteArrayList<>();
+    Step.Work<String> note = (call, input) -> tokens.add(call.branch().epoch().number());
+    var saga = Running.saga(1, Step.on(String.class).pivot("pay", note));
+    Instance older = replicas.start(saga);
+    replicas.start(saga).sagas().run(saga, id, "lamp");
+    await().until(() -> older.log().purge(1) == 1);
+    older.awaitPolls();
+
+    assertThat(older.sagas().run(saga, id, "lamp")).isInstanceOf(Outcome.Done.class);
+    assertThat(tokens).hasSize(2).isSorted();
   }
 
   @Test

@@ -234,7 +234,9 @@ class SagaCoordinatorTest {
         var sagas = SagaCoordinator.open(log, patient, saga)) {
       Outcome<SagaResults> outcome = sagas.run(saga, ID, ORDER);
       assertThat(((Outcome.Undone<SagaResults>) outcome).why())
-          .contains("hang has no known outcome after 1 attempts")
+          .isEqualTo("hang has no known outcome after 1 attempts");
+      assertThat(sagas.operator().show(ID).orElseThrow().standing().outcome())
+          .asString()
           .contains("no answer within PT0.02S");
       assertThat(shop.effects).containsExactly("undone");
     }

@@ -115,6 +115,10 @@ final class SagaTimelineTest {
                     STEPS
                         .pivot("x", SUCCEED)
                         .when((context, input) -> Integer.parseInt(input) > 0)),
+            saga().then(STEPS.compensatable("x", FAIL, SUCCEED)),
+            saga().then(STEPS.compensatable("x", FAIL, FAIL).retry(Retry.never())),
+            saga().then(STEPS.pivot("x", FAIL)),
+            saga().then(STEPS.retriable("x", FAIL)),
             saga().then(STEPS.await("x", Void.class, Duration.ofDays(1))),
             saga().then(STEPS.sleep("x", Duration.ofDays(1))),
             saga()

@@ -1,5 +1,14 @@
 package io.quorate.saga;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.time.Duration;
+import java.sql.SQLException;
+import io.quorate.core.tx.codec.Codec;
+import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.retry.Retry;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.tx.Refusal;
@@ -8,8 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The form that {@link StepContext#undoReason} guarantees for a refusal. */
+/** The form that {@link StepContext#undoReason} guarantees for a refusal, and the errors that it omits. */
 class UndoReasonTest {
+  private static final String SECRET = "Key (email)=(ann@example.com) already exists";
+
   private final List<String> reasons = new ArrayList<>();
   private final Steps<String> steps = Step.on(String.class);
   private final Step<String, Void> hold =
@@ -39,6 +50,46 @@ class UndoReasonTest {
 
     assertThat(reasons)
         .containsExactly("pay/charge refused: declined", "pay/charge refused: declined");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "error, pay has no known outcome after 1 attempts",
+    "failOn, pay refused: java.lang.IllegalArgumentException",
+    "unsent, pay refused: rejected before it was sent"
+  })
+  void only_operators_read_the_error(String failure, String reason) {
+    Step.Call<String> fails =
+        (call, card) ->
+            switch (failure) {
+              case "error" -> throw new SQLException(SECRET);
+              case "failOn" -> throw new IllegalArgumentException(SECRET);
+              default -> Verdict.Unknown.notSent(SECRET);
+            };
+    var pay =
+        steps
+            .compensatableCall(
+                "pay", Codec.bytes(), fails, (call, card, paid) -> new Verdict.Ok(new byte[0]))
+            .retry(Retry.never())
+            .retryWindow(Duration.ZERO)
+            .failOn(IllegalArgumentException.class);
+    var approval = steps.await("approval", String.class, Duration.ofDays(1));
+    var saga = order().then(hold).then(pay).then(approval).onEnd(this::recordReason).build();
+    TxId id = new TxId("order/1");
+    try (var sagas = TestSagas.open(saga)) {
+      var undone = new Outcome.Undone<>(id, reason);
+
+      assertThat(sagas.run(saga, id, "valid")).isEqualTo(undone);
+      assertThat(sagas.coordinator().runAsync(saga, id, "valid").join()).isEqualTo(undone);
+      assertThat(sagas.outcome(id)).isEqualTo(undone);
+      assertThat(sagas.coordinator().cancel(id, "too late").join().outcome()).isEqualTo(undone);
+      assertThat(reasons).containsExactly(reason, reason);
+      assertThatThrownBy(() -> sagas.signal(id, approval, "yes"))
+          .hasMessage("saga order/1: signal approval: the saga is undone: " + reason);
+      assertThat(sagas.coordinator().operator().show(id).orElseThrow().standing().outcome())
+          .asString()
+          .contains(reason, SECRET);
+    }
   }
 
   private static SagaBuilder<String> order() {

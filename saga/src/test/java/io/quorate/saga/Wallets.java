@@ -4,6 +4,8 @@ import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.barrier.Barrier;
+import io.quorate.harness.MySql;
+import io.quorate.harness.Postgres;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -25,6 +27,17 @@ final class Wallets {
       barrier.createTable(connection);
     }
     sql(database, "create table booking (tx varchar(128), amount int)");
+  }
+
+  /** Returns the URL of an empty database of {@code postgresql} or {@code mysql}. */
+  static String newDatabase(String product) throws SQLException {
+    return product.equals("mysql")
+        ? MySql.shared(MySql.Product.MYSQL).newDatabase()
+        : Postgres.shared().url(Postgres.shared().newDatabase().getDatabaseName());
+  }
+
+  static Wallets on(String product, DataSource database) throws SQLException {
+    return new Wallets(database, product.equals("mysql") ? Barrier.mysql() : Barrier.postgres());
   }
 
   Verdict handle(BranchRef ref, int amount) {
