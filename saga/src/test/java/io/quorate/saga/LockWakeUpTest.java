@@ -1,0 +1,164 @@
+package io.quorate.saga;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.log.LogUnavailableException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * The end of a saga wakes the oldest waiter of each of its locks. The clock stands still after the
+ * release, so no poll can explain a result.
+ */
+class LockWakeUpTest extends Running {
+  private ScriptedEngine engine;
+
+  private Step<String, Void> step(String name) {
+    return steps.compensatable(name, (call, input) -> {}, (call, input) -> {});
+  }
+
+  private Step<String, Void> reserve() {
+    return step("reserve").lock(sku -> sku);
+  }
+
+  private static SagaBuilder<String> order() {
+    return SagaDefinition.named("order", 1, String.class);
+  }
+
+  /** Starts sagas for one key, of which the first gets the lock. */
+  private void queue(SagaBuilder<String> saga, String... ids) throws Exception {
+    engine = new ScriptedEngine(log(), saga.build());
+    for (String id : ids) {
+      engine.start(id, "lamp");
+    }
+  }
+
+  /** Starts a saga whose first step succeeds, so that it has something to compensate. */
+  private void startAndPay(String id) throws Exception {
+    engine.start(id, "lamp");
+    engine.succeed(id + ":+pay");
+  }
+
+  private void failNextAppend() {
+    engine.intercept(
+        write -> {
+          throw new LogUnavailableException("injected");
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource(Durability.class)
+  void each_release_wakes_only_the_oldest_waiter(Durability durability) throws Exception {
+    queue(order().then(reserve()).durability(durability), "a", "b", "c", "d");
+    engine.advance(Duration.ofSeconds(2));
+    engine.appends.clear();
+    engine.succeed("a:+reserve", "b:+reserve", "c:+reserve", "d:+reserve");
+    assertThat(engine.appends).as("four ends and three acquisitions").hasSize(7);
+  }
+
+  @Test
+  void a_rollback_releases_the_lock_only_when_it_has_ended() throws Exception {
+    queue(order().then(reserve()).then(step("pay")), "a", "b");
+    engine.succeed("a:+reserve");
+    engine.reply("a:+pay", new Verdict.No("declined"));
+    assertThat(engine.inFlight()).containsExactly("a:-reserve");
+    engine.succeed("a:-reserve");
+    assertThat(engine.inFlight()).containsExactly("b:+reserve");
+  }
+
+  @Test
+  void a_holder_that_was_recovered_wakes_the_waiter() throws Exception {
+    queue(order().then(reserve()), "a", "b");
+    failNextAppend();
+    engine.succeed("a:+reserve");
+    engine.recover("a");
+    engine.succeed("a:+reserve");
+    assertThat(engine.inFlight()).containsExactly("b:+reserve");
+  }
+
+  @Test
+  void a_waiter_that_is_rolling_back_is_skipped() throws Exception {
+    queue(order().then(step("pay")).then(reserve()));
+    for (String id : List.of("a", "timedOut")) {
+      startAndPay(id);
+    }
+    engine.advance(Duration.ofSeconds(4));
+    for (String id : List.of("cancelled", "d")) {
+      startAndPay(id);
+    }
+    engine.advance(Duration.ofSeconds(2));
+    engine.cancel("cancelled");
+    engine.succeed("a:+reserve");
+    assertThat(engine.inFlight()).containsExactly("timedOut:-pay", "cancelled:-pay", "d:+reserve");
+  }
+
+  @Test
+  void a_waiter_whose_cancellation_is_being_written_passes_the_wake_up_on() throws Exception {
+    queue(order().then(reserve()), "a", "b", "c");
+    engine.duringNextAppend(() -> engine.succeed("a:+reserve"));
+    engine.cancel("b");
+    assertThat(engine.outcome("b")).isInstanceOf(Outcome.Undone.class);
+    assertThat(engine.inFlight()).containsExactly("c:+reserve");
+  }
+
+  @Test
+  void a_waiter_whose_append_fails_passes_the_wake_up_on() throws Exception {
+    queue(order().then(reserve()), "a", "b", "c");
+    engine.intercept(ScriptedEngine.Action::run);
+    failNextAppend();
+    engine.succeed("a:+reserve");
+    assertThat(engine.isLive("b")).isFalse();
+    assertThat(engine.inFlight()).containsExactly("c:+reserve");
+  }
+
+  @Test
+  void an_evicted_waiter_leaves_the_queue() throws Exception {
+    queue(order().then(reserve()), "a", "b", "c");
+    failNextAppend();
+    engine.cancel("b");
+    assertThat(engine.isLive("b")).isFalse();
+    engine.succeed("a:+reserve");
+    assertThat(engine.inFlight()).containsExactly("c:+reserve");
+  }
+
+  @Test
+  void a_waiter_that_loses_the_race_keeps_its_place() throws Exception {
+    queue(order().then(reserve()), "a", "b", "c");
+    engine.intercept(ScriptedEngine.Action::run);
+    engine.duringNextAppend(() -> engine.start("newcomer", "lamp"));
+    engine.appends.clear();
+    engine.succeed("a:+reserve");
+    assertThat(engine.appends).as("an end, a denied request and a start").hasSize(3);
+    engine.succeed("newcomer:+reserve");
+    assertThat(engine.inFlight()).containsExactly("b:+reserve");
+  }
+
+  @Test
+  void a_saga_requests_only_the_released_lock() throws Exception {
+    queue(order().forEach("line", all -> List.of(all.split(",")), reserve().parallelism(4)));
+    engine.start("a", "lamp");
+    engine.start("b", "desk");
+    engine.start("c", "lamp,desk,chair");
+    engine.appends.clear();
+    engine.succeed("c:+line/2");
+    assertThat(engine.appends).as("a result requests no lock").hasSize(1);
+    engine.succeed("a:+line/0");
+    assertThat(engine.appends).hasSize(3);
+    assertThat(engine.inFlight()).containsExactly("b:+line/0", "c:+line/0");
+  }
+
+  @Test
+  void a_holder_of_two_locks_wakes_a_waiter_for_each() throws Exception {
+    queue(order().forEach("line", all -> List.of(all.split(",")), reserve().parallelism(2)));
+    engine.start("a", "lamp,desk");
+    engine.start("b", "lamp");
+    engine.start("c", "desk");
+    engine.succeedTogether();
+    assertThat(engine.inFlight()).containsExactly("c:+line/0", "b:+line/0");
+  }
+}
