@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A file that is replaced atomically. It has two copies of {@code version 1 | length 4 | content |
- * padding | CRC32C 4}, in separate blocks. Earlier releases ignore it.
+ * padding | CRC32C 4}, in separate blocks.
  */
 record SmallFile(Disk disk, String name) {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
