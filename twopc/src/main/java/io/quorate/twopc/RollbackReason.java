@@ -1,5 +1,6 @@
 package io.quorate.twopc;
 
+import io.quorate.core.internal.tx.call.Causes;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.remote.ForeignText;
@@ -23,8 +24,7 @@ record RollbackReason(String summary, String error) {
 
   /** Splits a reason that the commitment protocol has stored. */
   static RollbackReason stored(String why) {
-    var head = java.util.regex.Pattern.compile("[^\\s:]+ [^:]+(?=: )").matcher(why);
-    String summary = head.lookingAt() ? head.group() : why;
+    String summary = Causes.withoutDatabaseError(why);
     return summary.equals(why)
         ? of(why)
         : new RollbackReason(summary, why.substring(summary.length() + ": ".length()));
