@@ -136,7 +136,7 @@ final class Client {
       return isFirstAttempt; // This release lacks the code that sends it.
     }
     Release release = release(replica);
-    SagaChecker.Signal signal = checker.newSignal(base, value);
+    SignalChecker.Signal signal = checker.signals.newSignal(base, value);
     return base.equals(Offer.STEP)
         ? send(
             replica,
@@ -149,7 +149,7 @@ final class Client {
 
   private <R> boolean send(
       Replica replica,
-      SagaChecker.Signal signal,
+      SignalChecker.Signal signal,
       Step<Payload, R> step,
       R value,
       boolean isFirstAttempt) {
@@ -180,7 +180,7 @@ final class Client {
         name,
         isAccepted ? Occurrence.SIGNAL_ACCEPTED : Occurrence.SIGNAL_REFUSED,
         tx + " " + signal.value() + " " + refusal);
-    checker.onSignalResult(signal, isAccepted);
+    checker.signals.onSignalResult(signal, isAccepted);
     return true;
   }
 

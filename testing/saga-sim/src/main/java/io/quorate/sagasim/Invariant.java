@@ -10,10 +10,10 @@ package io.quorate.sagasim;
  * {@link #FALSE_PARKED}.
  *
  * <p>TCC and two-phase commit check {@link #ATOMICITY}, {@link #STABLE_OUTCOME}, {@link
- * #TERMINATION}, {@link #NOTHING_HELD}, {@link #NOTHING_RETAINED}, {@link #NEEDLESS_SKIP}, {@link
- * #FALSE_PARKED}, {@link #OVERLAPPING_CALLS} and {@link #NO_EXCEPTION}. TCC also checks {@link
- * #ONE_INPUT}, {@link #AT_MOST_ONCE} and {@link #DURABLE_START}. A transfer whose ID is issued
- * twice after a failover is dropped.
+ * #TERMINATION}, {@link #NOTHING_HELD}, {@link #BOUNDED_HISTORY}, {@link #NOTHING_RETAINED}, {@link
+ * #NEEDLESS_SKIP}, {@link #FALSE_PARKED}, {@link #OVERLAPPING_CALLS} and {@link #NO_EXCEPTION}. TCC
+ * also checks {@link #ONE_INPUT}, {@link #AT_MOST_ONCE} and {@link #DURABLE_START}. A transfer
+ * whose ID is issued twice after a failover is dropped.
  */
 enum Invariant {
   /**
@@ -42,11 +42,26 @@ enum Invariant {
   ONE_WINNER,
 
   /**
-   * A list's unfinished actions or compensations stay within its bound.
+   * A list's unfinished actions or compensations stay within its bound. An item is unfinished until
+   * its result is committed, so this also detects a call that precedes the record that allows it.
    *
    * <p>After lost records: not checked.
    */
   PARALLELISM,
+
+  /**
+   * A result that reaches a saga's owner after a cancellation is not recorded before the rollback.
+   *
+   * <p>After lost records: not checked.
+   */
+  CANCEL_ORDER,
+
+  /**
+   * A step with a semantic lock is called only after the log has granted that lock to its saga.
+   *
+   * <p>After lost records: not checked.
+   */
+  LOCK_HELD,
 
   /**
    * {@code Undone} has compensated every begun item that was not refused.
@@ -78,9 +93,9 @@ enum Invariant {
    * outcome and direction must match what the participants have done, unless a one-phase commit
    * became a {@code Hazard} because its server crashed.
    *
-   * <p>A {@code START_DURABLE} saga fsyncs its end only if it is old, which a replica whose clock
-   * has stood still cannot see. If a barrier then rejects the repeated steps as too old, a saga
-   * that was reported as done is parked. It is never undone.
+   * <p>The one exception is a {@code START_DURABLE} saga that was reported as done, lost its end in
+   * a crash, and is recovered after the barrier's retention. The barrier rejects the repeated steps
+   * as too old, so the saga is parked. No step runs twice, and it is never undone.
    *
    * <p>After lost records: does not hold.
    */
@@ -167,6 +182,13 @@ enum Invariant {
    * <p>After lost records: a TCC transaction's reservations may remain.
    */
   NOTHING_HELD,
+
+  /**
+   * The history of a TCC or two-phase transaction does not grow with a participant's outage.
+   *
+   * <p>After lost records: holds.
+   */
+  BOUNDED_HISTORY,
 
   /**
    * No coordinator keeps a reference to a transaction that has ended.

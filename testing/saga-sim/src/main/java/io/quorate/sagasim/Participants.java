@@ -8,6 +8,8 @@ import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.machine.RequestRefusedException;
 import io.quorate.core.tx.remote.BranchReply;
 import io.quorate.saga.SagaCoordinator;
+import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,15 +29,35 @@ final class Participants {
   private final Function<TxId, SagaChecker> checkers;
   private final Map<TxId, Long> tokens = new HashMap<>();
   private final SimBarrier barrier;
+  private final CarelessCode code;
 
   private int messages;
+  private Instant outageEnd = Instant.MIN;
 
   Participants(Simulation sim, Function<TxId, SagaChecker> checkers) {
     events = sim.events;
     scenario = sim.scenario;
     cluster = sim.cluster;
     barrier = sim.barrier;
+    code = new CarelessCode(events, scenario);
     this.checkers = checkers;
+  }
+
+  /** Makes the services unavailable now and then, until the faults stop. */
+  void scheduleOutages() {
+    events.after(
+        events.millis(1_000, 12_000),
+        () -> {
+          if (events.hasFaults()) {
+            beginOutage(events.millis(500, 4_000));
+            scheduleOutages();
+          }
+        });
+  }
+
+  void beginOutage(Duration length) {
+    events.note("service", Occurrence.OUTAGE, length.toString());
+    outageEnd = events.world.now().plus(length);
   }
 
   /** Makes a synchronous call, whose result has the caller's format. */
@@ -55,6 +77,7 @@ final class Participants {
 
   /** Publishes a request. Its reply may have a format that the saga's owner cannot decode. */
   void send(BranchRef ref) {
+    checkers.apply(ref.tx()).onCall(ref);
     events.after(
         events.millis(1, fails(Occurrence.LATE_CALL, ref) ? 8_000 : 500),
         () -> {
@@ -102,10 +125,14 @@ final class Participants {
   }
 
   private Verdict execute(BranchRef ref, int format) {
+    if (events.world.now().isBefore(outageEnd)) {
+      return new Verdict.Unknown("unavailable");
+    }
     SagaChecker checker = checkers.apply(ref.tx());
     long newest = tokens.merge(ref.tx(), ref.epoch().number(), Math::max);
+    boolean isSuperseded = ref.epoch().number() < newest;
     Verdict verdict;
-    if (ref.epoch().number() < newest) {
+    if (isSuperseded) {
       checker.onSuperseded(ref.epoch().number(), newest);
       verdict = new Verdict.Unknown("superseded by token " + newest);
     } else {
@@ -117,15 +144,24 @@ final class Participants {
     }
     events.note("service", "call", describe(ref) + ": " + verdict);
     checker.onVerdict(ref, verdict);
-    return verdict;
+    // A coordinator can notice only the failures of a barrier.
+    return isSuperseded
+        ? verdict
+        : code.report(ref, verdict, new Payload(format, "dropped").encode());
   }
 
-  private byte[] work(BranchRef ref, int format, SagaChecker checker) {
+  private byte[] work(BranchRef ref, int format, SagaChecker checker) throws SQLException {
+    if (scenario.variations().dropsVerdicts() && events.fails(0.04)) {
+      throw new SQLException("disk full");
+    }
+    boolean isClosed = checker.effects.isClosed(ref.branch());
     if (ref.phase() == Phase.CANCEL) {
-      checker.effects.undo(ref.branch());
+      if (!isClosed) {
+        checker.effects.undo(ref.branch());
+      }
       return new byte[0];
     }
-    if (events.random.chance(0.02) && !ref.branch().equals("invoice")) {
+    if (isClosed || (events.random.chance(0.02) && !ref.branch().equals("invoice"))) {
       throw new Refusal("declined");
     }
     checker.effects.perform(ref.branch());

@@ -11,6 +11,7 @@ import io.quorate.saga.SagaCoordinator;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.Step;
 import io.quorate.saga.StepContext;
+import io.quorate.saga.StepKind;
 import io.quorate.saga.Steps;
 import io.quorate.saga.Winner;
 import io.quorate.sagasim.log.SimLog;
@@ -46,6 +47,7 @@ final class Release implements Workload.Deployment {
   static final Duration COOLING = Duration.ofSeconds(3);
   static final Duration PICKUP_AFTER_START = Duration.ofSeconds(10);
   static final Duration REPLY_TIMEOUT = Duration.ofSeconds(4);
+  private static final Duration LOCK_WAIT = Duration.ofSeconds(40);
   private static final Payload NO_FEEDBACK = new Payload(1, "none");
 
   private static final List<String> RENAMED =
@@ -133,12 +135,12 @@ final class Release implements Workload.Deployment {
     return scenario.signalTimeout().plusSeconds(items.length());
   }
 
-  static int parcels(String items) {
-    return items.isEmpty() ? 0 : items.length() + 2;
+  static int parcels(Scenario scenario, String items) {
+    return items.isEmpty() ? 0 : items.length() + (scenario.variations().hasBatches() ? 7 : 2);
   }
 
-  static int parallelism(int sagaVersion) {
-    return sagaVersion < NEWEST ? 2 : 3;
+  static int parallelism(Scenario scenario, int sagaVersion) {
+    return (sagaVersion < NEWEST ? 2 : 3) + (scenario.variations().hasBatches() ? 3 : 0);
   }
 
   /** Returns the items of an order, one for each letter of its input. */
@@ -147,23 +149,37 @@ final class Release implements Workload.Deployment {
   }
 
   private Step<Payload, Payload> request(String name) {
-    return steps
-        .request(
-            name,
-            codec,
-            (context, order) -> participants.send(context.branch()),
-            (context, order, done) -> participants.send(context.branch()))
-        .replyTimeout(REPLY_TIMEOUT)
-        .timeout(Scenario.CALL_TIMEOUT)
-        .retry(RETRY)
-        .undoRetry(RETRY);
+    return withPolicies(
+        steps
+            .request(
+                name,
+                codec,
+                (context, order) -> participants.send(context.branch()),
+                (context, order, done) -> participants.send(context.branch()))
+            .replyTimeout(REPLY_TIMEOUT));
+  }
+
+  private Step<Payload, Payload> charge(int of) {
+    String name = name("charge", of);
+    Step<Payload, Payload> charge =
+        scenario.hasWaits() ? request(name) : compensatable(steps, name);
+    return scenario.variations().hasLocks()
+        ? charge.lock(order -> "account-" + order.text().length() % 2, LOCK_WAIT)
+        : charge;
+  }
+
+  private <I> Step<I, Payload> withPolicies(Step<I, Payload> step) {
+    Step<I, Payload> timed = step.timeout(Scenario.CALL_TIMEOUT);
+    if (scenario.variations().usesDefaultRetries()) {
+      return timed;
+    }
+    return step.kind() == StepKind.COMPENSATABLE
+        ? timed.retry(RETRY).undoRetry(RETRY)
+        : timed.retry(RETRY);
   }
 
   private SagaDefinition<Payload> define(int of) {
-    Step<Payload, Payload> charge =
-        scenario.hasWaits()
-            ? request(name("charge", of))
-            : compensatable(steps, name("charge", of));
+    Step<Payload, Payload> charge = charge(of);
     SagaBuilder<Payload> saga =
         SagaDefinition.named("order", of, Payload.codec(of))
             .durability(scenario.durability())
@@ -177,18 +193,13 @@ final class Release implements Workload.Deployment {
     saga.forEachComputed(
             name("parcels", of),
             (context, order) ->
-                Collections.nCopies(parcels(order.text()), context.result(charge).text()),
-            compensatable(Step.on(String.class), "parcel").parallelism(parallelism(of)))
+                Collections.nCopies(parcels(scenario, order.text()), context.result(charge).text()),
+            compensatable(Step.on(String.class), "parcel").parallelism(parallelism(scenario, of)))
         .allOf(waitOrSkip(awaiting("approval", of)), waitOrSkip(offerStep(of)))
         .allOf(waitOrSkip(steps.sleep("cooling", COOLING)), waitOrSkip(pickup))
-        .then(
-            steps.pivotCall("ship", codec, this::call).timeout(Scenario.CALL_TIMEOUT).retry(RETRY))
+        .then(withPolicies(steps.pivotCall("ship", codec, this::call)))
         .then(waitOrSkip(awaiting("delivery", of)))
-        .then(
-            steps
-                .retriableCall("invoice", codec, this::call)
-                .timeout(Scenario.CALL_TIMEOUT)
-                .retry(RETRY));
+        .then(withPolicies(steps.retriableCall("invoice", codec, this::call)));
     if (of >= 2) {
       saga.then(waitOrSkip(awaiting("feedback", of).orElse(NO_FEEDBACK)));
     }
@@ -224,11 +235,9 @@ final class Release implements Workload.Deployment {
   }
 
   private <I> Step<I, Payload> compensatable(Steps<I> factory, String name) {
-    return factory
-        .compensatableCall(name, codec, this::call, (context, input, done) -> call(context, input))
-        .timeout(Scenario.CALL_TIMEOUT)
-        .retry(RETRY)
-        .undoRetry(RETRY);
+    return withPolicies(
+        factory.compensatableCall(
+            name, codec, this::call, (context, input, done) -> call(context, input)));
   }
 
   private Verdict call(StepContext context, Object input) {

@@ -3,6 +3,7 @@ package io.quorate.sagasim;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.Verdict;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
@@ -39,6 +40,14 @@ final class ReplicaChecker {
           tx.value(),
           "the coordinator skipped it although it was running or readable: " + cause);
     }
+  }
+
+  void beforeResult(BranchRef ref, Verdict verdict) {
+    sim.workload.beforeResult(ref, verdict);
+  }
+
+  void afterResult(BranchRef ref, Collection<BranchRef> inFlight) {
+    sim.workload.afterResult(replica, ref, inFlight);
   }
 
   void onOutcome(Outcome<?> outcome) {

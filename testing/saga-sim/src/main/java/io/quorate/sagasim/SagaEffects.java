@@ -22,6 +22,11 @@ final class SagaEffects {
   /** The calls that a barrier has rejected as too old, by base name and phase. */
   private final Map<String, String> tooOld = new HashMap<>();
 
+  /**
+   * The base names of the steps that an operator has undone by hand, and closed for later calls.
+   */
+  private final Set<String> closedSteps = new TreeSet<>();
+
   private final Consumer<String> onRepeated;
 
   SagaEffects(Consumer<String> onRepeated) {
@@ -33,7 +38,7 @@ final class SagaEffects {
   }
 
   void perform(String branch) {
-    if (baseNames(performed).contains(Release.baseName(branch))) {
+    if (hasPerformed(branch)) {
       onRepeated.accept(
           branch + " took effect twice; the steps already performed are " + performed);
     }
@@ -46,6 +51,22 @@ final class SagaEffects {
       onRepeated.accept(
           branch + " was compensated although it never ran or was already compensated");
     }
+  }
+
+  boolean hasPerformed(String step) {
+    return baseNames(performed).contains(Release.baseName(step));
+  }
+
+  /** Simulates the operator who has taken a step as undone, and makes that statement true. */
+  void undoManually(String step) {
+    String base = Release.baseName(step);
+    present.removeIf(branch -> Release.baseName(branch).equals(base));
+    compensatedSteps.add(base);
+    closedSteps.add(base);
+  }
+
+  boolean isClosed(String step) {
+    return closedSteps.contains(Release.baseName(step));
   }
 
   boolean hasMetTooOld() {
@@ -68,7 +89,7 @@ final class SagaEffects {
       compensatedSteps.add(base);
       return true;
     }
-    if (branch != null && !baseNames(performed).contains(base)) {
+    if (branch != null && !hasPerformed(branch)) {
       perform(branch);
     }
     return branch != null;

@@ -2,9 +2,12 @@ package io.quorate.sagasim;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.Verdict;
 import io.quorate.sagasim.log.SimDatabase;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +38,9 @@ final class SagaWorkload implements Workload {
       new Client(sim, checker(tx)).schedule();
       new SagaOperator(sim, checker(tx)).schedule();
     }
+    if (sim.scenario.variations().hasOutages()) {
+      participants.scheduleOutages();
+    }
     return release(1, Release.Strategy.MIGRATE_ALL);
   }
 
@@ -57,6 +63,23 @@ final class SagaWorkload implements Workload {
   @Override
   public void onCommit(TxId tx, Replica writer) {
     checker(tx).onCommit(writer);
+  }
+
+  @Override
+  public void beforeResult(BranchRef ref, Verdict verdict) {
+    checker(ref.tx()).cancelRace.beforeResult(ref, verdict);
+  }
+
+  @Override
+  public void afterResult(Replica replica, BranchRef ref, Collection<BranchRef> inFlight) {
+    checker(ref.tx()).cancelRace.afterResult(replica, ref, inFlight);
+    // A crash loses the lazy records of the latest results, and an outage then stops their replay.
+    if (sim.scenario.variations().hasOutages()
+        && !sim.scenario.hasWaits()
+        && sim.events.fails(0.02)) {
+      replica.crash();
+      participants.beginOutage(sim.events.millis(2_000, 8_000));
+    }
   }
 
   @Override
@@ -83,7 +106,7 @@ final class SagaWorkload implements Workload {
   public boolean settle(Instant healthySince) {
     deployIfNeeded();
     if (sim.cluster.isRolledOut()) {
-      checkers.values().forEach(checker -> checker.checkDeliveries(healthySince));
+      checkers.values().forEach(checker -> checker.signals.checkDeliveries(healthySince));
     }
     return checkers.values().stream().allMatch(SagaChecker::isSettled);
   }

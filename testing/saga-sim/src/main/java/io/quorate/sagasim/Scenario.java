@@ -34,7 +34,8 @@ record Scenario(
     int backlog,
     double lossRate,
     double badReadRate,
-    List<Occurrence> faults) {
+    List<Occurrence> faults,
+    Variations variations) {
   /** The virtual time during which sagas start and faults occur. */
   static final int FAULTY_MILLIS = 40_000;
 
@@ -56,7 +57,7 @@ record Scenario(
     return lossRate > 0 || faults.contains(Occurrence.FAILOVER);
   }
 
-  static Scenario draw(Workload.Kind kind, SeededRandom random) {
+  static Scenario draw(Workload.Kind kind, SeededRandom random, Variations variations) {
     boolean isExclusive = random.chance(0.25);
     return new Scenario(
         random.between(2, 4),
@@ -64,7 +65,9 @@ record Scenario(
         kind == Workload.Kind.SAGA || random.chance(0.3),
         random.chance(0.5),
         Duration.ofSeconds(random.pick(List.of(6, 12, 30))),
-        random.chance(0.85) ? Durability.EVERY_STEP : Durability.START_DURABLE,
+        random.chance(0.85) && !variations.prefersStartDurable()
+            ? Durability.EVERY_STEP
+            : Durability.START_DURABLE,
         Duration.ofSeconds(random.pick(List.of(3, 8, 8, 20, 150))),
         Duration.ofSeconds(random.pick(List.of(12, 600, 600))),
         Duration.ofSeconds(random.pick(List.of(1, 1, 10))),
@@ -75,6 +78,7 @@ record Scenario(
             .filter(fault -> random.chance(0.5))
             // The simulated log detects failovers only when replicas share it.
             .filter(fault -> !isExclusive || fault != Occurrence.FAILOVER)
-            .toList());
+            .toList(),
+        variations);
   }
 }

@@ -49,7 +49,7 @@ final class Simulation {
 
   private Simulation(Workload.Kind kind, long seed, SimTrace trace) {
     events = new EventLoop(seed, trace);
-    scenario = Scenario.draw(kind, events.random);
+    scenario = Scenario.draw(kind, events.random, Variations.draw(seed));
     database = new SimDatabase(events.world.clock(), this::onCommit);
     cluster =
         new Cluster(

@@ -33,7 +33,10 @@ final class TccWorkload implements Workload {
   private static final Duration LEASE = Duration.ofSeconds(4);
   private static final Retry RETRY =
       Retry.exponential(Duration.ofMillis(200), Duration.ofSeconds(2));
-  private static final Terms TERMS = new Terms(Scenario.CALL_TIMEOUT, RETRY.attempts(3), RETRY);
+
+  /** Repeats a confirm or cancel more than a hundred times during an outage. */
+  private static final Retry FAST_RETRY =
+      Retry.exponential(Duration.ofMillis(10), Duration.ofMillis(100));
 
   private final Simulation sim;
   private final boolean isLeased;
@@ -43,12 +46,14 @@ final class TccWorkload implements Workload {
   TccWorkload(Simulation sim) {
     this.sim = sim;
     isLeased = sim.events.random.chance(0.4);
+    Retry deliveries = sim.scenario.variations().hasOutages() ? FAST_RETRY : RETRY;
+    Terms terms = new Terms(Scenario.CALL_TIMEOUT, RETRY.attempts(3), deliveries);
     for (String name : PARTICIPANTS) {
       ParticipantKinds<String, String> named = Participant.named(name, TEXT, TEXT);
       var local = named.jdbc(sim.barrier.source(), sim.barrier.barrier(), new Inventory());
       // Leases need local participants, because only those are swept for expired reservations.
       var participant = isLeased ? local : named.calls((ref, input) -> callRemotely(local, ref));
-      participants.add((sim.scenario.isGuarded() ? participant.guarded() : participant).on(TERMS));
+      participants.add((sim.scenario.isGuarded() ? participant.guarded() : participant).on(terms));
     }
   }
 
@@ -59,7 +64,8 @@ final class TccWorkload implements Workload {
       sim.events.note("client", Occurrence.FALLBACK, ref.key());
       return new Verdict.Ok(TEXT.encode("fallback"));
     }
-    return participant.handler().handle(ref, TEXT.encode("item"));
+    Verdict verdict = participant.handler().handle(ref, TEXT.encode("item"));
+    return new CarelessCode(sim.events, sim.scenario).report(ref, verdict, TEXT.encode("dropped"));
   }
 
   @Override

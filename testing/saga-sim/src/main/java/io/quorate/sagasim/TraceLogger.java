@@ -44,6 +44,14 @@ final class TraceLogger extends LegacyAbstractLogger {
     }
   }
 
+  /** Counts the wake-ups of lock waiters, although the debug level is disabled. */
+  @Override
+  public void debug(String pattern, @Nullable Object first, @Nullable Object second) {
+    if (pattern.startsWith("lock waiter woken") && !process.isDead()) {
+      events.note(name, Occurrence.WOKEN_WAITER, first + " " + second);
+    }
+  }
+
   @Override
   protected String getFullyQualifiedCallerName() {
     return TraceLogger.class.getName();

@@ -1,11 +1,14 @@
 package io.quorate.sagasim;
 
+import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.log.EpochHeldException;
 import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.sagasim.log.SimDatabase;
 import io.quorate.sagasim.log.SimLog;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
 
@@ -36,6 +39,12 @@ interface Workload {
 
   /** Reports that the history of a transaction has grown. */
   void onCommit(TxId tx, Replica writer);
+
+  /** Reports that a coordinator is about to receive the result of a background call. */
+  default void beforeResult(BranchRef ref, Verdict verdict) {}
+
+  /** Reports that a replica has processed or queued that result, and which calls remain. */
+  default void afterResult(Replica replica, BranchRef ref, Collection<BranchRef> inFlight) {}
 
   void onFailover(SimDatabase.Loss loss);
 

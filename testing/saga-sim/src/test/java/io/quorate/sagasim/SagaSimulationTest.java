@@ -10,6 +10,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,25 +74,31 @@ final class SagaSimulationTest {
   @Test
   @Tag("integration")
   void a_saga_may_be_purged_before_the_response_to_a_request_is_read() {
-    assertThat(Simulation.run(Kind.SAGA, 26296997, SimTrace.hashed()).violation()).isNull();
+    assertThat(replayRegression(Kind.SAGA, 26296997)).isNull();
   }
 
   @Test
   @Tag("integration")
   void an_old_saga_that_was_reported_as_done_is_not_replayed_after_a_takeover() {
-    assertThat(Simulation.run(Kind.SAGA, 12862657386837L, SimTrace.hashed()).violation()).isNull();
+    assertThat(replayRegression(Kind.SAGA, 12862657386837L)).isNull();
   }
 
   @Test
   @Tag("integration")
   void a_saga_that_a_suspended_replica_reported_as_done_is_at_worst_parked() {
-    assertThat(Simulation.run(Kind.SAGA, 21466578994679L, SimTrace.hashed()).violation()).isNull();
+    assertThat(replayRegression(Kind.SAGA, 21466578994679L)).isNull();
   }
 
   @ParameterizedTest
   @CsvSource({"TCC, 920003527", "SAGA, 920001781", "SAGA, 920000028"})
   @Tag("integration")
   void queued_records_a_lost_claim_or_a_takeover_cause_no_quarantine(Kind kind, long seed) {
-    assertThat(Simulation.run(kind, seed, SimTrace.hashed()).violation()).isNull();
+    assertThat(replayRegression(kind, seed)).isNull();
+  }
+
+  /** Runs a seed that has found a fault without variations, which would change its events. */
+  private static EventLoop.@Nullable Violation replayRegression(Kind kind, long seed) {
+    assertThat(Variations.draw(seed)).isEqualTo(Variations.NONE);
+    return Simulation.run(kind, seed, SimTrace.hashed()).violation();
   }
 }
