@@ -17,9 +17,31 @@ data class Basket(
     val payment: Payment,
 ) {
   val size = lines.size
+  val customerBytes = customer.toByteArray()
+  @Transient val loadedAt = System.nanoTime()
 
   companion object {
     @JvmStatic fun sample(): Basket = Basket("c1", null, listOf(Line(Sku("lamp"), 2)), Card("4242"))
+  }
+}
+
+data class Ticket(val seat: String) {
+  val serial = sold++
+
+  companion object {
+    private var sold = 0
+
+    @JvmStatic fun sample(): Ticket = Ticket("12A")
+  }
+}
+
+abstract class Event {
+  val id: java.util.UUID = java.util.UUID.randomUUID()
+}
+
+data class Shipped(val order: String) : Event() {
+  companion object {
+    @JvmStatic fun sample(): Shipped = Shipped("o1")
   }
 }
 

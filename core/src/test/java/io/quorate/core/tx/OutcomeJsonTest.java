@@ -35,9 +35,10 @@ class OutcomeJsonTest {
         "{'kind':'pending','id':'o-1','direction':'forward','waitingFor':['pay']}");
     assertJson(
         new Outcome.Parked<>(ID, "pay", "down", 3),
-        "{'kind':'parked','id':'o-1','branch':'pay','why':'down','attempts':3}");
+        "{'kind':'parked','id':'o-1','branch':'pay','why':'waits for an operator','attempts':3}");
     assertJson(
-        new Outcome.Hazard<>(ID, List.of("paid")), "{'kind':'hazard','id':'o-1','facts':['paid']}");
+        new Outcome.Hazard<>(ID, List.of("paid")),
+        "{'kind':'hazard','id':'o-1','facts':['waits for an operator']}");
   }
 
   private static void assertJson(Outcome<?> outcome, String expected) throws Exception {

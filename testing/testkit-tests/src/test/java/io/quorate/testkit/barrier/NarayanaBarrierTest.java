@@ -107,6 +107,21 @@ final class NarayanaBarrierTest {
   }
 
   @Test
+  void the_barriers_own_transaction_is_rejected_inside_a_jta_transaction() {
+    transactions.accept(
+        () ->
+            assertThatThrownBy(() -> barrier.execute(pool, REF, TAKE))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContainingAll(
+                    "barrier inside a JTA transaction",
+                    "execute(dataSource, transactions, ref, work)"));
+
+    assertThat(number("select free from stock")).isEqualTo(10);
+    assertThat(number("select count(*) from tx_barrier")).isZero();
+    assertThat(barrier.execute(pool, REF, TAKE)).isInstanceOf(Verdict.Ok.class);
+  }
+
+  @Test
   void the_pool_replaces_a_connection_that_has_become_read_only() throws SQLException {
     try (Connection connection = pool.getConnection()) {
       run(connection, "set default_transaction_read_only = on");
