@@ -91,16 +91,17 @@ public abstract class BarrierSecondCalls extends BarrierOwnership {
     }
   }
 
-  @Test
-  void every_request_may_make_one_call_at_each_table() throws Exception {
+  @ParameterizedTest
+  @EnumSource
+  void every_request_may_make_one_call_at_each_table(Entrance entrance) throws Exception {
     Barrier other = barrier(PostgresServer.uniqueName(shop.table() + "_"));
     try (Connection connection = shop.dataSource().getConnection()) {
       other.createTable(connection);
     }
     for (int attempt = 0; attempt < 2; attempt++) {
       BranchRef request = received(ref(Phase.TRY));
-      assertOk(call(Entrance.CALLBACK, request));
-      assertOk(other.execute(shop.dataSource(), request, SqlChanges.none()));
+      assertOk(call(entrance, request));
+      assertOk(entrance.call(other, shop.dataSource(), request, SqlChanges.none()));
     }
   }
 

@@ -49,16 +49,6 @@ public final class BarrierCalls {
     latest.updateAndGet(earlier -> new Call(work, null, earlier));
   }
 
-  /** Returns whether there have been calls, and all of them had this work. */
-  public boolean isRetry(Object work) {
-    Call call = latest.get();
-    boolean hasCalls = call != null;
-    while (call != null && Objects.deepEquals(call.work(), work)) {
-      call = call.earlier();
-    }
-    return hasCalls && call == null;
-  }
-
   /**
    * Notes a duplicate, and returns whether its row may stand for other work of this request. A
    * repeated request can thus skip one call in each table.
