@@ -39,13 +39,13 @@ final class SagaLocks {
         : state.lockWaits().values().stream().map(SagaState.LockWait::lock).toList();
   }
 
-  /** Makes the steps that wait for one lock due. The waits for other locks keep their backoff. */
+  /** Makes the steps that wait for one lock due, and restarts their backoff. */
   static <I> SagaState<I> withoutBackoff(SagaState<I> state, String lock, Instant now) {
     Map<String, SagaState.LockWait> waits = new LinkedHashMap<>(state.lockWaits());
     waits.replaceAll(
         (step, wait) ->
             wait.lock().equals(lock)
-                ? new SagaState.LockWait(lock, wait.since(), wait.tries(), now, wait.holder())
+                ? new SagaState.LockWait(lock, wait.since(), /* tries= */ 1, now, wait.holder())
                 : wait);
     return state.with(state.inFlight(), waits, state.polls());
   }

@@ -3,19 +3,24 @@ package io.quorate.saga;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.LogUnavailableException;
+import io.quorate.core.tx.log.TransactionLog;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The end of a saga wakes the oldest waiter of each of its locks. The clock stands still after the
- * release, so no poll can explain a result.
+ * The end of a saga wakes the oldest waiter of each of its locks. The clock stands still after such
+ * a release, so no poll can explain a result.
  */
 class LockWakeUpTest extends Running {
+  private final TransactionLog log = log();
   private ScriptedEngine engine;
 
   private Step<String, Void> step(String name) {
@@ -32,7 +37,7 @@ class LockWakeUpTest extends Running {
 
   /** Starts sagas for one key, of which the first gets the lock. */
   private void queue(SagaBuilder<String> saga, String... ids) throws Exception {
-    engine = new ScriptedEngine(log(), saga.build());
+    engine = new ScriptedEngine(log, saga.build());
     for (String id : ids) {
       engine.start(id, "lamp");
     }
@@ -42,6 +47,42 @@ class LockWakeUpTest extends Running {
   private void startAndPay(String id) throws Exception {
     engine.start(id, "lamp");
     engine.succeed(id + ":+pay");
+  }
+
+  /** Acquires the lock for a transaction that this engine does not run, as another replica does. */
+  private void holdElsewhere(String id) throws Exception {
+    append(id, 0, LogRecord.Kind.BEGIN, Set.of("lamp"));
+  }
+
+  private void endElsewhere(String id) throws Exception {
+    append(id, 1, LogRecord.Kind.END, Set.of());
+  }
+
+  private void append(String id, int seq, LogRecord.Kind kind, Set<String> locks) throws Exception {
+    log.append(
+        engine.epoch,
+        List.of(
+            new LogRecord(
+                new TxId(id), seq, kind, LogRecord.Force.FORCED, null, locks, new byte[1])));
+  }
+
+  /** Lets ten sagas reach their longest backoff, and then see a new holder on another replica. */
+  private void queueBehindABusyLock() throws Exception {
+    queue(order().then(step("reserve").lock(sku -> sku, Duration.ofMinutes(1))));
+    holdElsewhere("first");
+    for (int i = 0; i < 10; i++) {
+      engine.start("waiter" + i, "lamp");
+    }
+    engine.advance(Duration.ofSeconds(2));
+    endElsewhere("first");
+    holdElsewhere("second");
+    engine.advance(Duration.ofSeconds(1));
+  }
+
+  private int pollsWithin(Duration time) {
+    engine.appends.clear();
+    engine.advance(time);
+    return engine.appends.size();
   }
 
   private void failNextAppend() {
@@ -139,6 +180,14 @@ class LockWakeUpTest extends Running {
   }
 
   @Test
+  void a_closing_engine_wakes_nobody() throws Exception {
+    queue(order().then(reserve()), "a", "b");
+    engine.close(() -> engine.succeed("a:+reserve"));
+    assertThat(engine.history("a").getLast().kind()).isEqualTo(LogRecord.Kind.END);
+    assertThat(engine.started).containsExactly("a:+reserve");
+  }
+
+  @Test
   void a_saga_requests_only_the_released_lock() throws Exception {
     queue(order().forEach("line", all -> List.of(all.split(",")), reserve().parallelism(4)));
     engine.start("a", "lamp");
@@ -160,5 +209,34 @@ class LockWakeUpTest extends Running {
     engine.start("c", "desk");
     engine.succeedTogether();
     assertThat(engine.inFlight()).containsExactly("c:+line/0", "b:+line/0");
+  }
+
+  @Test
+  void the_oldest_waiter_finds_a_busy_lock_of_another_replica_free_within_20_ms() throws Exception {
+    queueBehindABusyLock();
+    for (int i = 0; i < 5; i++) {
+      endElsewhere(i == 0 ? "second" : "next" + (i - 1));
+      holdElsewhere("next" + i);
+      // The oldest polls every 10 to 20 ms, and each of the others at most once.
+      assertThat(pollsWithin(Duration.ofMillis(200))).isBetween(10, 20 + 9);
+    }
+    endElsewhere("next4");
+    engine.advance(Duration.ofMillis(20));
+    assertThat(engine.inFlight()).containsExactly("waiter0:+reserve");
+  }
+
+  @Test
+  void a_lock_that_keeps_its_holder_is_polled_at_the_longest_backoff() throws Exception {
+    queueBehindABusyLock();
+    engine.advance(Duration.ofSeconds(3));
+    assertThat(pollsWithin(Duration.ofSeconds(1))).isBetween(10 * 2, 10 * 4);
+  }
+
+  @Test
+  void a_busy_lock_whose_holder_runs_here_is_polled_at_the_longest_backoff() throws Exception {
+    queue(order().then(reserve()), "a", "b", "c");
+    engine.advance(Duration.ofSeconds(2));
+    engine.succeed("a:+reserve");
+    assertThat(pollsWithin(Duration.ofSeconds(2))).isBetween(4, 8);
   }
 }

@@ -50,20 +50,22 @@ final class ScriptedEngine {
   /** The number of records in each append that the engine has attempted. */
   final List<Integer> appends = new ArrayList<>();
 
-  final SagaCoordinator sagas;
+  final Epoch epoch;
 
+  private final SagaCoordinator sagas;
   private final ManualPort port = new ManualPort();
   private final Map<String, RuntimePort.ReplyHandler> inFlight = new LinkedHashMap<>();
   private final Queue<Interceptor> interceptors = new ArrayDeque<>();
   private final TransactionLog log;
   private final SagaDefinition<String> saga;
   private SteppedRuntime stepped;
+  private Runnable whileClosing = () -> {};
 
   ScriptedEngine(TransactionLog log, SagaDefinition<String> saga) throws Exception {
     this.log = log;
     this.saga = saga;
     RuntimeConfig config = RuntimeConfig.defaults();
-    Epoch epoch = log.acquire("test", config.lease());
+    epoch = log.acquire("test", config.lease());
     TransactionLog watched = proxy(TransactionLog.class, (self, method, all) -> onLog(method, all));
     RuntimePort held = proxy(RuntimePort.class, (self, method, all) -> onPort(method, all));
     sagas =
@@ -100,6 +102,9 @@ final class ScriptedEngine {
   }
 
   private Object onPort(Method method, Object[] arguments) throws Throwable {
+    if (method.getName().equals("quiesce")) {
+      whileClosing.run();
+    }
     if (!method.getName().equals("call")) {
       return invoke(port, method, arguments);
     }
@@ -156,6 +161,12 @@ final class ScriptedEngine {
   /** Loads a saga that a failure has evicted. */
   void recover(String id) throws Exception {
     stepped.retryIfScheduled(new TxId(id));
+  }
+
+  /** Closes the engine, and runs an action while it waits for the calls in flight. */
+  void close(Runnable action) {
+    whileClosing = action;
+    stepped.runtime().close();
   }
 
   boolean isLive(String id) {

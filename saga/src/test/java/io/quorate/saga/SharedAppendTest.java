@@ -223,6 +223,14 @@ class SharedAppendTest {
     }
 
     @Test
+    void a_saga_that_ends_with_a_shared_append_keeps_no_timer() throws Exception {
+      start(list(step("item").parallelism(3)).deadline(Duration.ofHours(1)), 3);
+      engine.succeedTogether();
+      assertThat(engine.appends).containsExactly(1, 1, 2);
+      assertThat(engine.isLive("a")).isFalse();
+    }
+
+    @Test
     void a_shared_append_holds_at_most_64_kib() throws Exception {
       returnTogether(8, 20_000);
       assertThat(engine.appends).containsExactly(1, 1, 3, 3, 1);

@@ -1,10 +1,17 @@
 package io.quorate.core.internal.tx.engine;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.core.internal.tx.protocol.LockingProtocol;
+import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.TransactionLogException;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +22,12 @@ import org.jspecify.annotations.Nullable;
  * it is accessed only by the transaction's jobs.
  */
 final class LiveLocks<S> {
+  /** How long a lock counts as busy after a waiter has found a new holder. */
+  private static final Duration BUSY_FOR = Duration.ofSeconds(1);
+
+  /** The holder that the log has last named for a lock, and until when the lock counts as busy. */
+  private record Denial(TxId holder, Instant busyUntil) {}
+
   private final Collaborators with;
   private final LiveTransaction<S> live;
   private final @Nullable LockingProtocol<S> protocol;
@@ -24,6 +37,9 @@ final class LiveLocks<S> {
 
   /** The locks for which this transaction is among the {@link LockWaiters}. */
   private List<String> awaited = List.of();
+
+  /** The last denial of each awaited lock. */
+  private final Map<String, Denial> denials = new HashMap<>();
 
   @SuppressWarnings("unchecked") // A protocol has one type of state.
   LiveLocks(Collaborators with, LiveTransaction<S> live) {
@@ -50,6 +66,35 @@ final class LiveLocks<S> {
     }
   }
 
+  /** Notes that the log has denied an awaited lock. */
+  void onDenied(String lock, TxId holder) {
+    Denial last = denials.get(lock);
+    if (last == null) {
+      denials.put(lock, new Denial(holder, Instant.MIN));
+    } else if (!last.holder().equals(holder)) {
+      denials.put(lock, new Denial(holder, live.now().plus(BUSY_FOR)));
+    }
+  }
+
+  /**
+   * Returns the state for a timer's tick. Nothing wakes a waiter when a holder on another replica
+   * ends, so a busy lock would stay idle for much of a backoff. The oldest waiter therefore polls
+   * such a lock at the shortest backoff, on behalf of all waiters of this engine.
+   */
+  S beforePoll(S state) {
+    S adjusted = state;
+    for (String lock : awaited) {
+      Denial last = denials.get(lock);
+      if (last != null
+          && live.now().isBefore(last.busyUntil())
+          && !with.table().isRunning(last.holder())
+          && with.lockWaiters().oldest(lock) == this) {
+        adjusted = requireNonNull(protocol).withoutBackoff(adjusted, lock, live.now());
+      }
+    }
+    return adjusted;
+  }
+
   void onEvicted() {
     await(List.of());
   }
@@ -62,6 +107,7 @@ final class LiveLocks<S> {
     for (String lock : awaited) {
       if (!locks.contains(lock)) {
         with.lockWaiters().remove(lock, this);
+        denials.remove(lock);
       }
     }
     locks.forEach(lock -> with.lockWaiters().add(lock, this));

@@ -13,6 +13,9 @@ public interface LockingProtocol<S> {
   /** Returns the locks that the log has denied to the transaction, and that it still requests. */
   List<String> awaitedLocks(S state);
 
-  /** Returns a state that requests the lock with its next input. No record reflects the change. */
+  /**
+   * Returns a state that requests the lock with its next input, and restarts its backoff if that
+   * request is denied. No record reflects the change.
+   */
   S withoutBackoff(S state, String lock, Instant now);
 }
