@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Passes the commands and flags of a release's help texts to today's launcher and parsers.
+ * Passes the commands and flags of the last release's help texts to today's launcher and parsers.
  *
  * <p>Each command line ends with surplus operands, so that no command starts its work. The parsers
  * report only the first mistake and check operands last, so an error about the surplus shows that
@@ -42,15 +42,13 @@ final class CommandLineTest {
     launcher = Launcher.copyTo(directory);
   }
 
-  /** Returns the help texts of the commands that match, from all releases. */
+  /** Returns the help texts of the commands that match. */
   private static List<HelpText> help(String commands) throws Exception {
     List<HelpText> texts = new ArrayList<>();
-    for (Release release : Release.since("8bbf46f1", CommandLineTest.class)) {
-      try (Stream<Path> files = Files.list(Release.folder().resolve(release.name() + "/help"))) {
-        for (Path file : files.sorted().toList()) {
-          if (file.getFileName().toString().matches(commands + "\\.txt")) {
-            texts.add(new HelpText(Files.readString(file)));
-          }
+    try (Stream<Path> files = Files.list(Release.lastFolder().resolve("help"))) {
+      for (Path file : files.sorted().toList()) {
+        if (file.getFileName().toString().matches(commands + "\\.txt")) {
+          texts.add(new HelpText(Files.readString(file)));
         }
       }
     }

@@ -11,8 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 
 /**
  * Flyway and Liquibase reject a migration whose checksum has changed, so a schema change needs a
@@ -21,21 +20,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 @Tag("compatibility")
 final class SqlScriptsTest {
-  /** Some scripts were edited before this release; see {@code docs/upgrading-older.md}. */
-  static List<Release> releases() throws Exception {
-    return Release.since("8bbf46f1", SqlScriptsTest.class);
-  }
-
-  @ParameterizedTest
-  @MethodSource("releases")
-  void released_scripts_keep_their_bytes(Release earlier) throws IOException {
-    Map<String, byte[]> released = scripts(earlier.jars());
+  /** No script is ever removed, so the last release has those of all releases. */
+  @Test
+  void released_scripts_keep_their_bytes() throws Exception {
+    Release last = Release.last(SqlScriptsTest.class);
+    Map<String, byte[]> released = scripts(last.jars());
     Map<String, byte[]> current = scripts(PublishedJars.current());
 
     assertThat(released.keySet())
         .isNotEmpty()
         .filteredOn(name -> !Arrays.equals(released.get(name), current.get(name)))
-        .as("scripts of %s that were edited or removed", earlier)
+        .as("scripts of %s that were edited or removed", last)
         .isEmpty();
   }
 

@@ -4,6 +4,9 @@ import static io.quorate.testsupport.Await.await;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.compatibility.stored.Backend;
+import io.quorate.compatibility.stored.Fixture;
+import io.quorate.compatibility.stored.transactions.TwoPhaseStore;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Phase;
@@ -17,10 +20,6 @@ import io.quorate.core.tx.machine.Resolution;
 import io.quorate.core.tx.search.TransactionSearch;
 import io.quorate.core.tx.search.TxQuery;
 import io.quorate.core.tx.search.TxSummary;
-import io.quorate.harness.MySql;
-import io.quorate.harness.Ports;
-import io.quorate.harness.Postgres;
-import io.quorate.harness.Release;
 import io.quorate.saga.SagaCoordinator;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.Step;
@@ -39,7 +38,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** {@link TxQuery#undone} agrees with the outcomes of sagas, on every log and for every ending. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -89,13 +87,6 @@ final class UndoneSearchTest {
         .then(approval.when((call, input) -> !input.equals("empty")))
         .deadline(deadline)
         .build();
-  }
-
-  private Fixture fixture(Backend backend) throws Exception {
-    Postgres postgres = Postgres.shared();
-    String url = postgres.url(requireNonNull(postgres.newDatabase().getDatabaseName()));
-    String mysql = backend == Backend.MYSQL ? MySql.shared(MySql.Product.MYSQL).newDatabase() : "";
-    return new Fixture(false, directory, url, mysql, Ports.reserve());
   }
 
   private static void runOtherProtocols(Fixture fixture, TransactionLog log) throws Exception {
@@ -186,7 +177,7 @@ final class UndoneSearchTest {
   @EnumSource
   void it_matches_exactly_the_undone_sagas_with_any_filter_and_page_size(Backend backend)
       throws Exception {
-    try (var fixture = fixture(backend)) {
+    try (var fixture = Fixture.empty(directory)) {
       TransactionLog log = backend.log(fixture);
       runOtherProtocols(fixture, log);
       runSagas(log);
@@ -226,31 +217,6 @@ final class UndoneSearchTest {
         }
       }
       assertThat(sagas.operator().retryAll(UNDONE, "on-call", "none is parked")).isZero();
-    }
-  }
-
-  static List<Release> releases() throws Exception {
-    return Release.firstAndLast("33e62f3", Stores.class);
-  }
-
-  @Tag("long")
-  @Tag("compatibility")
-  @ParameterizedTest
-  @MethodSource("releases")
-  void it_matches_the_undone_saga_of_an_earlier_release(Release release) throws Exception {
-    for (Backend backend : List.of(Backend.FILE, Backend.POSTGRESQL)) {
-      try (var fixture = fixture(backend)) {
-        ChildJvm.run(
-            release,
-            Stores.class,
-            "saga/" + backend,
-            directory,
-            fixture.postgresUrl,
-            "",
-            fixture.ports);
-
-        assertThat(find(backend.log(fixture), UNDONE, 100)).containsExactly("undone");
-      }
     }
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Checks today's classes against the jars of earlier releases: the public API, configuration keys,
- * commands and SQL scripts are still there, and what those releases stored still opens. {@code
+ * Checks today's classes against the jars of the last release: its configuration keys, commands and
+ * SQL scripts are still there, and its coordinators and participants work with today's. {@code
  * .ci/long compatibility} builds the jars and runs these tests.
  */
 package io.quorate.compatibility;

@@ -65,7 +65,7 @@ final class OrderSaga {
     return ship(reserveAndCharge("order", version));
   }
 
-  /** Returns the definition of signalled orders, which needs a release that has signals. */
+  /** Returns the definition of signalled orders. */
   SagaDefinition<String> signalled() {
     return ship(reserveAndCharge("signalled-order", 1).then(approval()));
   }

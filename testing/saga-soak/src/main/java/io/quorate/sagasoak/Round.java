@@ -2,8 +2,8 @@ package io.quorate.sagasoak;
 
 import io.quorate.harness.Release;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A part of the soak test, with its own database and audit.
@@ -19,27 +19,18 @@ record Round(Release initial, boolean shares, Duration length) {
   /**
    * Plans two rounds if both fit into {@code total}, and otherwise one of them. One upgrades from
    * equal replicas ({@code SagaCoordinator.share}), and the other from an active coordinator with
-   * standbys ({@code SagaCoordinator.join}). The seed selects among the releases that support each
-   * mode.
+   * standbys ({@code SagaCoordinator.join}). If only one fits, the seed selects it.
+   *
+   * @param earlier the release to upgrade from, or null for a single round without an upgrade
    */
-  static List<Round> plan(List<Release> sharing, List<Release> joining, Duration total, long seed) {
-    if (joining.isEmpty()) {
+  static List<Round> plan(@Nullable Release earlier, Duration total, long seed) {
+    if (earlier == null) {
       return List.of(new Round(Release.current(), true, total));
     }
     Duration half = total.dividedBy(2);
-    if (!sharing.isEmpty() && half.compareTo(FULL) >= 0) {
-      return List.of(
-          new Round(select(sharing, seed), true, half),
-          new Round(select(joining, seed), false, half));
-    }
-    List<Round> candidates = new ArrayList<>();
-    sharing.forEach(release -> candidates.add(new Round(release, true, total)));
-    joining.forEach(release -> candidates.add(new Round(release, false, total)));
-    return List.of(select(candidates, seed));
-  }
-
-  private static <T> T select(List<T> values, long seed) {
-    return values.get(Math.floorMod(seed, values.size()));
+    return half.compareTo(FULL) >= 0
+        ? List.of(new Round(earlier, true, half), new Round(earlier, false, half))
+        : List.of(new Round(earlier, seed % 2 == 0, total));
   }
 
   boolean upgrades() {

@@ -64,7 +64,6 @@ final class Service {
                   default -> throw new IllegalArgumentException(verb + ": unknown request");
                 });
       }
-      awaitBackgroundClose();
     }
   }
 
@@ -90,20 +89,5 @@ final class Service {
 
   private Status cancel(Order order) throws ExecutionException, InterruptedException {
     return Status.of(sagas.cancel(order.id(), "cancelled by the customer").get().outcome());
-  }
-
-  /**
-   * In releases that predate {@code CoordinatorHost}, {@code close} can return while the standby
-   * thread is still draining. Closing the log then makes them report running sagas as parked.
-   */
-  private static void awaitBackgroundClose() throws InterruptedException {
-    if (Service.class.getResource("/io/quorate/core/internal/tx/host/CoordinatorHost.class")
-        == null) {
-      for (Thread thread : Thread.getAllStackTraces().keySet()) {
-        if (thread.getName().equals("quorate-standby")) {
-          thread.join(Duration.ofSeconds(15));
-        }
-      }
-    }
   }
 }

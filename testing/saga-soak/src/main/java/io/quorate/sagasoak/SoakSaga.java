@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
  * The command {@code ./quorate soak saga}. It runs sagas on several processes while it injects
  * faults, and then audits their outcomes and effects.
  *
- * <p>Given the jars of earlier releases, it also performs rolling upgrades from both deployment
+ * <p>Given the jars of the last release, it also performs rolling upgrades from both deployment
  * modes: equal replicas ({@code SagaCoordinator.share}), and one active coordinator with standbys
  * ({@code SagaCoordinator.join}).
  */
@@ -85,7 +85,7 @@ public final class SoakSaga {
       return 0;
     }
     Flags flags;
-    List<Release> earlier;
+    Release earlier;
     try {
       flags = Picocli.parse(new Flags(), arguments);
       Picocli.within("--seconds", flags.seconds, 1, Duration.ofDays(1).toSeconds());
@@ -98,14 +98,14 @@ public final class SoakSaga {
       }
       earlier =
           flags.product() != null
-              ? List.of()
-              : releases(
+              ? null
+              : release(
                   flags.released != null
                       ? flags.released
                       : System.getenv().getOrDefault("QUORATE_RELEASED", ""));
-      if (flags.released != null && earlier.isEmpty()) {
+      if (flags.released != null && earlier == null) {
         throw new IllegalArgumentException(
-            "--released: %s (expected: a folder with RELEASE/jars of a release that has SagaCoordinator.join)"
+            "--released: %s (expected: a folder with RELEASE/jars of one release)"
                 .formatted(flags.released));
       }
     } catch (IllegalArgumentException wrong) {
@@ -127,17 +127,16 @@ public final class SoakSaga {
     return 1;
   }
 
-  private static List<Release> releases(String folder) {
+  private static @Nullable Release release(String folder) {
     try {
-      return folder.isEmpty()
-          ? List.of()
-          : Cluster.joinable(Release.earlier(Path.of(folder), Service.class));
+      return folder.isEmpty() ? null : Release.in(Path.of(folder), Service.class);
     } catch (IOException | URISyntaxException | IllegalStateException none) {
-      return List.of();
+      return null;
     }
   }
 
-  private static boolean soak(Path directory, Flags flags, List<Release> earlier) throws Exception {
+  private static boolean soak(Path directory, Flags flags, @Nullable Release earlier)
+      throws Exception {
     System.out.printf("seed %d, %d s, lease %d s%n", flags.seed, flags.seconds, LEASE.toSeconds());
     if (flags.product() != null) {
       return runRound(
@@ -147,16 +146,10 @@ public final class SoakSaga {
         PgBouncer.isInstalled()
             ? "instance " + Cluster.POOLED + " uses PgBouncer in transaction mode"
             : "PgBouncer is not installed: running without a pooler");
-    List<Release> sharing = Cluster.shareable(earlier);
-    List<Round> rounds =
-        Round.plan(sharing, earlier, Duration.ofSeconds(flags.seconds), flags.seed);
-    if (earlier.isEmpty()) {
+    List<Round> rounds = Round.plan(earlier, Duration.ofSeconds(flags.seconds), flags.seed);
+    if (earlier == null) {
       System.out.println(
           "no released jars found: running without a rolling upgrade; see --released");
-    } else if (sharing.isEmpty()) {
-      System.out.println(
-          "no earlier release supports replicas: testing only the upgrade from active/standby"
-              + " mode");
     } else if (rounds.size() == 1) {
       System.out.printf(
           "testing one upgrade; to upgrade from both replica and standby mode, use --seconds %d%n",

@@ -12,19 +12,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RoundTest {
   @ParameterizedTest
   @CsvSource({
-    "1, 2, 300, 0, newer share 150; newer join 150",
-    "1, 2, 300, 1, newer share 150; older join 150",
-    "1, 2, 299, 0, newer share 299",
-    "1, 2, 299, 2, older join 299",
-    "0, 2, 300, 1, older join 300",
-    "0, 0, 300, 0, this release share 300"
+    "true, 300, 0, last share 150; last join 150",
+    "true, 300, 1, last share 150; last join 150",
+    "true, 299, 0, last share 299",
+    "true, 299, 1, last join 299",
+    "false, 300, 1, this release share 300"
   })
-  void both_modes_run_if_the_duration_and_the_releases_allow_it(
-      int sharing, int joining, long seconds, long seed, String expected) {
-    List<Release> all = List.of(new Release("newer", ""), new Release("older", ""));
-    List<Round> rounds =
-        Round.plan(
-            all.subList(0, sharing), all.subList(0, joining), Duration.ofSeconds(seconds), seed);
+  void both_modes_run_if_the_duration_allows_it(
+      boolean upgrades, long seconds, long seed, String expected) {
+    Release earlier = upgrades ? new Release("last", "") : null;
+    List<Round> rounds = Round.plan(earlier, Duration.ofSeconds(seconds), seed);
     assertThat(
             rounds.stream()
                 .map(

@@ -1,0 +1,15 @@
+create table entry (name text);
+insert into entry overriding system value values ('done savings');
+insert into entry overriding system value values ('done checking');
+begin;
+insert into entry overriding system value values ('decided checking');
+prepare transaction '1364350019_YmFuay4xLjI=_Y2hlY2tpbmc=';
+begin;
+insert into entry overriding system value values ('undecided checking');
+prepare transaction '1364350019_YmFuay4xLjM=_Y2hlY2tpbmc=';
+begin;
+insert into entry overriding system value values ('decided savings');
+prepare transaction 'quorate:bank.1.2:savings';
+begin;
+insert into entry overriding system value values ('undecided savings');
+prepare transaction 'quorate:bank.1.3:savings';

@@ -1,0 +1,15 @@
+create table entry (name text);
+insert into entry overriding system value values ('done savings');
+insert into entry overriding system value values ('done checking');
+begin;
+insert into entry overriding system value values ('decided checking');
+prepare transaction '1364350019_YmFuay4xLjIuNTRkcDJiamIxaA==_Y2hlY2tpbmc=';
+begin;
+insert into entry overriding system value values ('undecided checking');
+prepare transaction '1364350019_YmFuay4xLjMuNTRkcDJiamIxaA==_Y2hlY2tpbmc=';
+begin;
+insert into entry overriding system value values ('decided savings');
+prepare transaction 'quorate:bank.1.2.54dp2bjb1h:savings';
+begin;
+insert into entry overriding system value values ('undecided savings');
+prepare transaction 'quorate:bank.1.3.54dp2bjb1h:savings';

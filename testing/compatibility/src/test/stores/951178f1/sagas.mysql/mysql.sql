@@ -1,0 +1,141 @@
+CREATE TABLE `tx_epoch` (
+  `shard` varchar(64) COLLATE ascii_bin NOT NULL,
+  `number` bigint NOT NULL,
+  `owner` varchar(128) COLLATE ascii_bin NOT NULL,
+  `lease` decimal(28,9) NOT NULL,
+  `expires` decimal(28,9) NOT NULL,
+  `renewals` bigint NOT NULL,
+  `clock` decimal(28,9) NOT NULL,
+  PRIMARY KEY (`shard`)
+) ENGINE=InnoDB DEFAULT CHARSET=ascii COLLATE=ascii_bin ROW_FORMAT=DYNAMIC;
+insert into tx_epoch values ('east', '2', 'shop', '300.000000000', '1799143934.036268000', '0', '4102444818.162213513');
+CREATE TABLE `tx_fence` (
+  `shard` varchar(64) COLLATE ascii_bin NOT NULL,
+  `number` bigint NOT NULL,
+  `owner` varchar(128) COLLATE ascii_bin NOT NULL,
+  PRIMARY KEY (`shard`,`number`)
+) ENGINE=InnoDB DEFAULT CHARSET=ascii COLLATE=ascii_bin ROW_FORMAT=DYNAMIC;
+insert into tx_fence values ('east', '2', '');
+CREATE TABLE `tx_format` (
+  `id` smallint NOT NULL,
+  `version` int NOT NULL,
+  PRIMARY KEY (`id`)
+) ENGINE=InnoDB DEFAULT CHARSET=ascii COLLATE=ascii_bin ROW_FORMAT=DYNAMIC;
+insert into tx_format values ('1', '1');
+CREATE TABLE `tx_head` (
+  `shard` varchar(64) COLLATE ascii_bin NOT NULL,
+  `tx` varchar(128) COLLATE ascii_bin NOT NULL,
+  `seq` int NOT NULL,
+  `status` smallint NOT NULL,
+  `due` decimal(28,9) NOT NULL,
+  `held` bigint NOT NULL,
+  `epoch` bigint NOT NULL,
+  `started` decimal(28,9) NOT NULL,
+  `changed` decimal(28,9) NOT NULL,
+  `unowned_due` decimal(28,9) GENERATED ALWAYS AS (if(((`status` = 0) and (`held` <= 0)),`due`,NULL)) VIRTUAL /*!80023 INVISIBLE */,
+  PRIMARY KEY (`shard`,`tx`),
+  KEY `head_due` (`shard`,`status`,`due`,`tx`),
+  KEY `head_status` (`shard`,`status`,`tx`),
+  KEY `head_ended` (`shard`,`status`,`changed`),
+  KEY `head_started` (`shard`,`started`,`tx`),
+  KEY `head_unowned` (`shard`,`unowned_due`,`tx`)
+) ENGINE=InnoDB DEFAULT CHARSET=ascii COLLATE=ascii_bin ROW_FORMAT=DYNAMIC;
+insert into tx_head values ('east', 'backward', '2', '0', '4102444816.426523127', '2', '2', '4102444815.897475891', '4102444816.426523127');
+insert into tx_head values ('east', 'done', '3', '2', '4102444814.243059700', '2', '2', '4102444813.665999305', '4102444814.243059700');
+insert into tx_head values ('east', 'forward', '1', '0', '4102444816.807093577', '2', '2', '4102444816.601327881', '4102444816.807093577');
+insert into tx_head values ('east', 'hazard', '3', '1', '4102444815.756866735', '2', '2', '4102444815.246599733', '4102444815.756866735');
+insert into tx_head values ('east', 'migrated', '8', '1', '4102444811.716302148', '2', '2', '4102444805.351536555', '4102444811.716302148');
+insert into tx_head values ('east', 'undone', '3', '2', '4102444814.986533717', '2', '2', '4102444814.405269009', '4102444814.986533717');
+CREATE TABLE `tx_identity` (
+  `shard` varchar(64) COLLATE ascii_bin NOT NULL,
+  `id` varchar(36) COLLATE ascii_bin NOT NULL,
+  PRIMARY KEY (`shard`)
+) ENGINE=InnoDB DEFAULT CHARSET=ascii COLLATE=ascii_bin ROW_FORMAT=DYNAMIC;
+insert into tx_identity values ('east', '6fe5edf2-c626-4c31-9a14-3c6a6ee3fa2f');
+CREATE TABLE `tx_inbox` (
+  `shard` varchar(64) COLLATE ascii_bin NOT NULL,
+  `sender` bigint NOT NULL,
+  `id` bigint NOT NULL,
+  `tx` varchar(128) COLLATE ascii_bin NOT NULL,
+  `request` longblob NOT NULL,
+  `response` longblob,
+  PRIMARY KEY (`shard`,`sender`,`id`),
+  CONSTRAINT `tx_inbox_ibfk_1` FOREIGN KEY (`shard`, `sender`) REFERENCES `tx_member` (`shard`, `number`) ON DELETE CASCADE
+) ENGINE=InnoDB DEFAULT CHARSET=ascii COLLATE=ascii_bin ROW_FORMAT=DYNAMIC;
+CREATE TABLE `tx_lock` (
+  `shard` varchar(64) COLLATE ascii_bin NOT NULL,
+  `name` varbinary(768) NOT NULL,
+  `tx` varchar(128) COLLATE ascii_bin NOT NULL,
+  PRIMARY KEY (`shard`,`name`),
+  KEY `lock_tx` (`shard`,`tx`)
+) ENGINE=InnoDB DEFAULT CHARSET=ascii COLLATE=ascii_bin ROW_FORMAT=DYNAMIC;
+insert into tx_lock values ('east', x'727567', 'backward');
+insert into tx_lock values ('east', x'626564', 'forward');
+insert into tx_lock values ('east', x'76617365', 'hazard');
+insert into tx_lock values ('east', x'736f6661', 'migrated');
+CREATE TABLE `tx_log` (
+  `shard` varchar(64) COLLATE ascii_bin NOT NULL,
+  `tx` varchar(128) COLLATE ascii_bin NOT NULL,
+  `seq` int NOT NULL,
+  `kind` smallint NOT NULL,
+  `forced` tinyint(1) NOT NULL,
+  `due` decimal(28,9) DEFAULT NULL,
+  `locks` longtext CHARACTER SET utf8mb4 COLLATE utf8mb4_bin,
+  `epoch` bigint NOT NULL,
+  `body` longblob NOT NULL,
+  `definition` varbinary(512) GENERATED ALWAYS AS ((case when (`seq` = 0) then substr(`body`,1,((ascii(`body`) + ascii(substr(`body`,(ascii(`body`) + 2),1))) + 2)) end)) STORED,
+  PRIMARY KEY (`shard`,`tx`,`seq`),
+  KEY `log_definition` (`definition`,`shard`,`tx`)
+) ENGINE=InnoDB DEFAULT CHARSET=ascii COLLATE=ascii_bin ROW_FORMAT=DYNAMIC;
+insert into tx_log values ('east', 'backward', '0', '0', '1', null, 'rug', '2', x'0473616761056f726465720000000301000201000000197b22736b75223a22727567222c2263656e7473223a3530307d00000000f486570f334079cf0100000000f48662c7334079cf00000300000004686f6c64010100000000000663686172676502000001000000000004736869700300000100010200000004686f6c64', default);
+insert into tx_log values ('east', 'backward', '1', '1', '1', null, null, '2', x'0100020400000004686f6c64000000247b227368656c66223a227368656c66206f6620727567222c226e756d626572223a31377d0a00000006237472616365040000000123000000052374696d6500000000f48657100b9e86f5', default);
+insert into tx_log values ('east', 'backward', '2', '2', '1', null, null, '2', x'01000305000000066368617267650000000d63617264206465636c696e6564060000001d63686172676520726566757365643a2063617264206465636c696e656400000a00000006237472616365040000000123000000052374696d6500000000f486571015d83c22', default);
+insert into tx_log values ('east', 'done', '0', '0', '1', null, 'lamp', '2', x'0473616761056f7264657200000003010002010000001a7b22736b75223a226c616d70222c2263656e7473223a3230307d00000000f486570d21e506990100000000f48662c521e5069900000300000004686f6c64010100000000000663686172676502000001000000000004736869700300000100010200000004686f6c64', default);
+insert into tx_log values ('east', 'done', '1', '1', '1', null, null, '2', x'0100020400000004686f6c64000000257b227368656c66223a227368656c66206f66206c616d70222c226e756d626572223a31377d0a00000006237472616365040000000123000000052374696d6500000000f486570d316fd04b', default);
+insert into tx_log values ('east', 'done', '2', '1', '1', null, null, '2', x'0100020400000006636861726765000000000a00000006237472616365040000000123000000052374696d6500000000f486570d3b09d260', default);
+insert into tx_log values ('east', 'done', '3', '5', '1', null, null, '2', x'0100030400000004736869700000000e70617263656c206f66206c616d700c010a00000006237472616365040000000123000000052374696d6500000000f486570e0a5ad6b5', default);
+insert into tx_log values ('east', 'forward', '0', '0', '1', null, 'bed', '2', x'0473616761056f726465720000000301000201000000197b22736b75223a22626564222c2263656e7473223a3630307d00000000f486571023cc98370100000000f48662c823cc983700000300000004686f6c64010100000000000663686172676502000001000000000004736869700300000100010200000004686f6c64', default);
+insert into tx_log values ('east', 'forward', '1', '1', '1', null, null, '2', x'0100020400000004686f6c64000000247b227368656c66223a227368656c66206f6620626564222c226e756d626572223a31377d0a00000006237472616365040000000123000000052374696d6500000000f48657102f1878d4', default);
+insert into tx_log values ('east', 'hazard', '0', '0', '1', null, 'vase', '2', x'0473616761056f7264657200000003010002010000001a7b22736b75223a2276617365222c2263656e7473223a3430307d00000000f486570f0d9612e70100000000f48662c70d9612e700000300000004686f6c64010100000000000663686172676502000001000000000004736869700300000100010200000004686f6c64', default);
+insert into tx_log values ('east', 'hazard', '1', '1', '1', null, null, '2', x'0100020400000004686f6c64000000257b227368656c66223a227368656c66206f662076617365222c226e756d626572223a31377d0a00000006237472616365040000000123000000052374696d6500000000f486570f1b5c7727', default);
+insert into tx_log values ('east', 'hazard', '2', '1', '1', null, null, '2', x'0100020400000006636861726765000000000a00000006237472616365040000000123000000052374696d6500000000f486570f21af4490', default);
+insert into tx_log values ('east', 'hazard', '3', '3', '1', null, null, '2', x'0100020900000004736869700100000008726563616c6c65640a00000006237472616365040000000123000000052374696d6500000000f486570f2bcc3e64', default);
+insert into tx_log values ('east', 'migrated', '0', '0', '1', null, 'sofa', '1', x'0473616761056f7264657200000002010002010000001a7b22736b75223a22736f6661222c2263656e7473223a3130307d00000000f486570414d93d830100000000f48662bc14d93d83000003000000077265736572766501010000000000066368617267650200000100000000000473686970030000010001020000000772657365727665', default);
+insert into tx_log values ('east', 'migrated', '1', '1', '1', null, null, '1', x'010002040000000772657365727665000000257b227368656c66223a227368656c66206f6620736f6661222c226e756d626572223a31377d0a00000006237472616365040000000123000000052374696d6500000000f48657062ee92981', default);
+insert into tx_log values ('east', 'migrated', '2', '1', '1', null, null, '1', x'0100020400000006636861726765000000000a00000006237472616365040000000123000000052374696d6500000000f486570709028d9a', default);
+insert into tx_log values ('east', 'migrated', '3', '1', '0', '4102444807.489687117', null, '1', x'010002030000000473686970010000000100000000f48657071d30084d000000086e6f20747275636b0a00000006237472616365040000000123000000052374696d6500000000f48657071d23d255', default);
+insert into tx_log values ('east', 'migrated', '4', '3', '1', null, null, '1', x'0100020800000004736869700100000002000000086e6f20747275636b0a00000006237472616365040000000123000000052374696d6500000000f48657072b7c6aef', default);
+insert into tx_log values ('east', 'migrated', '5', '3', '1', null, null, '2', x'0100020b000000020000000300030000000663686172676500000006636861726765000000077265736572766500000004686f6c64000000047368697000000004736869700000001a7b22736b75223a22736f6661222c2263656e7473223a3130307d000300000004686f6c64010100000000000663686172676502000001000000000004736869700300000100010a00000006237472616365040000000123000000052374696d6500000000f486570a0df2db2a', default);
+insert into tx_log values ('east', 'migrated', '6', '4', '1', null, null, '2', x'0100020a00000004736869700100000003616e6e000000097469636b657420383800000000f486570b0c86432b0a00000006237472616365040000000123000000052374696d6500000000f486570b0c86432b', default);
+insert into tx_log values ('east', 'migrated', '7', '1', '0', '4102444811.499839949', null, '2', x'010002030000000473686970010000000100000000f486570b1dcaf3cd000000086e6f20747275636b0a00000006237472616365040000000123000000052374696d6500000000f486570b1dbebdd5', default);
+insert into tx_log values ('east', 'migrated', '8', '3', '1', null, null, '2', x'0100020800000004736869700100000002000000086e6f20747275636b0a00000006237472616365040000000123000000052374696d6500000000f486570b20f7a094', default);
+insert into tx_log values ('east', 'undone', '0', '0', '1', null, 'desk', '2', x'0473616761056f7264657200000003010002010000001a7b22736b75223a226465736b222c2263656e7473223a3330307d00000000f486570e1755ab850100000000f48662c61755ab8500000300000004686f6c64010100000000000663686172676502000001000000000004736869700300000100010200000004686f6c64', default);
+insert into tx_log values ('east', 'undone', '1', '1', '1', null, null, '2', x'0100020400000004686f6c64000000257b227368656c66223a227368656c66206f66206465736b222c226e756d626572223a31377d0a00000006237472616365040000000123000000052374696d6500000000f486570e24d5b18b', default);
+insert into tx_log values ('east', 'undone', '2', '2', '1', null, null, '2', x'01000305000000066368617267650000000d63617264206465636c696e6564060000001d63686172676520726566757365643a2063617264206465636c696e656400000a00000006237472616365040000000123000000052374696d6500000000f486570e2cb9a267', default);
+insert into tx_log values ('east', 'undone', '3', '5', '1', null, null, '2', x'0100030700000004686f6c640c000a00000006237472616365040000000123000000052374696d6500000000f486570e3a027ac7', default);
+CREATE TABLE `tx_member` (
+  `shard` varchar(64) COLLATE ascii_bin NOT NULL,
+  `number` bigint NOT NULL,
+  `owner` varchar(128) COLLATE ascii_bin NOT NULL,
+  `lease` decimal(28,9) NOT NULL,
+  `renewals` bigint NOT NULL,
+  PRIMARY KEY (`shard`,`number`)
+) ENGINE=InnoDB DEFAULT CHARSET=ascii COLLATE=ascii_bin ROW_FORMAT=DYNAMIC;
+CREATE TABLE `tx_signal` (
+  `shard` varchar(64) COLLATE ascii_bin NOT NULL,
+  `tx` varchar(128) COLLATE ascii_bin NOT NULL,
+  `slot` varbinary(512) NOT NULL,
+  `body` longblob NOT NULL,
+  `pending` tinyint(1) NOT NULL,
+  `due` decimal(28,9) NOT NULL,
+  PRIMARY KEY (`shard`,`tx`,`slot`),
+  KEY `signal_due` (`pending`,`shard`,`due`)
+) ENGINE=InnoDB DEFAULT CHARSET=ascii COLLATE=ascii_bin ROW_FORMAT=DYNAMIC;
+CREATE TABLE `tx_tag` (
+  `shard` varchar(64) COLLATE ascii_bin NOT NULL,
+  `tx` varchar(128) COLLATE ascii_bin NOT NULL,
+  `tag_name` varbinary(256) NOT NULL,
+  `tag_value` varbinary(1024) NOT NULL,
+  PRIMARY KEY (`shard`,`tx`,`tag_name`),
+  KEY `tag_value` (`tag_name`,`tag_value`,`shard`,`tx`)
+) ENGINE=InnoDB DEFAULT CHARSET=ascii COLLATE=ascii_bin ROW_FORMAT=DYNAMIC;
