@@ -98,7 +98,6 @@ navigation:
       - { page: docs/operations/gateway.md }
       - { page: docs/operations/command-line.md }
       - { page: docs/upgrading.md }
-      - { page: docs/upgrading-older.md }
       - { page: examples/canary-operator/README.md }
   - title: { en: Reference, zh: 参考手册 }
     kind: reference
@@ -1024,8 +1023,8 @@ tasks:
   docs/operations/two-phase-commit.md#recover-without-a-coordinator: [finish leftover prepared transactions, unlock rows while application down, 清理残留预备事务, 协调者起不来时解锁, resolve in-doubt prepared transaction]
   docs/operations/two-phase-commit.md#configure-postgresql: [enable prepared transactions, tune Postgres for 2PC, 开启预备事务, 两阶段提交数据库参数]
   docs/upgrading.md#upgrade-coordinators: [bump Quorate version, update library in production, 升级框架版本, 服务升级顺序]
-  docs/upgrading.md#roll-back-coordinators: [downgrade Quorate, revert to previous release, 回退框架版本, 升级失败退回]
-  docs/upgrading-older.md#renamed-options: [replace deprecated settings, find new property name, 替换废弃配置, 配置项改名]
+  docs/upgrading.md#before-you-start: [downgrade Quorate, revert to previous release, 回退框架版本, 升级失败退回]
+  docs/operations/raft.md#change-the-session-limit: [raise sessionsMax, cannot replay the log, 修改会话数上限]
   docs/cloud-native.md#docker-compose: [run whole stack locally, start demo in containers, 本地一键启动, 容器运行演示]
   docs/cloud-native.md#kubernetes: [deploy to k8s, apply cluster manifests, 部署到 k8s, 编写部署清单]
   docs/cloud-native.md#liveness-and-readiness-probes: [configure pod health checks, pods restart during database outage, 配置 Pod 健康检查, 探针导致重启]
