@@ -9,13 +9,11 @@ import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.barrier.BarrierGc;
 import io.quorate.core.tx.barrier.SqlWork;
 import io.quorate.core.tx.codec.Codec;
-import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.remote.TxHeaders;
 import io.quorate.saga.SagaCoordinator;
 import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.Step;
 import io.quorate.saga.Steps;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -75,10 +73,6 @@ public record AgedSagaStore(Backend backend) implements Store {
           return new byte[0];
         };
     return backend.barrier().execute(database, ref, work);
-  }
-
-  private static TransactionLog logAt(Fixture fixture, Instant now) throws IOException {
-    return Backend.fileLog(fixture, () -> now);
   }
 
   private SagaDefinition<?>[] definitions(Fixture fixture, DataSource database) {

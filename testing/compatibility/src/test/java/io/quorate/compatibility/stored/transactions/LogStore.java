@@ -21,7 +21,7 @@ import java.util.TreeSet;
 
 /**
  * A transaction log with every kind of record, before and after a checkpoint or snapshot. {@link
- * #read} creates no tables, like an application that has applied only the earlier release's schema
+ * #read} creates no tables, like an application that has applied only the writer's schema
  * migrations.
  */
 public record LogStore(Backend backend) implements Store {
