@@ -73,6 +73,7 @@ class DefaultCheckTest {
     CORRECT_WITH_A_FAILED_SIDE_CALL(DONE, DONE),
     CATCHES_A_REFUSAL(UNDONE, UNDONE),
     CATCHES_A_ROLLBACK(UNDONE, UNDONE),
+    CATCHES_THE_FAILURE_OF_A_SECOND_CHANGE(PARKED_CHARGED, PARKED_CHARGED),
     CATCHES_402(PARKED, PARKED),
     CATCHES_500(PARKED, UNDONE),
     CATCHES_A_FAILED_CONNECTION(PARKED, UNDONE),
@@ -217,6 +218,10 @@ class DefaultCheckTest {
         }
         case CATCHES_A_REFUSAL -> ignoring(() -> post.accept("/charge/declined"));
         case CATCHES_A_ROLLBACK -> ignoring(() -> post.accept("/charge/broken"));
+        case CATCHES_THE_FAILURE_OF_A_SECOND_CHANGE -> {
+          post.accept("/charge/none");
+          ignoring(() -> post.accept("/charge/again"));
+        }
         case CATCHES_402 -> ignoring(() -> post.accept("/status/402"));
         case CATCHES_500 -> ignoring(() -> post.accept("/status/500"));
         case CATCHES_A_FAILED_CONNECTION -> ignoring(() -> unreachable.accept("/plain"));
@@ -358,7 +363,11 @@ class DefaultCheckTest {
   @ParameterizedTest
   @MethodSource("orders")
   void with_receipts_no_outcome_is_wrong(Order order) {
-    assertEnds(required, order, order.program().ifRequired);
+    // WebClient reports a withheld request as a failed connection, which is retried.
+    boolean isRetried =
+        order.program() == Program.CATCHES_THE_FAILURE_OF_A_SECOND_CHANGE
+            && order.client() == ClientKind.WEB_CLIENT;
+    assertEnds(required, order, isRetried ? UNDONE : order.program().ifRequired);
   }
 
   private void assertEnds(ApplicationContext shop, Order order, String expected) {

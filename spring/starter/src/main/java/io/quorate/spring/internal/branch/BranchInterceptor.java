@@ -66,7 +66,8 @@ record BranchInterceptor(
               new IllegalArgumentException(method.name() + ": " + mismatch),
               HttpVerdicts.text(400, Map.of(), mismatch));
     }
-    BranchCall branch = new BranchCall(method, ref, runners.get().get(method.manager()));
+    BranchCall branch =
+        new BranchCall(method, ref, runners.get().get(method.manager()), call.getArguments());
     request.get().track(branch);
     Object result = branch.runner.run(branch, call);
     if (branch.rejection != null) {
@@ -89,7 +90,7 @@ record BranchInterceptor(
     }
     Attempt step = Attempt.current();
     if (step != null && !step.isHeadersOnly()) {
-      SingleUse.of(step).claim("this application", method.name(), call.getArguments());
+      SingleUse.of(step).claimBranch(step.ref(), method.name(), call.getArguments());
       return step.ref();
     }
     BranchRef ref = request.get().claim(method.name(), call.getArguments());

@@ -2,6 +2,7 @@ package io.quorate.spring.internal.branch;
 
 import io.quorate.core.internal.tx.call.Attempt;
 import io.quorate.core.tx.BranchRef;
+import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.remote.MalformedHeaderException;
 import io.quorate.core.tx.remote.TxHeaders;
 import jakarta.servlet.AsyncEvent;
@@ -20,6 +21,13 @@ record ReceiptHeader(Attempt attempt) implements AsyncListener {
     return request.getAttribute(ATTRIBUTE) instanceof ReceiptHeader open
         ? open.attempt.ref()
         : TxHeaders.parse(name -> Collections.list(request.getHeaders(name)));
+  }
+
+  /** Returns the verdict to report for a handler, whose barriers may contradict its own. */
+  static Verdict confirm(HttpServletRequest request, Verdict claim) {
+    return request.getAttribute(ATTRIBUTE) instanceof ReceiptHeader open
+        ? open.attempt.confirm(claim)
+        : claim;
   }
 
   /** Begins to collect receipts; returns {@code null} if that has begun, or there is no step. */
