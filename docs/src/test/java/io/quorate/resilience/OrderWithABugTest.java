@@ -119,7 +119,8 @@ final class OrderWithABugTest {
   void an_order_with_a_bug_costs_no_healthy_order(String operations) {
     for (long seed = 0; seed < SEEDS; seed++) {
       try (Shop shop =
-          new Shop(seed, (operation, item) -> item.equals("bug") && operations.contains(operation))) {
+          new Shop(
+              seed, (operation, item) -> item.equals("bug") && operations.contains(operation))) {
         TxId bad = shop.order("bad/" + seed, "bug");
         shop.trade(seed, ofMinutes(10));
         shop.sagas.advance(ofHours(2));
@@ -143,7 +144,9 @@ final class OrderWithABugTest {
         shop.trade(seed, ofMinutes(2));
         shop.sagas.advance(ofMinutes(2));
 
-        assertThat(shop.unfinished()).as("seed %d", seed).allMatch(Outcome.Undone.class::isInstance);
+        assertThat(shop.unfinished())
+            .as("seed %d", seed)
+            .allMatch(Outcome.Undone.class::isInstance);
         assertThat(shop.sagas.outcome(shop.orders.getLast())).isInstanceOf(Outcome.Done.class);
       }
     }
@@ -162,5 +165,4 @@ final class OrderWithABugTest {
       }
     }
   }
-
 }

@@ -104,7 +104,10 @@ final class DefaultCheckTest extends Running {
 
     sagas.advance(ofMinutes(61));
 
-    assertThat(sagas.outcome(ID)).isInstanceOf(Outcome.Parked.class).asString().contains("disk full");
+    assertThat(sagas.outcome(ID))
+        .isInstanceOf(Outcome.Parked.class)
+        .asString()
+        .contains("disk full");
     assertThat(effects()).containsExactly("book");
   }
 
@@ -116,10 +119,16 @@ final class DefaultCheckTest extends Running {
           throw new Refusal("sold out");
         };
     TestSagas sagas = run(saga(1, steps.compensatable("book", refusesLate, this::book)), "valid");
-    assertThat(sagas.outcome(ID)).isInstanceOf(Outcome.Parked.class).asString().contains("sold out");
+    assertThat(sagas.outcome(ID))
+        .isInstanceOf(Outcome.Parked.class)
+        .asString()
+        .contains("sold out");
     assertThat(effects()).containsExactly("book");
 
-    sagas.coordinator().operator().resolve(ID, new Resolution("book", Resolution.Action.UNDO, "ann", "88"));
+    sagas
+        .coordinator()
+        .operator()
+        .resolve(ID, new Resolution("book", Resolution.Action.UNDO, "ann", "88"));
 
     assertThat(sagas.outcome(ID)).isInstanceOf(Outcome.Undone.class);
     assertThat(effects()).containsExactly("book", "undo book");

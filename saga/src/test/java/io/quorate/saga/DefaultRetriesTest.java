@@ -232,7 +232,8 @@ final class DefaultRetriesTest {
       if (attempt > 1) {
         saga.reply("~hold", LOST).wait("the backoff");
       }
-      if (!new SagaProtocol<>(definition).mayMissTurn(saga.state(), saga.call("~hold"), saga.now())) {
+      if (!new SagaProtocol<>(definition)
+          .mayMissTurn(saga.state(), saga.call("~hold"), saga.now())) {
         skipping.add(attempt);
       }
     }

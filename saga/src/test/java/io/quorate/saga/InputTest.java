@@ -83,7 +83,9 @@ final class InputTest {
           throw new Refusal("declined");
         };
     var saga =
-        order().then(steps.compensatable("hold", nothing, changes)).then(steps.pivot("pay", refuses));
+        order()
+            .then(steps.compensatable("hold", nothing, changes))
+            .then(steps.pivot("pay", refuses));
 
     assertThat(run(saga, new Order())).isEqualTo(new Outcome.Undone<>(ID, "pay refused: declined"));
   }
@@ -102,7 +104,8 @@ final class InputTest {
   @Test
   void the_items_of_a_list_share_the_limit_of_the_input() {
     var saga =
-        upload().forEach("parts", List::of, Codec.bytes(), blobs.retriable("part", (call, blob) -> {}));
+        upload()
+            .forEach("parts", List::of, Codec.bytes(), blobs.retriable("part", (call, blob) -> {}));
 
     assertThatThrownBy(() -> run(saga, new byte[9 << 20]))
         .isInstanceOf(IllegalArgumentException.class)

@@ -31,6 +31,8 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the guide's recipe for executing the sagas of one key in order, on PostgreSQL. */
 @Tag("integration")
@@ -103,13 +105,18 @@ final class OrderedSagasExampleTest extends Running {
     assertThat(sql("select count(*) from turns")).isZero();
   }
 
-  @Test
-  void a_semantic_lock_lets_later_changes_overtake_earlier_ones() {
+  @ParameterizedTest
+  @CsvSource({"0, 0", "300, " + ACCOUNTS})
+  void a_semantic_lock_lets_later_changes_overtake_one_that_reaches_it_late(
+      long delayMillis, long wrong) {
     available.countDown();
     Steps<Change> steps = Step.on(Change.class);
     var hold = steps.compensatable("hold", (call, change) -> {}, (call, change) -> {});
     var locking =
         SagaDefinition.named("update", 1, Change.class)
+            .then(
+                steps.sleepFor(
+                    "check", (call, change) -> ofMillis(change.value() == 1 ? delayMillis : 0)))
             .then(hold.lock(change -> "account:" + change.account()))
             .then(steps.sleep("work", ofSeconds(1)))
             .then(apply)
@@ -125,7 +132,7 @@ final class OrderedSagasExampleTest extends Running {
 
     System.out.printf("with a lock: %d of %d accounts wrong%n", wrongAccounts(), ACCOUNTS);
     assertThat(applied.values()).allSatisfy(values -> assertThat(values).hasSameSizeAs(VALUES));
-    assertThat(wrongAccounts()).isPositive();
+    assertThat(wrongAccounts()).isEqualTo(wrong);
   }
 
   @Test

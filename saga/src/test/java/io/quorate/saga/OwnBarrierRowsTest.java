@@ -89,7 +89,9 @@ final class OwnBarrierRowsTest extends Running {
   private JdbcTransactionLog log(AtomicLong aheadNanos) {
     return opened(
         JdbcTransactionLog.open(
-            JdbcLogConfig.builder(pool).ticker(() -> System.nanoTime() + aheadNanos.get()).build()));
+            JdbcLogConfig.builder(pool)
+                .ticker(() -> System.nanoTime() + aheadNanos.get())
+                .build()));
   }
 
   private SagaCoordinator replica(SagaDefinition<String> saga, AtomicLong aheadNanos) {
@@ -130,7 +132,8 @@ final class OwnBarrierRowsTest extends Running {
   }
 
   private static Outcome<?> awaitEnd(SagaCoordinator sagas, TxId id) {
-    return await().until(() -> sagas.outcome(id).orElseThrow(), end -> !(end instanceof Outcome.Pending));
+    return await()
+        .until(() -> sagas.outcome(id).orElseThrow(), end -> !(end instanceof Outcome.Pending));
   }
 
   @Test
@@ -201,7 +204,10 @@ final class OwnBarrierRowsTest extends Running {
             .then(booking("surcharge", 2))
             .then(steps.sleep("delivery", ofDays(7)))
             .migrate(
-                Migration.<String>from(1).keep("debit", "approval").rename("fee", "surcharge").add("delivery"))
+                Migration.<String>from(1)
+                    .keep("debit", "approval")
+                    .rename("fee", "surcharge")
+                    .add("delivery"))
             .build();
     SagaCoordinator sagas = replica(renamed);
 

@@ -97,7 +97,8 @@ class ReplyTest extends LongRunning {
     sender().reply(REFUND, RECEIPT);
 
     assertThat(awaitOutcome(ID))
-        .isInstanceOf(Outcome.Undone.class)
+        .isEqualTo(new Outcome.Undone<>(ID, "charge has no known outcome after 1 attempts"));
+    assertThat(owner().operator().show(ID).orElseThrow().standing().outcome())
         .asString()
         .contains("no reply within PT1H");
     assertThat(calls).containsExactly("hold", CHARGE, REFUND, "release");

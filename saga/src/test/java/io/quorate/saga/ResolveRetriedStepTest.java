@@ -210,7 +210,8 @@ final class ResolveRetriedStepTest extends Running {
           if (context.attempt() == 2) {
             started.release();
             mayFail.await();
-            throw new VerdictException(new Verdict.Unknown(Causes.withDelay("HTTP 503", ofHours(1))), null);
+            throw new VerdictException(
+                new Verdict.Unknown(Causes.withDelay("HTTP 503", ofHours(1))), null);
           }
           throw new IOException("HTTP 500");
         };
@@ -231,7 +232,8 @@ final class ResolveRetriedStepTest extends Running {
     awaitAttempts(other, 2);
     resolve(other, "hold", UNDO);
 
-    assertThat(other.run(saga, ID, "lamp")).isEqualTo(new Outcome.Undone<>(ID, "undone by ann: 88"));
+    assertThat(other.run(saga, ID, "lamp"))
+        .isEqualTo(new Outcome.Undone<>(ID, "undone by ann: 88"));
     assertThat(calls).containsExactly("~hold");
   }
 
@@ -242,6 +244,8 @@ final class ResolveRetriedStepTest extends Running {
   private static void awaitAttempts(SagaCoordinator sagas, int attempts) {
     await()
         .until(
-            () -> sagas.operator().show(ID).orElseThrow().standing().branches().getFirst().attempts() == attempts);
+            () ->
+                sagas.operator().show(ID).orElseThrow().standing().branches().getFirst().attempts()
+                    == attempts);
   }
 }

@@ -1,23 +1,26 @@
 package io.quorate.saga;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.time.Duration;
-import java.sql.SQLException;
-import io.quorate.core.tx.codec.Codec;
-import io.quorate.core.tx.Verdict;
-import io.quorate.core.tx.Outcome;
-import io.quorate.core.retry.Retry;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.core.retry.Retry;
+import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.Verdict;
+import io.quorate.core.tx.codec.Codec;
+import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The form that {@link StepContext#undoReason} guarantees for a refusal, and the errors that it omits. */
+/**
+ * The form that {@link StepContext#undoReason} guarantees for a refusal, and the errors that it
+ * omits.
+ */
 class UndoReasonTest {
   private static final String SECRET = "Key (email)=(ann@example.com) already exists";
 
