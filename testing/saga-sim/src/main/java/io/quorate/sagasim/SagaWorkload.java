@@ -73,10 +73,11 @@ final class SagaWorkload implements Workload {
   @Override
   public void afterResult(Replica replica, BranchRef ref, Collection<BranchRef> inFlight) {
     checker(ref.tx()).cancelRace.afterResult(replica, ref, inFlight);
-    // A crash loses the lazy records of the latest results, and an outage then stops their replay.
+    // A crash loses the result of the previous step, and an outage then stops the replay there.
     if (sim.scenario.variations().hasOutages()
         && !sim.scenario.hasWaits()
-        && sim.events.fails(0.02)) {
+        && checker(ref.tx()).isAheadOfLog(ref)
+        && sim.events.fails(0.2)) {
       replica.crash();
       participants.beginOutage(sim.events.millis(2_000, 8_000));
     }
