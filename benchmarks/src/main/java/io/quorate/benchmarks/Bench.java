@@ -1,5 +1,7 @@
 package io.quorate.benchmarks;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.benchmarks.discovery.Contenders;
 import io.quorate.benchmarks.discovery.DiscoveryPlan;
 import io.quorate.benchmarks.discovery.DiscoveryReport;
@@ -178,6 +180,8 @@ public final class Bench {
               List<Path> jars) ->
           compare(
               SagaReplicas.runnable(selection.against(all, jars), jars), quick, selection, false);
+      case CommandLine.Scenario(SagaScenario scenario, boolean quick, List<Path> jars) ->
+          runScenario(scenario, quick, jars);
       case CommandLine.CountForces(Benchmark selected) -> countForces(selected);
     };
   }
@@ -190,12 +194,12 @@ public final class Bench {
   private Report compare(
       Benchmark requested, boolean quick, Selection selection, boolean withGatewayNeeds)
       throws Exception {
-    Benchmark benchmark = Gateways.runnable(requested, GatewayProcess::missingProgram);
-    if (MySql.Product.MYSQL.find().isEmpty()) {
-      benchmark =
-          benchmark.skipping(
-              each -> each.site() == SubjectSpec.Site.MYSQL, "MySQL is not installed");
-    }
+    Benchmark installed = Gateways.runnable(requested, GatewayProcess::missingProgram);
+    Benchmark benchmark =
+        MySql.Product.MYSQL.find().isPresent()
+            ? installed
+            : installed.skipping(
+                each -> each.site() == SubjectSpec.Site.MYSQL, "MySQL is not installed");
     benchmark.notEqual().stream()
         .filter(note -> note.startsWith("Skipped"))
         .forEach(progress::println);
@@ -205,20 +209,47 @@ public final class Bench {
     if (benchmark.name().startsWith(Gateways.BENCHMARK.name())) {
       GatewayProcess.build();
     }
-    Path work = workDirectory(benchmark.name());
     Schedule schedule = selection.schedule(benchmark, quick);
     double busy = awaitIdle(!quick && Catalog.named(benchmark.name()).isPresent());
+    Report report =
+        sideBySide(benchmark, quick, busy, schedule.turns(), run -> run.run(benchmark, schedule));
+    return withGatewayNeeds
+        ? GatewayNeeds.added(report, benchmark, workDirectory(benchmark.name()), progress)
+            .under(requireNonNull(report.conditions()))
+        : report;
+  }
+
+  private Report runScenario(SagaScenario scenario, boolean quick, List<Path> jars)
+      throws Exception {
+    Benchmark own = scenario.benchmark(quick);
+    Benchmark benchmark = jars.isEmpty() ? own : own.alsoAgainst(jars);
+    Schedule schedule = Selection.DEFAULT.schedule(benchmark, quick);
+    boolean takesTurns = scenario == SagaScenario.LIST;
+    return sideBySide(
+        benchmark,
+        quick,
+        awaitIdle(!quick),
+        takesTurns ? schedule.turns() : 0,
+        run -> takesTurns ? run.run(benchmark, schedule) : run.runTogether(benchmark));
+  }
+
+  private interface Method {
+    SideBySide.Measured measure(SideBySide run) throws Exception;
+  }
+
+  private Report sideBySide(
+      Benchmark benchmark, boolean quick, double busy, int turns, Method method) throws Exception {
+    Path work = workDirectory(benchmark.name());
     Machine machine = Machine.here(work);
     try (ProcessGroup processes = ProcessGroup.guarded()) {
       SideBySide.Measured measured =
-          new SideBySide(new Forks(new ClassPaths(home), processes), work, progress)
-              .run(benchmark, schedule);
+          method.measure(
+              new SideBySide(new Forks(new ClassPaths(home), processes), work, progress));
       for (String service : measured.services()) {
         machine = machine.with(service);
       }
-      Report report = Report.of(benchmark, quick, machine, now(), measured);
-      return (withGatewayNeeds ? GatewayNeeds.added(report, benchmark, work, progress) : report)
-          .under(new Conditions(busy, schedule.turns(), measured.compilationSettled()));
+      return Report.of(benchmark, quick, machine, now(), measured)
+          .under(new Conditions(busy, turns, measured.compilationSettled()));
     }
   }
 

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 
 /** The definitions of all side-by-side benchmarks. */
 final class Catalog {
+  static final String DBOS_NAME = "DBOS Transact 1.1.0-m6";
 
   /** The baseline for sagas. In subject names, "floor" marks a minimal hand-written baseline. */
   private static final SubjectSpec FLOOR =
@@ -241,7 +242,7 @@ final class Catalog {
 
   private static SubjectSpec dbos(String group, SagaWorkload workload, int replicas) {
     return SubjectSpec.peer(
-            group + "DBOS Transact 1.1.0-m6",
+            group + DBOS_NAME,
             "dbos",
             "io.quorate.benchmarks.peers.dbos.DbosWorkflow",
             workload.on(replicas))

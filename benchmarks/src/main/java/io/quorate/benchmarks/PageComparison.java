@@ -2,6 +2,7 @@ package io.quorate.benchmarks;
 
 import io.quorate.benchmarks.report.Ratio;
 import io.quorate.benchmarks.report.Report;
+import io.quorate.benchmarks.run.SubjectSpec;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -15,7 +16,8 @@ record PageComparison(String subject, String baseline, String load, Ratio ratio)
 
   /**
    * Returns the comparisons of the subjects that start with {@code prefix}, by subject and then by
-   * load. The ratio to the best peer is omitted, because it repeats another row.
+   * load. The ratio to the best peer is omitted, because it repeats another row, and so are other
+   * versions of Quorate.
    */
   static List<PageComparison> select(
       Report report, String prefix, String metric, List<String> loads) {
@@ -25,6 +27,7 @@ record PageComparison(String subject, String baseline, String load, Ratio ratio)
       if (name.matches()
           && name.group(1).startsWith(prefix)
           && !name.group(2).equals("best peer")
+          && !name.group(2).endsWith(SubjectSpec.OTHER_JARS)
           && name.group(3).equals(metric)
           && loads.contains(name.group(4))) {
         rows.add(new PageComparison(name.group(1), name.group(2), name.group(4), ratio));

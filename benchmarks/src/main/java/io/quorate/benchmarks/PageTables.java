@@ -182,7 +182,7 @@ final class PageTables {
     return report.rows().stream()
         .map(Row::subject)
         .distinct()
-        .filter(subject -> subject.startsWith(prefix))
+        .filter(subject -> subject.startsWith(prefix) && !subject.endsWith(SubjectSpec.OTHER_JARS))
         .sorted(
             Comparator.<String>comparingInt(order::indexOf)
                 .thenComparing(subject -> JmhModule.of(subject).orElse(JmhModule.CORE)))
@@ -207,6 +207,7 @@ final class PageTables {
       case "roundTrips" -> "round trips " + unit;
       case "walBytes" -> "WAL bytes " + unit;
       case "avgt" -> "time";
+      case "done", "refused" -> unit + " " + metric;
       default -> scale(unit).isEmpty() ? metric + ", " + unit : metric;
     };
   }

@@ -67,8 +67,11 @@ final class ResultPages {
   List<String> objections() {
     List<String> found = new ArrayList<>();
     for (String name :
-        Stream.concat(
-                Catalog.published().stream().map(Benchmark::name), Stream.of(JmhRuns.HOT_PATHS))
+        Stream.of(
+                Catalog.published().stream().map(Benchmark::name),
+                Stream.of(SagaScenario.values()).map(SagaScenario::result),
+                Stream.of(JmhRuns.HOT_PATHS))
+            .flatMap(names -> names)
             .filter(this::exists)
             .toList()) {
       Report report = report(name);
@@ -205,7 +208,9 @@ final class ResultPages {
     Origin origin = read(name, Origin.class);
     Machine machine = origin.machine();
     List<String> facts = new ArrayList<>();
-    facts.add("`./quorate bench %s`".formatted(name.replace("-forces", " --count-forces")));
+    String arguments =
+        name.replace("-forces", " --count-forces").replace("saga-", "saga --workload=");
+    facts.add("`./quorate bench %s`".formatted(arguments));
     facts.add(origin.date().atOffset(ZoneOffset.UTC).toLocalDate().toString());
     facts.add(machine.cpus() + " × " + machine.cpuModel());
     facts.add((machine.memoryMiB() + 512) / 1024 + " GiB");

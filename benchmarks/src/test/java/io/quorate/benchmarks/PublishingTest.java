@@ -65,7 +65,7 @@ final class PublishingTest {
                     1)));
       }
     }
-    SideBySide.Measured measured = new SideBySide.Measured(samples, Map.of(), List.of());
+    SideBySide.Measured measured = new SideBySide.Measured(samples, Map.of(), Map.of(), List.of());
     return Report.of(
             benchmark, false, Machine.here(home), Instant.parse("2030-01-01T00:00:00Z"), measured)
         .under(new Conditions(busy, turns, measured.compilationSettled()));

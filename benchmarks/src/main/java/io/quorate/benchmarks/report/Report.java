@@ -1,6 +1,7 @@
 package io.quorate.benchmarks.report;
 
 import io.quorate.benchmarks.kit.Load;
+import io.quorate.benchmarks.kit.Reading;
 import io.quorate.benchmarks.kit.Sample;
 import io.quorate.benchmarks.run.Benchmark;
 import io.quorate.benchmarks.run.SideBySide;
@@ -77,6 +78,11 @@ public record Report(
             (subject, byLoad) ->
                 byLoad.forEach(
                     (load, samples) -> rows.addAll(rows(benchmark, subject, load, samples))));
+    measured
+        .readings()
+        .forEach((subject, readings) -> readings.forEach(each -> rows.add(row(subject, each))));
+    List<Ratio> ratios = new ArrayList<>(ratios(benchmark, measured));
+    benchmark.comparisons().forEach(pair -> ratios.addAll(latencyRatios(pair, measured)));
     return new Report(
         benchmark.name(),
         benchmark.title(),
@@ -84,7 +90,7 @@ public record Report(
         machine,
         date,
         rows,
-        ratios(benchmark, measured),
+        ratios,
         benchmark.notEqual(),
         measured.failures());
   }
@@ -148,6 +154,25 @@ public record Report(
       ToDoubleFunction<Sample> figure) {
     return Row.of(
         subject, metric + "@" + load, unit, samples.stream().mapToDouble(figure).boxed().toList());
+  }
+
+  private static Row row(String subject, Reading reading) {
+    return Row.of(subject, reading.metric(), reading.unit(), List.of(reading.value()));
+  }
+
+  /** Computes the ratios of the latencies that two subjects have measured themselves. */
+  private static List<Ratio> latencyRatios(
+      Benchmark.Comparison pair, SideBySide.Measured measured) {
+    List<Ratio> ratios = new ArrayList<>();
+    for (Reading ours : measured.readings().getOrDefault(pair.subject(), List.of())) {
+      for (Reading other : measured.readings().getOrDefault(pair.baseline(), List.of())) {
+        if (ours.unit().equals(Reading.MICROS) && ours.metric().equals(other.metric())) {
+          String name = pair.subject() + " / " + pair.baseline() + ", " + ours.metric();
+          ratios.add(Ratio.of(name, List.of(ours.value()), List.of(other.value())));
+        }
+      }
+    }
+    return ratios;
   }
 
   /**

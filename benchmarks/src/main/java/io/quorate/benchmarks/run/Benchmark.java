@@ -189,6 +189,19 @@ public record Benchmark(
                 + " a few per cent."));
   }
 
+  /** Returns this benchmark with its peers, and with the subjects and pairs of {@link #against}. */
+  public Benchmark alsoAgainst(List<Path> jars) {
+    Benchmark versions = against(jars, Figure.THROUGHPUT);
+    return new Benchmark(
+        name,
+        title,
+        unit,
+        Stream.concat(subjects.stream(), versions.subjects.stream()).distinct().toList(),
+        Stream.concat(comparisons.stream(), versions.comparisons.stream()).toList(),
+        schedule,
+        notEqual);
+  }
+
   /**
    * Returns the groups of subjects that are compared with each other, whose processes must run at
    * the same time.

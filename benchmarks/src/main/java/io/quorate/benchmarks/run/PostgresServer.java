@@ -90,6 +90,13 @@ public final class PostgresServer implements DatabaseServer, AutoCloseable {
     server.execute("select pg_reload_conf()");
   }
 
+  /** Makes the server wait before each fsync of its write-ahead log. */
+  void delayCommits(Duration delay) throws SQLException {
+    server.execute("alter system set commit_delay = " + delay.toNanos() / 1_000);
+    server.execute("alter system set commit_siblings = 0");
+    server.execute("select pg_reload_conf()");
+  }
+
   /** Returns the server's port on loopback. */
   public int port() {
     return server.port();

@@ -60,7 +60,10 @@ final class Servers implements AutoCloseable {
     PostgresServer postgres = cleanup.add(PostgresServer.start(directory));
     postgres.stopMaintenance();
     descriptions.add(postgres.describe());
-    if (site == SubjectSpec.Site.LOCAL) {
+    if (site == SubjectSpec.Site.SLOW_COMMITS) {
+      postgres.delayCommits(Duration.ofMillis(2));
+    }
+    if (site != SubjectSpec.Site.DISTANT) {
       return postgres;
     }
     DelayRelay relay = cleanup.add(new DelayRelay(postgres.port(), Duration.ofMillis(1)));

@@ -32,12 +32,17 @@ public record SubjectSpec(
     boolean byDefault,
     List<Load> loads) {
 
+  /** The end of the name of a subject that runs on another version of Quorate. */
+  public static final String OTHER_JARS = ", other jars";
+
   /** The server of a subject's databases. */
   public enum Site {
     /** PostgreSQL on loopback. */
     LOCAL(""),
     /** PostgreSQL behind a relay that adds a millisecond to each round trip. */
     DISTANT("1 ms: "),
+    /** PostgreSQL on loopback, where each fsync takes 2 ms longer. */
+    SLOW_COMMITS(""),
     /** The installed MySQL, on loopback. */
     MYSQL("MySQL: ");
 
@@ -145,7 +150,7 @@ public record SubjectSpec(
   /** Returns a copy of this subject that runs on the jars of another version of Quorate. */
   SubjectSpec withJars(List<Path> jars) {
     return new SubjectSpec(
-        name + ", other jars",
+        name + OTHER_JARS,
         className,
         options,
         new OtherJars(jars),

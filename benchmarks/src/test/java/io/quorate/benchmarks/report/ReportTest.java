@@ -69,7 +69,7 @@ final class ReportTest {
         true,
         MACHINE,
         Instant.parse("2026-11-23T00:00:00Z"),
-        new SideBySide.Measured(samples, Map.of("broken", "exit 1"), List.of()));
+        new SideBySide.Measured(samples, Map.of(), Map.of("broken", "exit 1"), List.of()));
   }
 
   @Test
@@ -158,7 +158,7 @@ final class ReportTest {
   void table_of_a_single_round_has_no_median_and_no_range() {
     Map<Load, List<Sample>> once = Map.of(Load.platform(16), List.of(sample(100, -1)));
     SideBySide.Measured measured =
-        new SideBySide.Measured(Map.of("fast", once, "slow", once), Map.of(), List.of());
+        new SideBySide.Measured(Map.of("fast", once, "slow", once), Map.of(), Map.of(), List.of());
     assertThat(ReportTable.of(Report.of(BENCHMARK, true, MACHINE, Instant.EPOCH, measured)))
         .contains("single round", "fast / slow, throughput@16: 1.00\n")
         .doesNotContain("median", "..");

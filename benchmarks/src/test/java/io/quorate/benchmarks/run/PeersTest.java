@@ -7,6 +7,7 @@ import io.quorate.benchmarks.kit.ConnectionPool;
 import io.quorate.benchmarks.kit.Database;
 import io.quorate.benchmarks.kit.ForkMain;
 import io.quorate.benchmarks.kit.ForkSpec;
+import io.quorate.benchmarks.kit.ListSubject;
 import io.quorate.benchmarks.kit.Load;
 import io.quorate.benchmarks.kit.OrderRows;
 import io.quorate.benchmarks.kit.SagaWorkload;
@@ -111,6 +112,19 @@ final class PeersTest {
         "replicas",
         "select count(*) from order_row",
         rows * SAGAS);
+  }
+
+  @Test
+  void dbos_leaves_a_successful_workflow_for_each_list_and_item() throws Exception {
+    run(
+        SubjectSpec.peer(
+            "list",
+            "dbos",
+            "io.quorate.benchmarks.peers.dbos.DbosList",
+            Map.of(ListSubject.PARALLELISM, "8")),
+        "list",
+        "select count(*) from dbos.workflow_status where status = 'SUCCESS'",
+        SAGAS * (1 + ListSubject.ITEMS));
   }
 
   @Test

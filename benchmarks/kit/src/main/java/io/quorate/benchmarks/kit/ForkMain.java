@@ -37,7 +37,10 @@ public final class ForkMain {
   /** The prefix of a response that contains an encoded {@link Sample}. */
   public static final String SAMPLE = "sample ";
 
-  /** Requests the verification of the subject's work, and is also the response if that passes. */
+  /**
+   * Requests the verification of the subject's work, and prefixes the response if that passes. The
+   * subject's {@link Reading}s follow.
+   */
   public static final String DONE = "done";
 
   /** The time that units of work in flight may take to finish after a measurement ends. */
@@ -75,7 +78,7 @@ public final class ForkMain {
         case ForkSpec.Measure measure -> {
           parent.println(READY);
           while (true) {
-            parent.println(respond(requests.take(), measure, generator));
+            parent.println(respond(requests.take(), measure, subject, generator));
           }
         }
         case ForkSpec.Count count -> generator.count(count.operations());
@@ -84,14 +87,15 @@ public final class ForkMain {
     }
   }
 
-  private static String respond(String request, ForkSpec.Measure task, LoadGenerator generator)
+  private static String respond(
+      String request, ForkSpec.Measure task, Subject subject, LoadGenerator generator)
       throws Exception {
     if (request.equals(WARM)) {
       return WARM + generator.warmUpSlice(task);
     }
     if (request.equals(DONE)) {
       generator.requireAllApplied();
-      return DONE;
+      return DONE + Reading.encode(subject.readings());
     }
     Load load = Load.parse(request);
     Sample sample =

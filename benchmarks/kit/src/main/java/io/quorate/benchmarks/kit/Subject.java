@@ -1,6 +1,7 @@
 package io.quorate.benchmarks.kit;
 
 import java.io.IOException;
+import java.util.List;
 
 /**
  * A system under measurement, which runs in its own process.
@@ -27,6 +28,11 @@ public interface Subject extends AutoCloseable {
    * @param units how many units have run
    */
   default void verify(long units) throws Exception {}
+
+  /** Returns the figures that the subject has measured itself. Called after {@link #verify}. */
+  default List<Reading> readings() {
+    return List.of();
+  }
 
   /** Stops the system. Called once, after the last {@code run} has returned. */
   @Override

@@ -41,7 +41,7 @@ public final class DbosWorkflow implements Subject {
    * only by polling, so with the default of a second per instance, the benchmark would measure only
    * that delay.
    */
-  private static final Duration POLL_GAP = Duration.ofMillis(10);
+  static final Duration POLL_GAP = Duration.ofMillis(10);
 
   private final List<Instance> instances = new ArrayList<>();
   private final Map<String, CountDownLatch> waiting = new ConcurrentHashMap<>();

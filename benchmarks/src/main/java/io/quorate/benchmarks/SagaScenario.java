@@ -1,0 +1,126 @@
+package io.quorate.benchmarks;
+
+import io.quorate.benchmarks.kit.ListSubject;
+import io.quorate.benchmarks.kit.Load;
+import io.quorate.benchmarks.kit.SagaWorkload;
+import io.quorate.benchmarks.run.Benchmark;
+import io.quorate.benchmarks.run.Benchmark.Comparison;
+import io.quorate.benchmarks.run.Schedule;
+import io.quorate.benchmarks.run.SubjectSpec;
+import io.quorate.benchmarks.run.SubjectSpec.Site;
+import io.quorate.benchmarks.subjects.QuorateHotKey;
+import io.quorate.benchmarks.subjects.QuorateList;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The workloads of {@code bench saga} that {@code --workload} selects, each with its result file.
+ */
+enum SagaScenario {
+  /** One saga at a time, over a list of parallel items. */
+  LIST("list"),
+  /** Many sagas that compete for one semantic lock. */
+  HOT_KEY("hot-key");
+
+  private static final String SLOW_COMMITS =
+      "PostgreSQL delays each fsync by 2 ms, as a synchronous standby would, so an append takes"
+          + " about 2.5 ms. Concurrent commits share that delay, and round trips are not delayed.";
+
+  private final String label;
+
+  SagaScenario(String label) {
+    this.label = label;
+  }
+
+  static SagaScenario parse(String label) {
+    return Stream.of(values())
+        .filter(each -> each.label.equals(label))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "--workload: " + label + " (expected: list or hot-key)"));
+  }
+
+  /** Returns the base name of the result file. */
+  String result() {
+    return "saga-" + label;
+  }
+
+  Benchmark benchmark(boolean quick) {
+    return switch (this) {
+      case LIST -> list();
+      case HOT_KEY -> hotKey(quick ? 10 : 60);
+    };
+  }
+
+  private Benchmark list() {
+    List<SubjectSpec> subjects = new ArrayList<>();
+    List<Comparison> pairs = new ArrayList<>();
+    for (String parallelism : List.of("8", "64")) {
+      String group = "parallelism " + parallelism + ": ";
+      Map<String, String> options = Map.of(ListSubject.PARALLELISM, parallelism);
+      SubjectSpec ours = SubjectSpec.ours(group + "Quorate", QuorateList.class, options);
+      SubjectSpec dbos =
+          SubjectSpec.peer(
+              group + Catalog.DBOS_NAME,
+              "dbos",
+              "io.quorate.benchmarks.peers.dbos.DbosList",
+              options);
+      subjects.addAll(List.of(onSlowCommits(ours), onSlowCommits(dbos)));
+      pairs.add(new Comparison(ours.name(), dbos.name()));
+    }
+    return new Benchmark(
+        result(),
+        "sagas over a list of 100 parallel items of 5 ms, from one caller",
+        "lists",
+        subjects,
+        pairs,
+        new Schedule(
+            30, 20, List.of(Load.platform(1)), Duration.ofSeconds(20), Duration.ofMillis(300)),
+        List.of(
+            SLOW_COMMITS,
+            "DBOS enqueues a child workflow for each item, as its documentation recommends. Its"
+                + " queue limits the parallelism, and is polled every 10 ms instead of every"
+                + " second, even while Quorate is measured.",
+            "Each of DBOS's items is a workflow that can be managed on its own and run on any"
+                + " instance. Quorate's items are steps of one saga on one replica.",
+            "Commits are the writing transactions of the whole server during a list, including"
+                + " those of the warm-up and the heartbeats of waiting subjects."));
+  }
+
+  private Benchmark hotKey(int seconds) {
+    return new Benchmark(
+        result(),
+        "sagas that hold one semantic lock for 100 ms, at 90 % of its capacity",
+        "orders",
+        List.of(hotKey("1 replica", 1, seconds), hotKey("3 replicas", 3, seconds)),
+        List.of(),
+        List.of(
+            SLOW_COMMITS,
+            "All subjects run at the same time for %d s, each in its own process and database,"
+                    .formatted(seconds)
+                + " and receive their orders at the same random instants.",
+            "Latencies are those of the completed orders. An order is refused after waiting 5 s"
+                + " for the lock."));
+  }
+
+  private static SubjectSpec hotKey(String group, int replicas, int seconds) {
+    return onSlowCommits(
+        SubjectSpec.ours(
+            group + ": Quorate",
+            QuorateHotKey.class,
+            Map.of(
+                SagaWorkload.REPLICAS,
+                String.valueOf(replicas),
+                QuorateHotKey.SECONDS,
+                String.valueOf(seconds))));
+  }
+
+  private static SubjectSpec onSlowCommits(SubjectSpec subject) {
+    return subject.onPostgres().at(Site.SLOW_COMMITS);
+  }
+}
