@@ -5,9 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
-import io.quorate.etcd.api.KVGrpc;
-import io.quorate.etcd.api.PutRequest;
+import io.quorate.registry.HeldLock;
 import io.quorate.registry.Registry;
 import java.util.Map;
 import java.util.Set;
@@ -82,12 +80,9 @@ class PropertySourceTest {
 
   @Test
   void an_entry_that_is_not_utf_8_fails_the_start_with_that_cause() {
-    KVGrpc.newBlockingStub(applications.etcd.channel())
-        .put(
-            PutRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8("quorate/v1/config/orders/shop.greeting"))
-                .setValue(ByteString.copyFrom("Grüß Gott", ISO_8859_1))
-                .build());
+    try (HeldLock lock = applications.others.lock("import").join()) {
+      lock.put("quorate/v1/config/orders/shop.greeting", "Grüß Gott".getBytes(ISO_8859_1)).join();
+    }
 
     assertThatThrownBy(() -> applications.client("quorate.registry.config=orders"))
         .hasMessage(
