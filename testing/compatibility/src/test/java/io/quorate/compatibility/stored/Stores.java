@@ -18,6 +18,7 @@ import io.quorate.compatibility.stored.raft.RaftGroupStore;
 import io.quorate.compatibility.stored.raft.RaftIdentityStore;
 import io.quorate.compatibility.stored.raft.RegisterHistory;
 import io.quorate.compatibility.stored.raft.RestoredVoters;
+import io.quorate.compatibility.stored.raft.SessionLimitStore;
 import io.quorate.compatibility.stored.raft.StoredAddresses;
 import io.quorate.compatibility.stored.raft.ThreeNodes;
 import io.quorate.compatibility.stored.transactions.AgedSagaStore;
@@ -85,6 +86,7 @@ final class Stores {
       case "raft-identity" -> new RaftIdentityStore();
       case "raft-operated" -> new OperatedCluster();
       case "raft-restored" -> new RestoredVoters();
+      case "raft-sessions" -> new SessionLimitStore();
       case "raft-three-nodes" -> new ThreeNodes();
 
       case "etcd-node" -> EtcdDirectory::readEmbedded;

@@ -64,10 +64,16 @@ public final class RaftGroupStore implements Store {
    * #elect}.
    */
   public static RaftNode join(Fixture fixture, StateMachine machine) {
+    return join(fixture, open(fixture), machine);
+  }
+
+  static RaftServer open(Fixture fixture) {
     var config = ServerConfig.of(NODE, fixture.directory.resolve("raft"));
     var store = new RaftStoreConfig(WalConfig.defaults().segmentBytes(8 << 20), 2L << 20);
-    var server =
-        fixture.closing(RaftServer.open(config, store, new LocalNetwork().transport(NODE)));
+    return fixture.closing(RaftServer.open(config, store, new LocalNetwork().transport(NODE)));
+  }
+
+  static RaftNode join(Fixture fixture, RaftServer server, StateMachine machine) {
     var core =
         CoreConfig.builder(NODE)
             .heartbeatInterval(Duration.ofMillis(20))
