@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.compatibility.stored.Backend;
 import io.quorate.compatibility.stored.Fixture;
+import io.quorate.compatibility.stored.Sql;
 import io.quorate.compatibility.stored.Store;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.TxId;
@@ -46,6 +47,10 @@ public record LogStore(Backend backend) implements Store {
         String locks = new TreeSet<>(r.locks()).toString().replace("\n", "<newline>");
         fixture.report("-", r.seq(), r.kind(), r.force(), r.due(), locks, r.body());
       }
+    }
+    if (backend != Backend.FILE && backend != Backend.RAFT) {
+      // The stored lease has expired by the database's clock. Renewed, it shows its stored owner.
+      Sql.execute(backend.dataSource(fixture), "update tx_epoch set expires = 9999999999");
     }
     if (backend != Backend.FILE) {
       assertThatThrownBy(() -> log.acquire("other", Fixture.LONG))
