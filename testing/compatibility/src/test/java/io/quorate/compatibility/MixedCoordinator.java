@@ -23,6 +23,7 @@ import io.quorate.tcc.TccConfig;
 import io.quorate.tcc.TccCoordinator;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -149,9 +150,12 @@ final class MixedCoordinator {
 
   /** Only the wait for the approval ends later than any timeout or backoff. */
   private static boolean isWaiting(JdbcTransactionLog log, TxId id) {
-    TxHead head = log.head(id).orElseThrow();
-    return head.status() == TxHead.Status.OPEN
-        && head.due().isAfter(log.now().plus(LONG.multipliedBy(10)));
+    Instant soon = log.now().plus(LONG.multipliedBy(10));
+    return log.head(id)
+        .filter(head -> head.status() == TxHead.Status.OPEN)
+        .map(TxHead::due)
+        .filter(due -> due.isAfter(soon))
+        .isPresent();
   }
 
   private static boolean isPending(SagaCoordinator sagas, TxId id) {
