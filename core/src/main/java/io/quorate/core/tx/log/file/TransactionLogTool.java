@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.quorate.core.internal.Internal;
 import io.quorate.core.internal.cli.Arguments;
+import io.quorate.core.internal.cli.Shell;
 import io.quorate.core.internal.cli.Usage;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
@@ -155,7 +156,7 @@ public final class TransactionLogTool {
     if (found == null) {
       throw new IllegalArgumentException(
           "%s: no transaction %s; to see the transactions, run txlog list %s"
-              .formatted(directory, wanted, directory));
+              .formatted(directory, wanted, Shell.quote(directory.toString())));
     }
     out.println(line(found));
     found.records().forEach(each -> out.println("  " + line(each)));
