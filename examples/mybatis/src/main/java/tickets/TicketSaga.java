@@ -34,7 +34,7 @@ class TicketSaga {
     return SagaDefinition.named("tickets", 1, Order.class)
         .then(book.retry(retry))
         .then(PAID)
-        .then(issue.retry(retry))
+        .then(issue)
         .build();
   }
 }

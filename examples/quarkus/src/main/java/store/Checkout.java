@@ -36,7 +36,7 @@ class Checkout {
     return SagaDefinition.named("checkout", 1, Order.class)
         .guarded()
         .then(steps.compensatable("reserve", this::reserve, this::release).retry(anHour))
-        .then(steps.pivot("charge", this::charge).retry(anHour))
+        .then(steps.pivot("charge", this::charge))
         .onEnd(this::finish)
         .build();
   }

@@ -84,8 +84,8 @@ public class Orders {
       case Outcome.Done<?> done -> "done";
       case Outcome.Undone<?> undone -> "undone: " + undone.why();
       case Outcome.Pending<?> pending -> "pending";
-      case Outcome.Parked<?> parked -> "needs an operator: " + parked.why();
-      case Outcome.Hazard<?> hazard -> "conflicting results: " + hazard.facts();
+      case Outcome.Parked<?> parked -> "needs an operator";
+      case Outcome.Hazard<?> hazard -> "conflicting results";
     };
   }
 

@@ -2,7 +2,6 @@ package shop;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.remote.TxHeaders;
 import io.quorate.saga.SagaDefinition;
@@ -27,7 +26,6 @@ class ChargeSaga {
           kafka.send(request).get();
         };
     var charge = Step.on(Order.class).pivotRequest("charge", Void.class, send);
-    var anHour = Retry.forever().attempts(180);
-    return SagaDefinition.named("payment", 1, Order.class).then(charge.retry(anHour)).build();
+    return SagaDefinition.named("payment", 1, Order.class).then(charge).build();
   }
 }
