@@ -4,7 +4,6 @@ import static java.time.Duration.ofDays;
 import static java.time.Duration.ofMinutes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
@@ -56,14 +55,13 @@ class ApprovalExampleTest {
               (call, line) -> stock.put(call.actionKey(), RELEASED));
   Step<Order, Void> charge =
       steps.pivot("charge", (call, order) -> charges.put(call.key(), order.cents()));
-  Retry anHour = Retry.forever().attempts(180);
 
   SagaDefinition<Order> placeOrder =
       SagaDefinition.named("place-order", 1, Order.class)
           .forEach("line", Order::lines, reserve)
           .then(approval.when((call, order) -> order.cents() > 100_00))
           .then(steps.sleep("cool-off", ofDays(3)))
-          .then(charge.retry(anHour))
+          .then(charge)
           .onEnd(
               (call, order) ->
                   mail.put(call.key(), call.undoReason().isEmpty() ? "confirmed" : "cancelled"))

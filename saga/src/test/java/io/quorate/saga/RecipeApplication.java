@@ -77,11 +77,11 @@ final class RecipeApplication extends Recipes {
             },
             (call, order, url) -> once("closeSession", call, order));
     return SagaDefinition.named("order", 1, String.class)
-        .then(session.retry(anHour).undoRetry(anHour))
+        .then(session)
         .then(publish(session))
         .then(ask())
         .then(approval)
-        .then(steps.pivot("ship", (call, order) -> once("ship", call, order)).retry(anHour))
+        .then(steps.pivot("ship", (call, order) -> once("ship", call, order)))
         .build();
   }
 

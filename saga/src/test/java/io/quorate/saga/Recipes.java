@@ -2,7 +2,6 @@ package io.quorate.saga;
 
 import static java.time.Duration.ofDays;
 
-import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogFullException;
@@ -13,11 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The programs that {@code docs/recipes.md} prints. The abstract methods are the application's. */
 abstract class Recipes {
-  // #region recipe-common
   Steps<String> steps = Step.on(String.class);
-  Retry anHour = Retry.forever().attempts(180);
-
-  // #endregion
 
   // #region recipe-subscription
   record Renewal(long subscription, int attempt) {}
@@ -33,8 +28,8 @@ abstract class Recipes {
           update(sql, due, renewal.subscription(), renewal.attempt());
         };
     return SagaDefinition.named("renewal", version, Renewal.class)
-        .then(steps.pivot("charge", this::charge).retry(anHour).atMost(6))
-        .onEnd(steps.retriable("advance", advance).unchecked().retry(anHour))
+        .then(steps.pivot("charge", this::charge).atMost(6))
+        .onEnd(steps.retriable("advance", advance).unchecked())
         .build();
   }
 
@@ -52,9 +47,9 @@ abstract class Recipes {
     return SagaDefinition.named("reminders", 1, String.class)
         .unchecked()
         .then(steps.sleep("wait", ofDays(2)))
-        .then(steps.retriable("remind", ifUnanswered(this::remind)).retry(anHour))
+        .then(steps.retriable("remind", ifUnanswered(this::remind)))
         .then(steps.sleep("wait-again", ofDays(3)))
-        .then(steps.retriable("escalate", ifUnanswered(this::escalate)).retry(anHour))
+        .then(steps.retriable("escalate", ifUnanswered(this::escalate)))
         .build();
   }
 
@@ -71,7 +66,7 @@ abstract class Recipes {
     Step.Work<String> start =
         (call, order) ->
             sagas().start(reminders(), new TxId(call.tx() + "/reminders"), call.tx().value());
-    return steps.compensatable("ask", start, (call, order) -> {}).unchecked().retry(anHour);
+    return steps.compensatable("ask", start, (call, order) -> {}).unchecked();
   }
 
   // #endregion
@@ -80,7 +75,7 @@ abstract class Recipes {
   Step<String, Void> publish(Step<String, String> session) {
     Step.Work<String> show = (call, order) -> setPaymentUrl(order, call.result(session));
     Step.Work<String> hide = (call, order) -> setPaymentUrl(order, null);
-    return steps.compensatable("publish", show, hide).unchecked().retry(anHour).undoRetry(anHour);
+    return steps.compensatable("publish", show, hide).unchecked();
   }
 
   // #endregion
@@ -97,7 +92,7 @@ abstract class Recipes {
   SagaDefinition<Page> page() {
     var steps = Step.on(Page.class);
     var read = steps.retriable("read", Ids.class, (call, p) -> new Ids(idsAfter(p.after(), 100)));
-    var send = Step.on(Long.class).retriable("send", this::send).retry(anHour).parallelism(8);
+    var send = Step.on(Long.class).retriable("send", this::send).parallelism(8);
     Step.Work<Page> startNext =
         (call, page) -> {
           List<Long> ids = call.result(read).all();
@@ -109,9 +104,9 @@ abstract class Recipes {
           }
         };
     return SagaDefinition.named("page", 1, Page.class)
-        .then(read.unchecked().retry(anHour))
+        .then(read.unchecked())
         .forEachComputed("row", (call, page) -> call.result(read).all(), send)
-        .then(steps.retriable("next", startNext).unchecked().retry(anHour))
+        .then(steps.retriable("next", startNext).unchecked())
         .build();
   }
 
