@@ -60,14 +60,12 @@ final class ReferenceExamples {
   }
 
   static Step<Order, Void> external(Steps<Order> steps, Shop shop) {
-    var api = ExternalApi.defaults().withRefusals(402).withKeyLifetime(Duration.ofHours(24));
+    var api =
+        ExternalApi.defaults()
+            .withRefusals(402)
+            .withKeyLifetime(Duration.ofHours(24))
+            .withSettling(true);
     var charge = steps.compensatable("charge", shop::charge, shop::refund).external(api);
-    return charge;
-  }
-
-  static Step<Order, Void> settling(Steps<Order> steps, Shop shop, ExternalApi api) {
-    var settling = api.withKeyLifetime(Duration.ofHours(24)).withSettling(true);
-    var charge = steps.compensatable("charge", shop::charge, shop::refund).external(settling);
     return charge;
   }
 
