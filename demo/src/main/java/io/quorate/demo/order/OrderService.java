@@ -169,10 +169,11 @@ final class OrderService extends OrdersGrpc.OrdersImplBase {
       case Outcome.Undone<SagaResults> undone -> placed(Placed.Result.UNDONE, undone.why());
       case Outcome.Pending<SagaResults> pending ->
           placed(Placed.Result.PENDING, String.join(", ", pending.waitingFor()));
+      // Their reasons quote errors, which are for the console and not for customers.
       case Outcome.Parked<SagaResults> parked ->
-          placed(Placed.Result.PARKED, parked.branch() + ": " + parked.why());
+          placed(Placed.Result.PARKED, parked.branch() + " waits for an operator");
       case Outcome.Hazard<SagaResults> hazard ->
-          placed(Placed.Result.HAZARD, String.join("; ", hazard.facts()));
+          placed(Placed.Result.HAZARD, "waits for an operator");
     };
   }
 
