@@ -151,16 +151,19 @@ final class Shop {
             .then(thank)
             .durability(Durability.START_DURABLE)
             .build();
-    quote =
-        SagaDefinition.named("quote", 2, Codec.string())
-            .then(
-                Step.on(String.class)
-                    .compensatable(
-                        "ask",
-                        (c, what) -> calls.called(c.branch(), what),
-                        (c, what) -> calls.called(c.branch(), what)))
-            .deadline(Duration.ofSeconds(3))
-            .build();
+    quote = quote(calls);
+  }
+
+  private static SagaDefinition<String> quote(CallRecorder calls) {
+    return SagaDefinition.named("quote", 2, Codec.string())
+        .then(
+            Step.on(String.class)
+                .compensatable(
+                    "ask",
+                    (c, what) -> calls.called(c.branch(), what),
+                    (c, what) -> calls.called(c.branch(), what)))
+        .deadline(Duration.ofSeconds(3))
+        .build();
   }
 
   SagaDefinition<?>[] all() {
