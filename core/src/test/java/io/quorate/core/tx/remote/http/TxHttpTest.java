@@ -268,11 +268,15 @@ class TxHttpTest {
         new Outcome.Pending<>(id, Outcome.Direction.FORWARD, List.of("ship")),
         "{\"id\":\"t\",\"outcome\":\"pending\",\"direction\":\"forward\",\"waitingFor\":[\"ship\"]}");
     assertReported(
-        new Outcome.Parked<>(id, "pay", "card\ud800", 5),
-        "{\"id\":\"t\",\"outcome\":\"parked\",\"why\":\"card?\",\"branch\":\"pay\",\"attempts\":5}");
+        new Outcome.Undone<>(id, "card\ud800"),
+        "{\"id\":\"t\",\"outcome\":\"undone\",\"why\":\"card?\"}");
+    assertReported(
+        new Outcome.Parked<>(id, "pay", "java.sql.SQLException: key (ann) exists", 5),
+        "{\"id\":\"t\",\"outcome\":\"parked\",\"why\":\"waits for an"
+            + " operator\",\"branch\":\"pay\",\"attempts\":5}");
     assertReported(
         new Outcome.Hazard<>(id, List.of("a: done", "b: undone")),
-        "{\"id\":\"t\",\"outcome\":\"hazard\",\"facts\":[\"a: done\",\"b: undone\"]}");
+        "{\"id\":\"t\",\"outcome\":\"hazard\",\"facts\":[\"waits for an operator\"]}");
   }
 
   private void assertReported(Outcome<?> outcome, String json) throws Exception {
