@@ -241,7 +241,7 @@ final class ParticipantToolTest {
     assertThat(result.exitCode()).as(result.output()).isZero();
     assertThat(result.output().lines())
         .endsWith(
-            "skip  receipts: the participant sends none, so it can serve only unchecked steps",
+            "skip  receipts: the participant sends none, so it cannot serve guarded steps",
             "14 passed, 0 failed");
   }
 
@@ -249,7 +249,7 @@ final class ParticipantToolTest {
   void a_participant_without_receipts_fails_if_they_are_required() throws Exception {
     assertThat(faults(check(this::withoutReceipt, "--payload=1", "--require-receipts")))
         .containsExactly(
-            "FAIL  receipts: the participant sends none, so it can serve only unchecked steps");
+            "FAIL  receipts: the participant sends none, so it cannot serve guarded steps");
   }
 
   @Test
