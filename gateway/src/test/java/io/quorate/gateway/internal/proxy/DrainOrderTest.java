@@ -21,8 +21,10 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -103,6 +105,14 @@ class DrainOrderTest {
     }
   }
 
+  /** Occupies an event loop, which meanwhile runs the tasks of other threads but does not poll. */
+  private static void runSlowTasks(Executor loop, int count) {
+    if (count > 0) {
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+      loop.execute(() -> runSlowTasks(loop, count - 1));
+    }
+  }
+
   /** An event loop runs its timers in order, however late it is. */
   @Test
   void no_stream_is_ended_in_the_first_half_of_the_drain() throws Exception {
@@ -136,6 +146,7 @@ class DrainOrderTest {
                 () -> {
                   busy.countDown();
                   resume.join();
+                  runSlowTasks(each.exchange.eventLoop(), 30);
                 });
       }
       busy.await();
