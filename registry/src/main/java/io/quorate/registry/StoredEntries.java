@@ -14,6 +14,9 @@ import java.util.TreeMap;
 record StoredEntries(int prefixBytes, List<KeyValue> keys) {
   private static final String REPLACEMENT = "\uFFFD";
 
+  /** The number of invalid entries that an error names. */
+  private static final int NAMES_MAX = 20;
+
   /**
    * Returns the entries, sorted by name.
    *
@@ -37,11 +40,22 @@ record StoredEntries(int prefixBytes, List<KeyValue> keys) {
     for (KeyValue each : keys) {
       String value = isValid(each) ? null : entries.get(name(each));
       if (value != null && (name(each) + value).contains(REPLACEMENT)) {
-        throw new IllegalStateException(
-            name(each).replace(REPLACEMENT, "?")
-                + ": not valid UTF-8 in etcd; write the entry again as UTF-8, or delete it");
+        throw notUtf8();
       }
     }
+  }
+
+  /** Lists the invalid entries, including those that a rejected change would have repaired. */
+  private IllegalStateException notUtf8() {
+    List<String> names = keys.stream().filter(each -> !isValid(each)).map(this::name).toList();
+    String listed = String.join(", ", names.subList(0, Math.min(names.size(), NAMES_MAX)));
+    String remedy =
+        names.size() == 1
+            ? "write the entry again as UTF-8, or delete it"
+            : "replace or delete all %d such entries in one change, or load a file"
+                .formatted(names.size());
+    return new IllegalStateException(
+        listed.replace(REPLACEMENT, "?") + ": not valid UTF-8 in etcd; " + remedy);
   }
 
   boolean areValid() {

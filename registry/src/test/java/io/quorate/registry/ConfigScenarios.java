@@ -153,6 +153,30 @@ abstract class ConfigScenarios {
   }
 
   @Test
+  void a_partial_repair_is_rejected_with_all_entries_that_are_not_utf_8() {
+    for (String name : List.of("city", "town")) {
+      world
+          .keys()
+          .put(
+              PutRequest.newBuilder()
+                  .setKey(ByteString.copyFromUtf8("quorate/v1/config/limits/" + name))
+                  .setValue(ByteString.copyFrom("Köln", ISO_8859_1))
+                  .build());
+    }
+
+    CompletableFuture<Long> partial =
+        configuration.change(now -> Map.of("city", "Köln", "town", now.get("town")));
+    assertThatThrownBy(partial::join)
+        .cause()
+        .hasMessage(
+            "city, town: not valid UTF-8 in etcd; replace or delete all 2 such entries in one"
+                + " change, or load a file");
+
+    configuration.change(now -> Map.of("city", "Köln")).join();
+    assertThat(configuration.entries().join()).isEqualTo(Map.of("city", "Köln"));
+  }
+
+  @Test
   void an_earlier_version_can_be_restored() {
     for (int i = 1; i <= 60; i++) {
       assertThat(set(i, 100)).isEqualTo(i);
