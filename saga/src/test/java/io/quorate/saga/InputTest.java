@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.core.tx.codec.JacksonCodecs;
 import io.quorate.core.tx.codec.PayloadException;
+import io.quorate.core.tx.machine.Resolution;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
@@ -66,6 +69,34 @@ final class InputTest {
 
     assertThat(run(list, new Order())).isEqualTo(new Outcome.Parked<>(ID, "lines/0", CHANGED, 1));
     assertThat(run(request, new Order())).isEqualTo(new Outcome.Parked<>(ID, "send", CHANGED, 1));
+  }
+
+  @Test
+  void a_parked_request_continues_with_its_reply_only_after_a_retry() throws Exception {
+    var isFixed = new AtomicBoolean();
+    Step.Work<Order> send = (call, order) -> order.status = isFixed.get() ? order.status : "sent";
+    var saga = order().then(steps.pivotRequest("send", Void.class, send)).build();
+    try (TestSagas sagas = TestSagas.open(saga)) {
+      sagas.run(saga, ID, new Order());
+      sagas.coordinator().reply("order/1#send/TRY", 1, new Verdict.Ok(new byte[0]));
+      assertThat(sagas.outcome(ID)).isEqualTo(new Outcome.Parked<>(ID, "send", CHANGED, 1));
+
+      isFixed.set(true);
+      var retry = new Resolution("send", Resolution.Action.RETRY, "operator", "fixed");
+      sagas.coordinator().operator().resolve(ID, retry);
+      sagas.coordinator().reply("order/1#send/TRY", 1, new Verdict.Ok(new byte[0]));
+      assertThat(sagas.outcome(ID)).isInstanceOf(Outcome.Done.class);
+    }
+  }
+
+  @Test
+  void a_refusal_in_a_reply_counts_despite_a_change() throws Exception {
+    var saga = order().then(steps.pivotRequest("send", Void.class, changes)).build();
+    try (TestSagas sagas = TestSagas.open(saga)) {
+      sagas.run(saga, ID, new Order());
+      sagas.coordinator().reply("order/1#send/TRY", 1, new Verdict.No("declined"));
+      assertThat(sagas.outcome(ID)).isEqualTo(new Outcome.Undone<>(ID, "send refused: declined"));
+    }
   }
 
   @Test
