@@ -3,10 +3,8 @@ package io.quorate.tcc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.core.internal.tx.host.Platform;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.codec.Codec;
-import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.testkit.sim.SimTransactionLog;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -25,18 +23,14 @@ final class RefusedStartTest {
   void every_way_to_run_a_transaction_throws_before_anything_is_logged_or_called()
       throws Exception {
     var refusal = new IllegalStateException("inside a transaction");
-    Platform container =
-        new Platform() {
-          @Override
-          public void beforeTcc(TxId tx) {
-            throw refusal;
-          }
-        };
-    var config = TccConfig.defaults().withRuntime(container.configure(RuntimeConfig.defaults()));
     var hotel = FakeResource.named("hotel", 80);
     var log = SimTransactionLog.on(InstantSource.system());
 
-    try (var tcc = TccCoordinator.open(log, config, hotel.participant())) {
+    try (var tcc = TccCoordinator.open(log, hotel.participant())) {
+      tcc.checkCallersWith(
+          id -> {
+            throw refusal;
+          });
       List<ThrowingCallable> starts =
           List.of(
               () -> tcc.run(ID, LONG, hotel.with("room")),

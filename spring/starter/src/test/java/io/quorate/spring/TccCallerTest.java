@@ -7,6 +7,7 @@ import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.codec.Codec;
+import io.quorate.core.tx.log.JoinableLog;
 import io.quorate.core.tx.log.LogFullException;
 import io.quorate.tcc.Participant;
 import io.quorate.tcc.Reservation;
@@ -199,6 +200,34 @@ class TccCallerTest {
                         id));
 
     assertThat(tcc.outcome(id)).isEmpty();
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  static class OwnCoordinator {
+    @Bean
+    TccCoordinator own(JoinableLog log) {
+      return TccCoordinator.share(log, REMOTE);
+    }
+  }
+
+  @Test
+  void an_applications_own_coordinator_rejects_an_open_transaction_too() throws Exception {
+    try (var others = new Applications()) {
+      var application = others.start(OwnCoordinator.class, Applications.JDBC);
+      var own = application.getBean(TccCoordinator.class);
+      TxId id = new TxId("own");
+
+      application
+          .getBean(TransactionTemplate.class)
+          .executeWithoutResult(
+              status ->
+                  assertThatIllegalStateException()
+                      .isThrownBy(() -> own.run(id, TIMEOUT, REMOTE.with("1A")))
+                      .withMessageContaining("TCC was called within a transaction"));
+
+      assertThat(own.outcome(id)).isEmpty();
+      assertThat(own.run(id, TIMEOUT, REMOTE.with("1A"))).isInstanceOf(Outcome.Done.class);
+    }
   }
 
   @Test
