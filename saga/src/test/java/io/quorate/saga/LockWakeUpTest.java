@@ -226,6 +226,26 @@ class LockWakeUpTest extends Running {
   }
 
   @Test
+  void only_four_busy_locks_are_polled_quickly_at_a_time() throws Exception {
+    queue(order().then(step("reserve").lock(sku -> sku, Duration.ofMinutes(1))));
+    for (int key = 0; key < 20; key++) {
+      append("holder0/" + key, 0, LogRecord.Kind.BEGIN, Set.of("sku" + key));
+      engine.start("waiter" + key, "sku" + key);
+    }
+    // Other locks are busy in each round, and get their turn.
+    for (int first = 0; first < 20; first += 10) {
+      engine.advance(Duration.ofSeconds(5));
+      for (int key = first; key < first + 10; key++) {
+        endElsewhere("holder0/" + key);
+        append("holder1/" + key, 0, LogRecord.Kind.BEGIN, Set.of("sku" + key));
+      }
+      engine.advance(Duration.ofMillis(800));
+      // Four waiters poll every 10 to 20 ms, and each of the others at most once.
+      assertThat(pollsWithin(Duration.ofMillis(200))).isBetween(4 * 10, 4 * 20 + 16);
+    }
+  }
+
+  @Test
   void a_lock_that_keeps_its_holder_is_polled_at_the_longest_backoff() throws Exception {
     queueBehindABusyLock();
     engine.advance(Duration.ofSeconds(3));

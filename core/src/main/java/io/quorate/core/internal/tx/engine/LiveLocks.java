@@ -88,7 +88,8 @@ final class LiveLocks<S> {
       if (last != null
           && live.now().isBefore(last.busyUntil())
           && !with.table().isRunning(last.holder())
-          && with.lockWaiters().oldest(lock) == this) {
+          && with.lockWaiters().oldest(lock) == this
+          && with.lockWaiters().admitQuickPolls(lock, live.now(), last.busyUntil())) {
         adjusted = requireNonNull(protocol).withoutBackoff(adjusted, lock, live.now());
       }
     }
