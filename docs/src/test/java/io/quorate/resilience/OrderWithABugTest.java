@@ -1,10 +1,12 @@
 package io.quorate.resilience;
 
 import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.retry.Retry;
 import io.quorate.core.time.Ticker;
 import io.quorate.core.time.Timers;
 import io.quorate.core.tx.Outcome;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,11 +57,15 @@ final class OrderWithABugTest {
     private final BiPredicate<String, String> fails;
 
     Shop(long seed, BiPredicate<String, String> fails) {
+      this(seed, fails, hold -> hold);
+    }
+
+    Shop(long seed, BiPredicate<String, String> fails, UnaryOperator<Step<String, Void>> tuned) {
       this.fails = fails;
       Steps<String> steps = Step.on(String.class);
       saga =
           SagaDefinition.named("order", 1, String.class)
-              .then(steps.compensatable("hold", call("hold"), call("release")))
+              .then(tuned.apply(steps.compensatable("hold", call("hold"), call("release"))))
               .then(steps.pivot("charge", call("charge")))
               .then(steps.retriable("ship", call("ship")))
               .build();
@@ -148,6 +155,23 @@ final class OrderWithABugTest {
             .as("seed %d", seed)
             .allMatch(Outcome.Undone.class::isInstance);
         assertThat(shop.sagas.outcome(shop.orders.getLast())).isInstanceOf(Outcome.Done.class);
+      }
+    }
+  }
+
+  @Test
+  void the_circuit_breaker_saves_the_attempts_of_an_explicit_retry_policy() {
+    Retry retry = Retry.exponential(ofMillis(50), ofSeconds(5)).attempts(180);
+    for (long seed = 0; seed < SEEDS; seed++) {
+      AtomicBoolean isDown = new AtomicBoolean(true);
+      try (Shop shop = new Shop(seed, (operation, item) -> isDown.get(), s -> s.retry(retry))) {
+        shop.trade(seed, ofSeconds(10));
+        shop.sagas.advance(ofMinutes(15));
+        assertThat(shop.events).as("seed %d", seed).contains(PolicyEvent.Type.BREAKER_OPENED);
+        isDown.set(false);
+        shop.sagas.advance(ofMinutes(5));
+
+        assertThat(shop.unfinished()).as("seed %d", seed).isEmpty();
       }
     }
   }

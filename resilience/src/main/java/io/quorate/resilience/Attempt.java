@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class Attempt extends CallWatch.Watched {
   /**
-   * The attempts of a transaction's call whose errors the circuit breaker counts. A saga retries
-   * for up to an hour, so one order with a bug would otherwise keep a quiet service's breaker open.
+   * The attempts of a saga's call with default retries whose errors the circuit breaker counts.
+   * They last up to an hour, so one order with a bug would keep a quiet service's breaker open.
    */
   private static final int STEP_ATTEMPTS_COUNTED = 3;
 
@@ -78,9 +78,10 @@ abstract class Attempt extends CallWatch.Watched {
     dueNanos = slowNanos;
   }
 
+  /** A step with a fixed number of attempts needs the open breaker, whose rejections cost none. */
   private static boolean isLateRetryOfStep() {
     var step = io.quorate.core.internal.tx.call.Attempt.current();
-    return step != null && step.ref().attempt() > STEP_ATTEMPTS_COUNTED;
+    return step != null && step.isRetriedByTime() && step.ref().attempt() > STEP_ATTEMPTS_COUNTED;
   }
 
   @Override
