@@ -98,7 +98,7 @@ class InteractiveTest {
               throw new IOException("out of paper");
             });
     assertThat(outcome)
-        .isEqualTo(new Outcome.Undone<>(TRIP, "cancelled: java.io.IOException: out of paper"));
+        .isEqualTo(new Outcome.Undone<>(TRIP, "cancelled: java.io.IOException"));
     assertThat(flights.cancelled()).containsExactly("trip/1#flights");
     assertThatThrownBy(
             () ->
