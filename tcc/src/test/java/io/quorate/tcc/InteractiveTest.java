@@ -97,8 +97,7 @@ class InteractiveTest {
               tx.reserve(flights.participant(), "LIS");
               throw new IOException("out of paper");
             });
-    assertThat(outcome)
-        .isEqualTo(new Outcome.Undone<>(TRIP, "cancelled: java.io.IOException"));
+    assertThat(outcome).isEqualTo(new Outcome.Undone<>(TRIP, "cancelled: java.io.IOException"));
     assertThat(flights.cancelled()).containsExactly("trip/1#flights");
     assertThatThrownBy(
             () ->
