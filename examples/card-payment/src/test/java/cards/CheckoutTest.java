@@ -39,9 +39,11 @@ class CheckoutTest extends OrderFixture {
 
     show("declined", Undone.class, 0, 0);
     assertThat(provider.requests()).containsExactly("create 402");
-    assertThat(((Undone<?>) outcome()).why())
-        .startsWith("authorize refused: ")
-        .containsPattern("card.declined");
+    assertThat(((Undone<?>) outcome()).why()).isEqualTo("authorize refused: " + declineReason());
+  }
+
+  String declineReason() {
+    return "card declined";
   }
 
   @Test

@@ -4,4 +4,10 @@ import org.springframework.test.context.ActiveProfiles;
 
 /** Runs the same cases with {@link RestProvider}. */
 @ActiveProfiles("rest-client")
-class RestClientCheckoutTest extends CheckoutTest {}
+class RestClientCheckoutTest extends CheckoutTest {
+  /** Callers get the exception's class, without the provider's response. */
+  @Override
+  String declineReason() {
+    return "org.springframework.web.client.HttpClientErrorException";
+  }
+}
