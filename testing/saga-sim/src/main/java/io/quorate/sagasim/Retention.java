@@ -37,7 +37,8 @@ final class Retention {
 
   /**
    * Returns whether the participant is known to have executed the step. A step that was ever parked
-   * does not count, because it may have bypassed the barrier or been completed by an operator.
+   * does not count, because it may have bypassed the barrier. Neither does one that an operator has
+   * completed, which is possible while it is still being retried.
    */
   private static boolean isDoneByParticipant(Timeline timeline, String step) {
     List<TimelineEvent> own =
@@ -45,6 +46,7 @@ final class Retention {
             .filter(event -> Release.baseName(event.step()).equals(step))
             .toList();
     return own.stream().anyMatch(event -> event.type() == EventType.DONE)
+        && own.stream().noneMatch(event -> event.type() == EventType.TAKE_AS_DONE)
         && own.stream()
             .noneMatch(event -> event.type() == EventType.PARKED && event.phase() == Phase.TRY);
   }

@@ -96,6 +96,14 @@ final class SagaSimulationTest {
     assertThat(replayRegression(kind, seed)).isNull();
   }
 
+  /** No receipt shows that its action had a row, so the barrier rightly rejects the late cancel. */
+  @ParameterizedTest
+  @CsvSource({"1107", "1746"})
+  @Tag("integration")
+  void a_step_that_an_operator_has_completed_may_outlive_the_retention(long seed) {
+    assertThat(Simulation.run(Kind.SAGA, seed, SimTrace.hashed()).violation()).isNull();
+  }
+
   /** Runs a seed that has found a fault without variations, which would change its events. */
   private static EventLoop.@Nullable Violation replayRegression(Kind kind, long seed) {
     assertThat(Variations.draw(seed)).isEqualTo(Variations.NONE);
