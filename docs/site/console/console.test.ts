@@ -156,7 +156,7 @@ test('the read-only console fits a phone, and remembers the language and theme',
   await page.getByRole('table').waitFor();
   assert.equal(await width(), 360);
   await enter(page, '事务 ID', 'order/4712');
-  await button(page, 'ship 已挂起 可重试 不校验').click();
+  await button(page, 'ship 已挂起 可重试 默认').click();
   await button(page, '显示全部').waitFor();
   assert.equal(await page.getByRole('listitem').count(), 2);
   assert.equal(await button(page, '重试').count(), 0);
