@@ -253,10 +253,37 @@ class LockWakeUpTest extends Running {
   }
 
   @Test
-  void a_busy_lock_whose_holder_runs_here_is_polled_at_the_longest_backoff() throws Exception {
+  void a_lock_whose_holder_runs_here_is_not_polled_and_its_waiters_time_out() throws Exception {
     queue(order().then(reserve()), "a", "b", "c");
     engine.advance(Duration.ofSeconds(2));
     engine.succeed("a:+reserve");
-    assertThat(pollsWithin(Duration.ofSeconds(2))).isBetween(4, 8);
+    assertThat(pollsWithin(Duration.ofSeconds(2))).isZero();
+    engine.advance(Duration.ofSeconds(2));
+    assertThat(engine.outcome("c"))
+        .isInstanceOfSatisfying(
+            Outcome.Undone.class, undone -> assertThat(undone.toString()).contains("held by b"));
+  }
+
+  @Test
+  void a_lock_whose_holder_has_left_memory_is_polled() throws Exception {
+    queue(order().then(reserve()), "a", "b");
+    failNextAppend();
+    engine.succeed("a:+reserve");
+    assertThat(engine.isLive("a")).isFalse();
+    endElsewhere("a");
+    engine.advance(Duration.ofSeconds(1));
+    assertThat(engine.inFlight()).containsExactly("b:+reserve");
+  }
+
+  @Test
+  void a_waiting_item_shares_the_lock_that_another_item_of_its_saga_acquires() throws Exception {
+    queue(order().forEach("line", all -> List.of(all.split(",")), reserve().parallelism(2)));
+    holdElsewhere("first");
+    engine.start("a", "desk,lamp,lamp");
+    engine.advance(Duration.ofMillis(1_234));
+    engine.succeed("a:+line/0");
+    endElsewhere("first");
+    engine.advance(Duration.ofSeconds(1));
+    assertThat(engine.inFlight()).containsExactlyInAnyOrder("a:+line/1", "a:+line/2");
   }
 }

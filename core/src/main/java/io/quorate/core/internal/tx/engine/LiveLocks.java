@@ -51,7 +51,10 @@ final class LiveLocks<S> {
   /** Notes the locks that records in the log have acquired. */
   void onAcquired(List<LogRecord> records) {
     for (LogRecord record : records) {
-      held.addAll(record.locks());
+      for (String lock : record.locks()) {
+        held.add(lock);
+        with.lockWaiters().addHolder(lock, live.tx());
+      }
     }
   }
 
@@ -62,8 +65,28 @@ final class LiveLocks<S> {
       await(protocol.awaitedLocks(live.state()));
     }
     if (!records.isEmpty() && records.getLast().kind() == LogRecord.Kind.END) {
+      forgetHeld();
       held.forEach(with.lockWaiters()::wakeOldest);
     }
+  }
+
+  /**
+   * Adds to the log's denials the awaited locks whose holder is in this engine's memory. Asking the
+   * log for those would delay the holder's appends, and overtake the waiter that its end wakes.
+   */
+  Map<String, TxId> withKnownHolders(Map<String, TxId> denied) {
+    if (awaited.isEmpty()) {
+      return denied;
+    }
+    Map<String, TxId> busy = new HashMap<>(denied);
+    for (String lock : awaited) {
+      TxId holder = with.lockWaiters().holder(lock);
+      // Another step of this transaction may have acquired the lock meanwhile.
+      if (holder != null && !held.contains(lock) && with.table().isRunning(holder)) {
+        busy.putIfAbsent(lock, holder);
+      }
+    }
+    return busy;
   }
 
   /** Notes that the log has denied an awaited lock. */
@@ -97,7 +120,12 @@ final class LiveLocks<S> {
   }
 
   void onEvicted() {
+    forgetHeld();
     await(List.of());
+  }
+
+  private void forgetHeld() {
+    held.forEach(lock -> with.lockWaiters().removeHolder(lock, live.tx()));
   }
 
   /** Replaces the awaited locks. A wait that continues keeps its place. */
