@@ -230,7 +230,7 @@ public final class Bench {
         quick,
         awaitIdle(!quick),
         takesTurns ? schedule.turns() : 0,
-        run -> takesTurns ? run.run(benchmark, schedule) : run.runTogether(benchmark));
+        run -> takesTurns ? run.run(benchmark, schedule) : run.runOnceEach(benchmark));
   }
 
   private interface Method {

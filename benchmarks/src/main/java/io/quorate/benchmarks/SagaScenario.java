@@ -53,7 +53,7 @@ enum SagaScenario {
   Benchmark benchmark(boolean quick) {
     return switch (this) {
       case LIST -> list();
-      case HOT_KEY -> hotKey(quick ? 10 : 60);
+      case HOT_KEY -> hotKey(quick ? 80 : 500);
     };
   }
 
@@ -92,23 +92,25 @@ enum SagaScenario {
                 + " those of the warm-up and the heartbeats of waiting subjects."));
   }
 
-  private Benchmark hotKey(int seconds) {
+  private Benchmark hotKey(int orders) {
     return new Benchmark(
         result(),
         "sagas that hold one semantic lock for 100 ms, at 90 % of its capacity",
         "orders",
-        List.of(hotKey("1 replica", 1, seconds), hotKey("3 replicas", 3, seconds)),
+        List.of(hotKey("1 replica", 1, orders), hotKey("3 replicas", 3, orders)),
         List.of(),
         List.of(
             SLOW_COMMITS,
-            "All subjects run at the same time for %d s, each in its own process and database,"
-                    .formatted(seconds)
-                + " and receive their orders at the same random instants.",
+            "The subjects run one after the other, so that they do not delay each other. They"
+                + " receive"
+                + " the same %d random arrivals, scaled to 90 %% of the rate at which each has"
+                    .formatted(orders)
+                + " completed orders in a row.",
             "Latencies are those of the completed orders. An order is refused after waiting 5 s"
                 + " for the lock."));
   }
 
-  private static SubjectSpec hotKey(String group, int replicas, int seconds) {
+  private static SubjectSpec hotKey(String group, int replicas, int orders) {
     return onSlowCommits(
         SubjectSpec.ours(
             group + ": Quorate",
@@ -116,8 +118,8 @@ enum SagaScenario {
             Map.of(
                 SagaWorkload.REPLICAS,
                 String.valueOf(replicas),
-                QuorateHotKey.SECONDS,
-                String.valueOf(seconds))));
+                QuorateHotKey.ORDERS,
+                String.valueOf(orders))));
   }
 
   private static SubjectSpec onSlowCommits(SubjectSpec subject) {

@@ -72,12 +72,12 @@ final class SagaScenarioTest {
             .alsoAgainst(List.of(home.resolve("quorate-absent.jar")));
     Report report;
     try (ProcessGroup processes = ProcessGroup.guarded()) {
-      report = report(both, sideBySide(processes).runTogether(both));
+      report = report(both, sideBySide(processes).runOnceEach(both));
     }
     for (String subject : List.of(ours, ours + SubjectSpec.OTHER_JARS)) {
       assertThat(value(report, subject, "done@orders") + value(report, subject, "refused@orders"))
-          .as("nine tenths of 10 s, at 105 ms each")
-          .isEqualTo(86);
+          .isEqualTo(80);
+      assertThat(value(report, subject, "serial@orders")).isPositive();
     }
     assertThat(report.ratios())
         .extracting(Ratio::name)

@@ -17,6 +17,7 @@ import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.Step;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
@@ -31,14 +32,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * to the replicas round-robin.
  */
 public final class QuorateHotKey implements Subject {
-  /** The option for the length of the scenario, in seconds. */
-  public static final String SECONDS = "seconds";
+  /** The option for the number of orders. */
+  public static final String ORDERS = "orders";
 
   private static final Duration STEP = Duration.ofMillis(100);
-
-  /** The time of one order if they run in a row: its step, and two appends of 2.5 ms. */
-  private static final Duration SERIAL = STEP.plusMillis(5);
-
   private static final double UTILIZATION = 0.9;
   private static final long SEED = 1;
   private static final String HOT_KEY = "sku:1";
@@ -46,11 +43,15 @@ public final class QuorateHotKey implements Subject {
   /** The number of orders for other keys, with empty steps, that precede the scenario. */
   private static final int WARM_UP_ORDERS = 300;
 
+  /** The number of orders that run in a row, to measure how many the key can serve. */
+  private static final int SERIAL_ORDERS = 31;
+
   private record Replica(ConnectionPool pool, JdbcTransactionLog log, SagaCoordinator sagas) {}
 
   private final List<Replica> replicas = new ArrayList<>();
   private final SagaDefinition<String> order;
-  private final Duration length;
+  private final int orderCount;
+  private final long serialNanos;
   private final AtomicBoolean isInStep = new AtomicBoolean();
   private volatile boolean hasOverlapped;
 
@@ -58,8 +59,7 @@ public final class QuorateHotKey implements Subject {
   private final List<OptionalLong> latencies = new ArrayList<>();
 
   public QuorateHotKey(SubjectContext context) throws LogFullException {
-    length =
-        Duration.ofSeconds(Long.parseLong(requireNonNull(context.options().get(SECONDS), SECONDS)));
+    orderCount = Integer.parseInt(requireNonNull(context.options().get(ORDERS), ORDERS));
     Step<String, Void> reserve =
         Step.on(String.class)
             .compensatable("reserve", (call, key) -> reserve(key), (call, key) -> {})
@@ -75,6 +75,12 @@ public final class QuorateHotKey implements Subject {
     for (int i = 0; i < WARM_UP_ORDERS; i++) {
       var unused = sagas(i).run(order, new TxId("warm-up-" + i), "other:" + i);
     }
+    long[] serial = new long[SERIAL_ORDERS];
+    for (int i = 0; i < serial.length; i++) {
+      serial[i] = place(sagas(i), new TxId("serial-" + i), System.nanoTime()).orElseThrow();
+    }
+    Arrays.sort(serial);
+    serialNanos = serial[serial.length / 2];
   }
 
   private SagaCoordinator sagas(int orderNumber) {
@@ -95,9 +101,13 @@ public final class QuorateHotKey implements Subject {
    * Returns the arrival times in nanoseconds. Sorted uniform times are a Poisson process with a
    * given number of arrivals, so the utilization does not depend on the seed.
    */
-  private static long[] arrivals(Duration length) {
-    long count = Math.round(UTILIZATION * length.toNanos() / SERIAL.toNanos());
-    return new Random(SEED).longs(count, 0, length.toNanos()).sorted().toArray();
+  private long[] arrivals() {
+    double length = orderCount * serialNanos / UTILIZATION;
+    return new Random(SEED)
+        .doubles(orderCount)
+        .sorted()
+        .mapToLong(at -> (long) (at * length))
+        .toArray();
   }
 
   @Override
@@ -105,7 +115,7 @@ public final class QuorateHotKey implements Subject {
     List<Future<OptionalLong>> orders = new ArrayList<>();
     try (ExecutorService customers = Executors.newVirtualThreadPerTaskExecutor()) {
       long start = System.nanoTime();
-      for (long arrival : arrivals(length)) {
+      for (long arrival : arrivals()) {
         Thread.sleep(Duration.ofNanos(start + arrival - System.nanoTime()));
         int number = orders.size();
         TxId id = new TxId("order-" + n + "-" + number);
@@ -144,6 +154,7 @@ public final class QuorateHotKey implements Subject {
     }
     readings.add(new Reading("done@orders", "orders", done.length));
     readings.add(new Reading("refused@orders", "orders", latencies.size() - done.length));
+    readings.add(new Reading("serial@orders", Reading.MICROS, serialNanos / 1e3));
     return readings;
   }
 
