@@ -178,8 +178,7 @@ public final class Bench {
               boolean quick,
               Selection selection,
               List<Path> jars) ->
-          compare(
-              SagaReplicas.runnable(selection.against(all, jars), jars), quick, selection, false);
+          compare(selection.against(all, jars), quick, selection, false);
       case CommandLine.Scenario(SagaScenario scenario, boolean quick, List<Path> jars) ->
           runScenario(scenario, quick, jars);
       case CommandLine.CountForces(Benchmark selected) -> countForces(selected);

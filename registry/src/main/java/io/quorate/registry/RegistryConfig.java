@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
  * @param ttl the lease's time to live, for which the instances of a killed process stay visible;
  *     whole seconds, 2 s to 1 h, 10 s by default. The lease is renewed three times per TTL
  * @param timeout the timeout of a request to etcd; 3 s by default
- * @param silence the option {@link #watchTimeout()}: how long the watch stream may be unresponsive
+ * @param watchTimeout how long the watch stream may be unresponsive
  *     before views become stale and the next member is tried; 3 s by default
- * @param spread the option {@link #reregisterJitter()}: the maximum random delay before a process
+ * @param reregisterJitter the maximum random delay before a process
  *     registers again after an outage that outlasted its lease; 10 s by default
- * @param hold the option {@link #selfPreservation()}: how long instances stay in a view when more
+ * @param selfPreservation how long instances stay in a view when more
  *     than half of a service's instances disappear together; 2 min by default
  * @param checkEvery how often views are compared with etcd; 5 min by default
  * @param directory a disk cache of viewed instances and configurations, for a start while etcd is
@@ -30,14 +30,13 @@ import org.jspecify.annotations.Nullable;
  *     by default
  * @param telemetry receives metrics and spans; none by default
  */
-@SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency.
 public record RegistryConfig(
     String namespace,
     Duration ttl,
     Duration timeout,
-    Duration silence,
-    Duration spread,
-    Duration hold,
+    Duration watchTimeout,
+    Duration reregisterJitter,
+    Duration selfPreservation,
     Duration checkEvery,
     @Nullable Path directory,
     @Nullable String zone,
@@ -57,10 +56,10 @@ public record RegistryConfig(
           "ttl: %s (expected: %s..%s, in whole seconds)".formatted(ttl, TTL_MIN, TTL_MAX));
     }
     Require.positive("timeout", timeout);
-    Require.positive("watchTimeout", silence);
+    Require.positive("watchTimeout", watchTimeout);
     Require.positive("checkEvery", checkEvery);
-    Require.notNegative("reregisterJitter", spread);
-    Require.notNegative("selfPreservation", hold);
+    Require.notNegative("reregisterJitter", reregisterJitter);
+    Require.notNegative("selfPreservation", selfPreservation);
   }
 
   private static boolean isWhole(Duration time) {
@@ -102,53 +101,9 @@ public record RegistryConfig(
     return with(copy -> copy.watchTimeout = other);
   }
 
-  /**
-   * @deprecated Use {@link #watchTimeout(Duration)}.
-   */
-  @Deprecated(since = "0.1.0")
-  public RegistryConfig silence(Duration value) {
-    return watchTimeout(value);
-  }
-
-  /** Returns how long the watch stream may be unresponsive before views become stale. */
-  public Duration watchTimeout() {
-    return silence;
-  }
-
-  /**
-   * @deprecated Use {@link #watchTimeout()}.
-   */
-  @Deprecated(since = "0.1.0")
-  @Override
-  public Duration silence() {
-    return silence;
-  }
-
   /** Returns a copy with this maximum random delay before registering again after an outage. */
   public RegistryConfig reregisterJitter(Duration other) {
     return with(copy -> copy.reregisterJitter = other);
-  }
-
-  /**
-   * @deprecated Use {@link #reregisterJitter(Duration)}.
-   */
-  @Deprecated(since = "0.1.0")
-  public RegistryConfig spread(Duration value) {
-    return reregisterJitter(value);
-  }
-
-  /** Returns the maximum random delay before registering again after an outage. */
-  public Duration reregisterJitter() {
-    return spread;
-  }
-
-  /**
-   * @deprecated Use {@link #reregisterJitter()}.
-   */
-  @Deprecated(since = "0.1.0")
-  @Override
-  public Duration spread() {
-    return spread;
   }
 
   /**
@@ -157,28 +112,6 @@ public record RegistryConfig(
    */
   public RegistryConfig selfPreservation(Duration other) {
     return with(copy -> copy.selfPreservation = other);
-  }
-
-  /**
-   * @deprecated Use {@link #selfPreservation(Duration)}.
-   */
-  @Deprecated(since = "0.1.0")
-  public RegistryConfig hold(Duration value) {
-    return selfPreservation(value);
-  }
-
-  /** Returns how long instances stay in a view when most of them disappear together. */
-  public Duration selfPreservation() {
-    return hold;
-  }
-
-  /**
-   * @deprecated Use {@link #selfPreservation()}.
-   */
-  @Deprecated(since = "0.1.0")
-  @Override
-  public Duration hold() {
-    return hold;
   }
 
   /** Returns a copy that compares its views with etcd at this interval. */
@@ -223,9 +156,9 @@ public record RegistryConfig(
       namespace = from.namespace;
       ttl = from.ttl;
       timeout = from.timeout;
-      watchTimeout = from.watchTimeout();
-      reregisterJitter = from.reregisterJitter();
-      selfPreservation = from.selfPreservation();
+      watchTimeout = from.watchTimeout;
+      reregisterJitter = from.reregisterJitter;
+      selfPreservation = from.selfPreservation;
       checkEvery = from.checkEvery;
       directory = from.directory;
       zone = from.zone;

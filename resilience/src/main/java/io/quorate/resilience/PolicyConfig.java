@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  * @param timeout the timeout of a call, including all attempts; 10 s by default
  * @param attemptTimeout the timeout of one attempt; at most {@code timeout}, which is the default
  * @param attempts the maximum number of attempts; 1 to 10, 3 by default
- * @param pauseFirst the option {@link #backoff()}: the initial backoff, which doubles with each
+ * @param backoff the initial backoff, which doubles with each
  *     retry and has full jitter; 50 ms by default
- * @param pauseMax the option {@link #backoffMax()}: the maximum backoff; 2 s by default
+ * @param backoffMax the maximum backoff; 2 s by default
  * @param retryOn the failures that are retried: gRPC status codes, HTTP statuses, and simple or
  *     qualified names of exceptions, which match subclasses and causes too. By default {@code
  *     UNAVAILABLE}, which includes HTTP 502, 503 and 504, and {@code java.io.IOException}
- * @param retryShare the option {@link #retryBudget()}: the retry budget, as a ratio of all calls; 0
+ * @param retryBudget the retry budget, as a ratio of all calls; 0
  *     to 1, 0.2 by default
  * @param retriesPerSecond the rate of retries that is allowed regardless of the budget, averaged
  *     over 10 s; 1 by default
@@ -45,15 +45,14 @@ import org.jspecify.annotations.Nullable;
  * @param streamBuffer the bytes of its requests that are buffered for a retry until the first
  *     response; 0 to 16 MiB, 64 KiB by default
  */
-@SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency.
 public record PolicyConfig(
     Duration timeout,
     Duration attemptTimeout,
     int attempts,
-    Duration pauseFirst,
-    Duration pauseMax,
+    Duration backoff,
+    Duration backoffMax,
     Set<String> retryOn,
-    double retryShare,
+    double retryBudget,
     double retriesPerSecond,
     int hedges,
     double hedgeAt,
@@ -76,11 +75,11 @@ public record PolicyConfig(
     requireWithin("timeout", timeout, Duration.ofMillis(1), TIMEOUT_MAX);
     requireWithin("attemptTimeout", attemptTimeout, Duration.ofMillis(1), timeout);
     requireWithin("attempts", attempts, 1, 10);
-    requireWithin("backoff", pauseFirst, Duration.ofMillis(1), TIMEOUT_MAX);
-    requireWithin("backoffMax", pauseMax, pauseFirst, TIMEOUT_MAX);
+    requireWithin("backoff", backoff, Duration.ofMillis(1), TIMEOUT_MAX);
+    requireWithin("backoffMax", backoffMax, backoff, TIMEOUT_MAX);
     retryOn = Set.copyOf(requireNonNull(retryOn, "retryOn"));
     RetryList.of(retryOn);
-    requireWithin("retryBudget", retryShare, 0, 1);
+    requireWithin("retryBudget", retryBudget, 0, 1);
     requireWithin("retriesPerSecond", retriesPerSecond, 0, 1_000_000);
     requireWithin("hedges", hedges, 0, 3);
     requireWithin("hedgeAt", hedgeAt, 0.5, 0.999);
@@ -129,8 +128,7 @@ public record PolicyConfig(
    * Parses {@code name=value} pairs with the names of the settings, separated by commas, semicolons
    * or line breaks; {@code #} starts a comment. Durations are written like {@code 200ms}, {@code
    * 1.5s} or {@code 2min}, ratios like {@code 20%} or {@code 0.2}, and sets with spaces between the
-   * elements. Settings that are omitted keep their defaults. A renamed setting may be given under
-   * its current or its deprecated name, but not both.
+   * elements. Settings that are omitted keep their defaults.
    *
    * @throws IllegalArgumentException names the setting, its value and the rule
    */
@@ -138,55 +136,10 @@ public record PolicyConfig(
     return PolicyText.parse(text);
   }
 
-  /**
-   * Returns all settings in the format of {@link #parse}. Renamed settings are written under their
-   * deprecated names, which every release can parse.
-   */
+  /** Returns all settings in the format of {@link #parse}. */
   @Override
   public String toString() {
     return PolicyText.of(this);
-  }
-
-  /** Returns the initial backoff, which doubles with each retry and has full jitter. */
-  public Duration backoff() {
-    return pauseFirst;
-  }
-
-  /**
-   * @deprecated Use {@link #backoff()}.
-   */
-  @Deprecated(since = "0.1.0")
-  @Override
-  public Duration pauseFirst() {
-    return pauseFirst;
-  }
-
-  /** Returns the maximum backoff. */
-  public Duration backoffMax() {
-    return pauseMax;
-  }
-
-  /**
-   * @deprecated Use {@link #backoffMax()}.
-   */
-  @Deprecated(since = "0.1.0")
-  @Override
-  public Duration pauseMax() {
-    return pauseMax;
-  }
-
-  /** Returns the retry budget, as a ratio of all calls. */
-  public double retryBudget() {
-    return retryShare;
-  }
-
-  /**
-   * @deprecated Use {@link #retryBudget()}.
-   */
-  @Deprecated(since = "0.1.0")
-  @Override
-  public double retryShare() {
-    return retryShare;
   }
 
   /** Builds a configuration; settings that are not set keep their defaults. */
@@ -241,26 +194,10 @@ public record PolicyConfig(
       return this;
     }
 
-    /**
-     * @deprecated Use {@link #backoff(Duration)}.
-     */
-    @Deprecated(since = "0.1.0")
-    public Builder pauseFirst(Duration value) {
-      return backoff(value);
-    }
-
     /** Sets {@link PolicyConfig#backoffMax()}. */
     public Builder backoffMax(Duration value) {
       backoffMax = value;
       return this;
-    }
-
-    /**
-     * @deprecated Use {@link #backoffMax(Duration)}.
-     */
-    @Deprecated(since = "0.1.0")
-    public Builder pauseMax(Duration value) {
-      return backoffMax(value);
     }
 
     /** Sets {@link PolicyConfig#retryOn()}. */
@@ -273,14 +210,6 @@ public record PolicyConfig(
     public Builder retryBudget(double value) {
       retryBudget = value;
       return this;
-    }
-
-    /**
-     * @deprecated Use {@link #retryBudget(double)}.
-     */
-    @Deprecated(since = "0.1.0")
-    public Builder retryShare(double value) {
-      return retryBudget(value);
     }
 
     /** Sets {@link PolicyConfig#retriesPerSecond()}. */

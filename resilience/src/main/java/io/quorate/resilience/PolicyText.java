@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
  */
 final class PolicyText {
 
-  /** The current names of renamed settings, by the deprecated names of their record components. */
-  private static final Map<String, String> CURRENT_NAMES =
-      Map.of("pauseFirst", "backoff", "pauseMax", "backoffMax", "retryShare", "retryBudget");
+  /** Other names of three settings, which occur in policies that are stored in etcd. */
+  private static final Map<String, String> STORED_NAMES =
+      Map.of("backoff", "pauseFirst", "backoffMax", "pauseMax", "retryBudget", "retryShare");
 
   private PolicyText() {}
 
@@ -29,10 +29,10 @@ final class PolicyText {
     PolicyConfig defaults = PolicyConfig.defaults();
     Map<String, Object> values = new LinkedHashMap<>();
     for (RecordComponent each : PolicyConfig.class.getRecordComponents()) {
-      String name = nameUsed(each, given);
+      String name = nameUsed(each.getName(), given);
       String value = given.remove(name);
       values.put(
-          currentName(each),
+          each.getName(),
           value == null ? defaultValue(each, values, defaults) : read(name, each.getType(), value));
     }
     if (!given.isEmpty()) {
@@ -43,23 +43,18 @@ final class PolicyText {
     return create(values);
   }
 
-  private static String currentName(RecordComponent component) {
-    return CURRENT_NAMES.getOrDefault(component.getName(), component.getName());
-  }
-
-  /** Returns the name, current or deprecated, under which to look up a setting. */
-  private static String nameUsed(RecordComponent component, Map<String, String> given) {
-    String name = currentName(component);
-    String former = component.getName();
-    if (former.equals(name) || !given.containsKey(former)) {
+  /** Returns the name under which to look up a setting. */
+  private static String nameUsed(String name, Map<String, String> given) {
+    String stored = STORED_NAMES.get(name);
+    if (stored == null || !given.containsKey(stored)) {
       return name;
     }
     if (given.containsKey(name)) {
       throw new IllegalArgumentException(
           "%s: '%s' is set together with %s, which replaces it (expected: only %3$s)"
-              .formatted(former, given.get(former), name));
+              .formatted(stored, given.get(stored), name));
     }
-    return former;
+    return stored;
   }
 
   private static Map<String, String> settings(String text) {

@@ -33,17 +33,13 @@ class PolicyConfigTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation")
-  void deprecated_options_are_aliases_of_their_replacements() {
-    PolicyConfig renamed = PolicyConfig.parse("backoff=1s, backoffMax=3s, retryBudget=0.5");
-    assertThat(PolicyConfig.parse("pauseFirst=1s, pauseMax=3s, retryShare=0.5")).isEqualTo(renamed);
-    assertThat(
-            PolicyConfig.builder()
-                .pauseFirst(renamed.pauseFirst())
-                .pauseMax(renamed.pauseMax())
-                .retryShare(renamed.retryShare())
-                .build())
-        .isEqualTo(renamed);
+  void a_policy_that_a_release_stored_in_etcd_is_read_and_written_with_the_documented_names() {
+    PolicyConfig stored = PolicyConfig.parse("pauseFirst=1s, pauseMax=3s, retryShare=0.5");
+
+    assertThat(stored).isEqualTo(PolicyConfig.parse("backoff=1s, backoffMax=3s, retryBudget=0.5"));
+    assertThat(stored.toString())
+        .contains("backoff=1s, backoffMax=3s", "retryBudget=0.5")
+        .doesNotContain("pause", "retryShare");
   }
 
   @Test
@@ -56,9 +52,6 @@ class PolicyConfigTest {
             .build();
 
     assertThat(PolicyConfig.parse(config.toString())).isEqualTo(config);
-    assertThat(config.toString())
-        .as("names that earlier releases parse")
-        .contains("pauseFirst=50ms, pauseMax=2s", "retryShare=0.2");
     assertThat(PolicyConfig.parse("")).isEqualTo(PolicyConfig.defaults());
   }
 

@@ -332,7 +332,7 @@ class StreamCallTest {
   @Test
   void a_rejected_retry_is_refunded_to_the_budget() throws IOException {
     CircuitBreaker breaker = CircuitBreaker.ofDefaults("stock");
-    Policy policy = Policy.of("stock", PolicyConfig.parse("pauseFirst=1ms"), breaker);
+    Policy policy = Policy.of("stock", PolicyConfig.parse("backoff=1ms"), breaker);
     RetryBudget budget = policy.runtime().settings().budget();
     while (budget.saved() < RetryBudget.SAVED_MAX) {
       budget.called();

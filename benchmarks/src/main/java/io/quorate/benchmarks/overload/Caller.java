@@ -78,7 +78,6 @@ interface Caller {
    * Configures resilience4j with Quorate's backoff, open-state duration and number of half-open
    * probes. Other settings keep their defaults.
    */
-  @SuppressWarnings("deprecation") // This code must also run with older releases.
   private static Caller resilience4j() {
     PolicyConfig defaults = PolicyConfig.defaults();
     CircuitBreaker breaker =
@@ -94,7 +93,7 @@ interface Caller {
             RetryConfig.custom()
                 .maxAttempts(ATTEMPTS)
                 .intervalFunction(
-                    IntervalFunction.ofExponentialRandomBackoff(defaults.pauseFirst()))
+                    IntervalFunction.ofExponentialRandomBackoff(defaults.backoff()))
                 .build());
     Bulkhead calls = Bulkhead.ofDefaults("service");
     return (request, isCritical) ->

@@ -19,7 +19,7 @@ record Backup(String name, byte[] bytes) {
     SimNode leader = group.leader();
     leader.onLoop(Replica::snapshotNow);
     group.write();
-    SimDisk files = DisasterRecovery.disk(leader).snapshotFiles();
+    SimDisk files = leader.disk().snapshotFiles();
     String name =
         files.list().stream().filter(each -> each.endsWith(".snapshot")).toList().getLast();
     return new Backup(name, files.contents(name));

@@ -139,10 +139,6 @@ final class DisasterRecovery {
         || batch.equals(node.written().batchOf(batch.lastIndex()));
   }
 
-  static WalDisk disk(SimNode node) {
-    return (WalDisk) node.disk();
-  }
-
   private static StoredReplica open(RaftStore log, Disk snapshots) {
     return StoredReplica.open(log, 0, EMPTY, SnapshotStore.open(snapshots, 256));
   }
@@ -162,9 +158,9 @@ final class DisasterRecovery {
     durableState.forgetBefore();
     WalDisk.Tool tool = recovery(random.nextBoolean() ? NodeIds.of(node.id()) : ALL, term, random);
     while (random.nextBoolean()) {
-      disk(node).interrupt(tool);
+      node.disk().interrupt(tool);
     }
-    disk(node).run(tool);
+    node.disk().run(tool);
   }
 
   private void restore(
@@ -174,11 +170,11 @@ final class DisasterRecovery {
     maybeWipe(node);
     requireRefusal(node, tool.apply(backup.damaged(random)));
     if (mayCrash && random.nextBoolean()) {
-      disk(node).interrupt(tool.apply(backup));
+      node.disk().interrupt(tool.apply(backup));
     }
     // Once the snapshot is in place, the node starts from it even if the tool has crashed.
-    if (disk(node).snapshotFiles().list().stream().noneMatch(name -> name.endsWith(".snapshot"))) {
-      disk(node).run(tool.apply(backup));
+    if (node.disk().snapshotFiles().list().stream().noneMatch(name -> name.endsWith(".snapshot"))) {
+      node.disk().run(tool.apply(backup));
     }
   }
 
@@ -186,12 +182,12 @@ final class DisasterRecovery {
     counts.fault("fork-copy");
     maybeWipe(node);
     if (random.nextBoolean()) {
-      disk(node).run((log, snapshots) -> backup.damaged(random).copyTo(snapshots));
+      node.disk().run((log, snapshots) -> backup.damaged(random).copyTo(snapshots));
       requireRefusal(node, DisasterRecovery::open);
       requireRefusal(node, DisasterRecovery::open);
-      disk(node).run((log, snapshots) -> snapshots.delete(backup.name()));
+      node.disk().run((log, snapshots) -> snapshots.delete(backup.name()));
     }
-    disk(node).run((log, snapshots) -> backup.copyTo(snapshots));
+    node.disk().run((log, snapshots) -> backup.copyTo(snapshots));
     while (random.nextBoolean()) {
       node.storage().crashInRecovery();
     }
@@ -211,7 +207,7 @@ final class DisasterRecovery {
 
   private void requireRefusal(SimNode node, WalDisk.Tool tool) throws IOException {
     try {
-      disk(node).run(tool);
+      node.disk().run(tool);
       world.violate(KEEPS_DATA, "a damaged backup is accepted");
     } catch (SnapshotDamagedException expected) {
       counts.fault("damaged-backup");

@@ -98,7 +98,7 @@ final class RecoveryMistakes {
     survivor.disk().rot();
     counts.fault("slip-corrupt-survivor");
     try {
-      DisasterRecovery.disk(survivor)
+      survivor.disk()
           .run(DisasterRecovery.recovery(NodeIds.of(survivor.id()), 0, random));
       survivor.start();
     } catch (IllegalArgumentException refused) {
@@ -126,13 +126,13 @@ final class RecoveryMistakes {
     }
     switch (action) {
       case KEPT, EMPTY, EMPTY_WITH_MEMBERS -> {}
-      case RESTORED -> DisasterRecovery.disk(node).run(backup.restore(ALL, TERM));
+      case RESTORED -> node.disk().run(backup.restore(ALL, TERM));
       case RESTORED_WITH_ANOTHER_TERM ->
-          DisasterRecovery.disk(node).run(backup.restore(ALL, TERM + 1));
+          node.disk().run(backup.restore(ALL, TERM + 1));
       case RESTORED_ALONE ->
-          DisasterRecovery.disk(node).run(backup.restoreAlone(node.id(), 0, random));
+          node.disk().run(backup.restoreAlone(node.id(), 0, random));
       case RECOVERED ->
-          DisasterRecovery.disk(node)
+          node.disk()
               .run(
                   DisasterRecovery.recovery(
                       random.nextBoolean() ? ALL : NodeIds.of(node.id()), 0, random));

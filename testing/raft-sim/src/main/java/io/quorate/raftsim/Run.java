@@ -6,7 +6,6 @@ import io.quorate.raft.core.Status;
 import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raftsim.disk.DiskHabits;
-import io.quorate.raftsim.disk.NodeDisk;
 import io.quorate.raftsim.disk.StoredLog;
 import io.quorate.raftsim.disk.WalDisk;
 import io.quorate.raftsim.fault.Chaos;
@@ -101,7 +100,7 @@ final class Run {
     }
   }
 
-  private NodeDisk disk(long id, DiskHabits diskFaults) {
+  private WalDisk disk(long id, DiskHabits diskFaults) {
     WalDisk disk = new WalDisk(world, id, diskFaults, () -> tolerance.allowsLoss(id));
     if (world.stream("space").nextBoolean()) {
       disk.fillsAtOnce();

@@ -40,40 +40,6 @@ public record SimulationReport(
     long operations,
     long simulatedNanos) {
 
-  /** Creates the report of a run without operator faults. */
-  public SimulationReport(
-      long seed,
-      Optional<Violation> violation,
-      long traceHash,
-      long events,
-      long steps,
-      long messages,
-      long elections,
-      long crashes,
-      long committed,
-      long changes,
-      long installs,
-      long doubts,
-      long operations,
-      long simulatedNanos) {
-    this(
-        seed,
-        violation,
-        traceHash,
-        events,
-        steps,
-        messages,
-        elections,
-        crashes,
-        committed,
-        changes,
-        installs,
-        doubts,
-        new TreeMap<>(),
-        operations,
-        simulatedNanos);
-  }
-
   /**
    * Returns this report if there was no violation.
    *

@@ -30,7 +30,7 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
   void run() {
     if (!within(
         (int) (FREE_SPACE_TIMEOUT_NANOS / electionNanos),
-        () -> nodes.stream().allMatch(node -> ((WalDisk) node.disk()).hasRoom()))) {
+        () -> nodes.stream().allMatch(node -> node.disk().hasRoom()))) {
       world.violate("works-again", "a log does not notice that its disk has space again");
     }
     SimNode leader = nodes.stream().filter(SingleFaults::leads).findFirst().orElse(null);
@@ -57,7 +57,7 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
   }
 
   private void fillDisk(SimNode leader) {
-    ((WalDisk) leader.disk()).fillsAtOnce();
+    leader.disk().fillsAtOnce();
     leader.disk().full(true);
     if (!within(
         WAIT_TIMEOUTS, () -> !leads(leader) && nodes.stream().anyMatch(SingleFaults::leads))) {

@@ -32,7 +32,6 @@ final class RedisFields {
             "cluster",
             "sentinel",
             "sentinel_password",
-            "sentinelPassword",
             "tls",
             "user",
             "password",
@@ -94,13 +93,8 @@ final class RedisFields {
     return name;
   }
 
-  /** Reads {@code sentinel_password}, or its released spelling {@code sentinelPassword}. */
   private static Optional<String> sentinelPassword(YamlFields fields) {
-    Optional<YamlValue> former = fields.optional("sentinelPassword");
-    if (former.isPresent() && fields.has("sentinel_password")) {
-      throw former.get().error("is another spelling of sentinel_password; remove one of them");
-    }
-    Optional<YamlValue> password = fields.optional("sentinel_password").or(() -> former);
+    Optional<YamlValue> password = fields.optional("sentinel_password");
     if (password.isPresent() && !fields.has("sentinel")) {
       throw password
           .get()

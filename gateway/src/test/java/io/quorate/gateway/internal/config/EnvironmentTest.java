@@ -113,16 +113,14 @@ class EnvironmentTest {
   }
 
   @Test
-  void the_sentinel_password_has_two_spellings(@TempDir Path directory) throws IOException {
-    for (String key : new String[] {"sentinel_password", "sentinelPassword"}) {
-      GatewayFile file = readRedis(directory, "sentinel: main, " + key + ": !env SECRET");
-      assertThat(file.redis().orElseThrow().get().sentinelPassword())
-          .hasValue(ENVIRONMENT.get("SECRET"));
-      assertThatThrownBy(() -> readRedis(directory, key + ": a"))
-          .hasMessageContaining(key + ": applies only to Redis Sentinel");
-    }
-    assertThatThrownBy(
-            () -> readRedis(directory, "sentinel: main, sentinel_password: a, sentinelPassword: b"))
-        .hasMessageContaining("remove one of them");
+  void the_sentinel_password_has_one_spelling_and_needs_a_sentinel(@TempDir Path directory)
+      throws IOException {
+    GatewayFile file = readRedis(directory, "sentinel: main, sentinel_password: !env SECRET");
+    assertThat(file.redis().orElseThrow().get().sentinelPassword())
+        .hasValue(ENVIRONMENT.get("SECRET"));
+    assertThatThrownBy(() -> readRedis(directory, "sentinel_password: a"))
+        .hasMessageContaining("sentinel_password: applies only to Redis Sentinel");
+    assertThatThrownBy(() -> readRedis(directory, "sentinel: main, sentinelPassword: a"))
+        .hasMessageContainingAll("sentinelPassword", "sentinel_password");
   }
 }

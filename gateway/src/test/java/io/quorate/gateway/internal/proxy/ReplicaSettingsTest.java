@@ -78,7 +78,7 @@ class ReplicaSettingsTest {
         "redis: [redis://a, redis://b]|cluster: true",
         "redis: {url: redis://a/1, cluster: true}|0 in a cluster",
         "redis: {url: redis://a, cluster: true, sentinel: main}|cannot be combined with cluster",
-        "redis: {url: redis://a, sentinelPassword: secret}|sentinel: NAME",
+        "redis: {url: redis://a, sentinel_password: secret}|sentinel: NAME",
         "redis: {url: [redis://a, rediss://b], sentinel: main}|the same scheme",
         "redis: {url: redis://a, tls: {}}|rediss://",
         "redis: {url: rediss://a, tls: {name: b}}|redis.tls.name",

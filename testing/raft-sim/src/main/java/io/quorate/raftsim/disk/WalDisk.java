@@ -5,8 +5,11 @@ import io.quorate.core.wal.Room;
 import io.quorate.core.wal.WalConfig;
 import io.quorate.core.wal.WalException;
 import io.quorate.core.wal.WalRuntime;
+import io.quorate.raft.core.Restored;
 import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.membership.Membership;
+import io.quorate.raft.replica.ReplicaStore;
+import io.quorate.raft.replica.SnapshotVault;
 import io.quorate.raft.storage.RaftStore;
 import io.quorate.raft.storage.RaftStoreConfig;
 import io.quorate.raft.storage.SnapshotStore;
@@ -23,7 +26,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the production log and snapshot store on a simulated disk, so that its own code for writing,
+ * The simulated disk of one node, which survives the node's crashes. It runs the production log and snapshot store, so that their own code for writing,
  * fsync and recovery is tested. A crash may interrupt a write, and a bit may be flipped while the
  * node is down ({@link #rot}).
  *
@@ -35,10 +38,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @hidden
  */
-public final class WalDisk implements NodeDisk {
+public final class WalDisk {
+
+  /**
+   * The storage of a node that has started.
+   *
+   * @param restored the state that was read from the disk
+   * @param store stores the log
+   * @param vault stores the snapshots
+   */
+  public record Opened(Restored restored, ReplicaStore store, SnapshotVault vault) {}
 
   /** A copy of the disk's contents. */
-  record Contents(Directories files, LargeBatches large, boolean mayLackEntries) implements Copy {}
+  public record Copy(Directories files, LargeBatches large, boolean mayLackEntries) {}
 
   /** An offline change, as a command line tool makes it. */
   @FunctionalInterface
@@ -121,12 +133,21 @@ public final class WalDisk implements NodeDisk {
     this.beginning = beginning;
   }
 
-  @Override
+  /**
+   * Opens the disk and recovers its contents when the node starts.
+   *
+   * @throws IOException if the disk cannot be read, or has no space for the records that a node
+   *     writes at startup
+   */
   public Opened open() throws IOException {
     return open(beginning);
   }
 
-  @Override
+  /**
+   * Opens the disk like {@link #open()}, with the given initial state for an empty disk.
+   *
+   * @param beginning an empty snapshot with the initial membership; ignored if the disk has data
+   */
   public Opened open(SnapshotMark beginning) throws IOException {
     opens++;
     files.plan(FaultPlan.none());
@@ -184,7 +205,7 @@ public final class WalDisk implements NodeDisk {
         random.nextBoolean() ? files.afterProcessDeath() : files.afterPowerLoss(random, mayTear);
   }
 
-  @Override
+  /** Runs the recovery of a node that is down, and crashes in the middle of it. */
   public void crashInRecovery(SnapshotMark first) {
     interrupt((log, snapshots) -> openGroup(log, snapshots, first));
   }
@@ -289,12 +310,14 @@ public final class WalDisk implements NodeDisk {
     }
   }
 
-  @Override
+  /**
+   * Simulates a power failure, which may lose some or all of the writes that are not yet durable.
+   */
   public void crash() {
     stop(true);
   }
 
-  @Override
+  /** Simulates the death of the process: all writes stay readable, but do not become durable. */
   public void kill() {
     stop(false);
   }
@@ -324,31 +347,29 @@ public final class WalDisk implements NodeDisk {
     }
   }
 
-  @Override
+  /** Copies the contents, while the node is down. */
   public Copy copy() {
-    return new Contents(files.copy(), large, mayLackEntries);
+    return new Copy(files.copy(), large, mayLackEntries);
   }
 
-  @Override
+  /** Replaces the contents by a copy, of this disk or another one, while the node is down. */
   public void restore(Copy copy) {
-    if (!(copy instanceof Contents contents)) {
-      throw new IllegalArgumentException("copy: " + copy + " (expected: a WalDisk copy)");
-    }
-    replace(contents.files.copy());
-    large = contents.large;
-    mayLackEntries = contents.mayLackEntries;
+    replace(copy.files.copy());
+    large = copy.large;
+    mayLackEntries = copy.mayLackEntries;
   }
 
-  @Override
+  /** Deletes the contents, while the node is down. */
   public void wipe() {
     replace(new Directories());
   }
 
   /**
-   * Drops the group. A disk that is full or corrupt is wiped instead, because the drop could fail,
-   * or a new group on it would start in doubt.
+   * Deletes the Raft group from the store while the node is down. Unlike {@link #wipe}, this keeps
+   * the files of the write-ahead log, to test that their old records do not recreate the group. A
+   * disk that is full or corrupt is wiped instead, because the drop could fail, or a new group on it
+   * would start in doubt.
    */
-  @Override
   public void drop() {
     boolean isIntact;
     files.plan(FaultPlan.none());
@@ -367,17 +388,24 @@ public final class WalDisk implements NodeDisk {
     full(full);
   }
 
-  @Override
+  /**
+   * Returns whether {@link #rot} may be called now. A log that is already damaged is not corrupted
+   * again until it has been repaired.
+   */
   public boolean canRot() {
     return !mayLackEntries;
   }
 
-  @Override
+  /** Returns whether acknowledged log entries may be missing when the node next starts. */
   public boolean inDoubt() {
     return mayLackEntries;
   }
 
-  @Override
+  /**
+   * Corrupts stored data while the node is down. If log entries are damaged, recovery detects that
+   * they are missing. The term and vote are stored redundantly, so if one copy is damaged, recovery
+   * reads another.
+   */
   public void rot() {
     try {
       for (String name : files.corrupt(random)) {
@@ -389,24 +417,23 @@ public final class WalDisk implements NodeDisk {
     }
   }
 
-  @Override
+  /** Sets whether the disk is full. */
   public void full(boolean isFull) {
     full = isFull;
     files.capacityBytes(full ? 0 : Long.MAX_VALUE);
   }
 
-  @Override
+  /** Whether the disk is full. */
   public boolean isFull() {
     return full;
   }
 
-  @Override
+  /** Stalls the disk, so that no write becomes durable before the given time. */
   public void stallUntil(long atNanos) {
     stalledUntilNanos = atNanos;
   }
 
   /** Sets the disk's fault probabilities and latencies. */
-  @Override
   public void behave(DiskHabits other) {
     settings = other;
   }

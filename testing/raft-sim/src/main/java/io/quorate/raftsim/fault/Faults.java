@@ -39,36 +39,6 @@ public record Faults(
     double drift,
     OperatorFaults operators) {
 
-  /** Creates a set of faults without operator faults. */
-  public Faults(
-      NetworkHabits network,
-      DiskHabits disk,
-      NodeHabits node,
-      double partitions,
-      double crashes,
-      double pauses,
-      double stalls,
-      double fills,
-      double rot,
-      double churn,
-      double transfers,
-      double drift) {
-    this(
-        network,
-        disk,
-        node,
-        partitions,
-        crashes,
-        pauses,
-        stalls,
-        fills,
-        rot,
-        churn,
-        transfers,
-        drift,
-        OperatorFaults.none());
-  }
-
   /** Returns a set in which all faults are disabled. */
   public static Faults none() {
     return new Faults(

@@ -1,6 +1,6 @@
 package io.quorate.raftsim.node;
 
-import io.quorate.raftsim.disk.NodeDisk;
+import io.quorate.raftsim.disk.WalDisk;
 import io.quorate.raftsim.disk.StoredLog;
 import java.io.IOException;
 
@@ -8,7 +8,7 @@ import java.io.IOException;
 final class RecoveredLog {
   private RecoveredLog() {}
 
-  static StoredLog entries(NodeDisk.Opened opened) throws IOException {
+  static StoredLog entries(WalDisk.Opened opened) throws IOException {
     StoredLog found = new StoredLog();
     long base = opened.restored().log().baseIndex();
     found.resetTo(base, opened.restored().log().baseTerm());

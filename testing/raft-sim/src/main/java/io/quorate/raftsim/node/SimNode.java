@@ -20,7 +20,7 @@ import io.quorate.raft.replica.Replica;
 import io.quorate.raft.replica.ReplicaConfig;
 import io.quorate.raft.transport.SnapshotSink;
 import io.quorate.raftsim.disk.DiskState;
-import io.quorate.raftsim.disk.NodeDisk;
+import io.quorate.raftsim.disk.WalDisk;
 import io.quorate.raftsim.disk.StoreWatcher;
 import io.quorate.raftsim.disk.StoredLog;
 import io.quorate.raftsim.disk.WatchedStore;
@@ -110,7 +110,7 @@ public final class SimNode implements NodeView, Endpoint {
     private final List<Proposal> proposals = new ArrayList<>();
     private boolean tickPending;
 
-    Incarnation(NodeDisk.Opened opened, StoredLog recoveredLog) {
+    Incarnation(WalDisk.Opened opened, StoredLog recoveredLog) {
       store = new WatchedStore(opened.store(), this, recoveredLog, storage.durable());
       storage.machineStore().onWrite(this::beforeEffect);
       snapshotStore =
@@ -248,7 +248,7 @@ public final class SimNode implements NodeView, Endpoint {
       Judge invariantChecker,
       Counts counts,
       ReplicaConfig config,
-      NodeDisk disk,
+      WalDisk disk,
       SnapshotMark beginning,
       Supplier<StateMachine> machines,
       NodeHabits settings) {
@@ -271,7 +271,7 @@ public final class SimNode implements NodeView, Endpoint {
       Judge invariantChecker,
       Counts counts,
       ReplicaConfig config,
-      NodeDisk disk,
+      WalDisk disk,
       SnapshotMark beginning,
       Function<SimMember, StateMachine> machines,
       NodeHabits settings) {
@@ -306,7 +306,7 @@ public final class SimNode implements NodeView, Endpoint {
       return;
     }
     try {
-      NodeDisk.Opened opened = storage.open();
+      WalDisk.Opened opened = storage.open();
       clock.restart(schedulingRandom.nextLong(1L << 40));
       StoredLog recoveredLog = RecoveredLog.entries(opened);
       written = recoveredLog;
@@ -476,7 +476,7 @@ public final class SimNode implements NodeView, Endpoint {
   }
 
   /** Returns the node's disk. */
-  public NodeDisk disk() {
+  public WalDisk disk() {
     return storage.disk();
   }
 

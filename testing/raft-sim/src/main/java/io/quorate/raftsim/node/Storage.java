@@ -3,7 +3,7 @@ package io.quorate.raftsim.node;
 import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raftsim.disk.DiskState;
-import io.quorate.raftsim.disk.NodeDisk;
+import io.quorate.raftsim.disk.WalDisk;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -22,12 +22,12 @@ public final class Storage {
 
   /** A copy that was made while the node was down. */
   private record Copy(
-      NodeDisk.Copy contents,
+      WalDisk.Copy contents,
       DiskState durable,
       Map<String, byte[]> machine,
       boolean isRestoring) {}
 
-  private final NodeDisk disk;
+  private final WalDisk disk;
   private final SimStore machineStore = new SimStore();
 
   private int replacements;
@@ -41,7 +41,7 @@ public final class Storage {
    */
   boolean isRestoring;
 
-  Storage(NodeDisk disk, SnapshotMark beginning) {
+  Storage(WalDisk disk, SnapshotMark beginning) {
     this.disk = disk;
     this.beginning = beginning;
     durable = new DiskState(beginning);
@@ -66,7 +66,7 @@ public final class Storage {
     }
   }
 
-  NodeDisk disk() {
+  WalDisk disk() {
     return disk;
   }
 
@@ -74,7 +74,7 @@ public final class Storage {
     return durable;
   }
 
-  NodeDisk.Opened open() throws IOException {
+  WalDisk.Opened open() throws IOException {
     if (keepsCopies) {
       copies.addLast(copy());
       if (copies.size() > COPIES_MAX) {

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
  * <p>A node is <em>in doubt</em> while its log may be missing entries that it has acknowledged, for
  * example after disk corruption.
  */
-@SuppressWarnings("deprecation")
 final class WalDiskTest {
   private static final long SECOND = 1_000_000_000;
   private static final SnapshotMark BEGINNING = SnapshotMark.beginning(Membership.of(1, 2, 3));
@@ -72,7 +71,7 @@ final class WalDiskTest {
       disk.crash();
       disk.rot();
 
-      NodeDisk.Opened opened = disk.open(BEGINNING);
+      WalDisk.Opened opened = disk.open(BEGINNING);
       assertThat(opened.restored().hardState()).as("seed " + seed).isEqualTo(state);
       startsInDoubt += opened.restored().inDoubt() ? 1 : 0;
     }
@@ -87,39 +86,37 @@ final class WalDiskTest {
   void a_new_node_without_a_membership_is_in_doubt_until_it_has_caught_up() throws IOException {
     World world = new World(1, null);
     SnapshotMark noMembers = SnapshotMark.beginning(Membership.NONE);
-    for (NodeDisk disk : List.of(disk(world), new ModelDisk(world, 1, DiskHabits.calm()))) {
-      assertThat(disk.open(noMembers).restored().inDoubt()).isTrue();
-      disk.crash();
-      NodeDisk.Opened again = disk.open(noMembers);
-      assertThat(again.restored().inDoubt()).isTrue();
+    WalDisk disk = disk(world);
+    assertThat(disk.open(noMembers).restored().inDoubt()).isTrue();
+    disk.crash();
+    WalDisk.Opened again = disk.open(noMembers);
+    assertThat(again.restored().inDoubt()).isTrue();
 
-      again.store().doubtOver(1);
-      again.store().flush();
-      world.runUntil(world.nowNanos() + SECOND);
-      disk.crash();
-      assertThat(disk.open(noMembers).restored().inDoubt()).isFalse();
-    }
+    again.store().doubtOver(1);
+    again.store().flush();
+    world.runUntil(world.nowNanos() + SECOND);
+    disk.crash();
+    assertThat(disk.open(noMembers).restored().inDoubt()).isFalse();
   }
 
   @Test
   void contents_are_copied_restored_and_deleted() throws IOException {
     World world = new World(1, null);
-    for (NodeDisk disk : List.of(disk(world), new ModelDisk(world, 1, DiskHabits.calm()))) {
-      long firstBootNumber = disk.open(BEGINNING).restored().boot();
-      disk.crash();
-      NodeDisk.Copy copy = disk.copy();
-      long secondBootNumber = disk.open(BEGINNING).restored().boot();
-      disk.crash();
+    WalDisk disk = disk(world);
+    long firstBootNumber = disk.open(BEGINNING).restored().boot();
+    disk.crash();
+    WalDisk.Copy copy = disk.copy();
+    long secondBootNumber = disk.open(BEGINNING).restored().boot();
+    disk.crash();
 
-      disk.restore(copy);
-      assertThat(disk.open(BEGINNING).restored().starts().own())
-          .contains(firstBootNumber)
-          .doesNotContain(secondBootNumber);
-      disk.crash();
-      disk.wipe();
-      assertThat(disk.open(BEGINNING).restored().starts().own())
-          .hasSize(1)
-          .doesNotContain(firstBootNumber);
-    }
+    disk.restore(copy);
+    assertThat(disk.open(BEGINNING).restored().starts().own())
+        .contains(firstBootNumber)
+        .doesNotContain(secondBootNumber);
+    disk.crash();
+    disk.wipe();
+    assertThat(disk.open(BEGINNING).restored().starts().own())
+        .hasSize(1)
+        .doesNotContain(firstBootNumber);
   }
 }
