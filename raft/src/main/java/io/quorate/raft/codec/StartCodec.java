@@ -6,8 +6,7 @@ import java.nio.ByteBuffer;
 
 /**
  * Encodes and decodes a {@link StartMessage} of the start handshake, in the format of {@link
- * MessageCodec}: version, kind, flag and term, then numbers of 8 bytes. Part of version 2 of the
- * wire format.
+ * MessageCodec}: version, kind, flag and term, then numbers of 8 bytes.
  *
  * <pre>
  *   kind 15  Started     flag: lost           boot, remembered, since, round

@@ -11,10 +11,7 @@ import java.util.random.RandomGenerator;
  * writes.
  */
 final class CoreState {
-  /**
-   * The election priority that signals a full disk. Older releases treat it as simply the lowest
-   * priority.
-   */
+  /** The election priority that signals a full disk; the lowest. */
   static final int NO_ROOM = Integer.MIN_VALUE;
 
   /** The election priority that signals a lagging state machine; the second lowest. */

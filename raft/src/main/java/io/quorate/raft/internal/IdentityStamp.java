@@ -8,7 +8,7 @@ import java.util.HexFormat;
  * identity, the next bit is {@link #MIXED}, and the lowest is set once the identity is final.
  */
 public final class IdentityStamp {
-  /** The sender runs an earlier release, or its transport carries no stamps. */
+  /** No stamp was stored or sent. */
   public static final long ABSENT = 0;
 
   /** The node has no identity yet. */

@@ -20,7 +20,7 @@ record HealthNote(
   /** The nodes that this one refuses, and those whose group it waits to join. */
   record Peers(Set<Long> refused, Set<Long> awaited) {}
 
-  /** The default for a node whose older release sends no health details. */
+  /** The default for a reply without health details. */
   static final HealthNote NONE = new HealthNote("", false, false, 0, null);
 
   private static final Codec<HealthNote> JSON = Codec.json(HealthNote.class);

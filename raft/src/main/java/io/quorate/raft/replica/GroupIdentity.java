@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Like a vote, a stamp takes effect only once it is durable, and a failed write stops the node.
  *
- * <p>A node upgraded from an older release has entries but no identity. A group that has had such a
+ * <p>A directory that an early release wrote has entries but no identity. A group that has had such a
  * member is flagged {@link IdentityStamp#MIXED}, and keeps serving without a final identity. Its
  * leader waits for the stamps of all members, and reuses a final identity among them.
  */
@@ -282,7 +282,7 @@ final class GroupIdentity {
     }
   }
 
-  /** Forgets silent non-members, and gives an existing group an identity once all support that. */
+  /** Forgets silent non-members, and gives an identity to a group that was stored without one. */
   void tick() {
     if (!known.isEmpty() && IdentityStamp.isFinal(stamp) && mayCampaign()) {
       known.clear();

@@ -17,7 +17,6 @@ import io.quorate.raft.replica.ReplicaConfig;
 import io.quorate.raft.replica.SnapshotVault;
 import io.quorate.raft.transport.SnapshotSink;
 import io.quorate.raftsim.disk.DiskHabits;
-import io.quorate.raftsim.disk.NodeDisk;
 import io.quorate.raftsim.disk.WalDisk;
 import io.quorate.raftsim.net.Endpoint;
 import io.quorate.raftsim.net.SimNetwork;
@@ -81,7 +80,7 @@ final class RestorableNode implements Endpoint {
       return;
     }
     starts++;
-    NodeDisk.Opened opened;
+    WalDisk.Opened opened;
     try {
       opened = disk.open();
     } catch (IOException e) {
@@ -149,7 +148,7 @@ final class RestorableNode implements Endpoint {
     disk.wipe();
     Restoration restoration = new Restoration(new ByteArrayInputStream(backup), voters);
     lineage = restoration.lineage();
-    NodeDisk.Opened opened = disk.open();
+    WalDisk.Opened opened = disk.open();
     restoration.writeTo(opened.store(), opened.vault());
     // Long enough for the writes, and for all messages in flight.
     world.runUntil(world.nowNanos() + ELECTION_TIMEOUT.toNanos());

@@ -39,7 +39,7 @@ record Handshake(
 
   /**
    * Returns the cluster name followed by its lineage, if any. A plain cluster name cannot contain
-   * the separator, so even releases that do not support lineages reject a restored node.
+   * the separator, so the two cannot be confused.
    */
   String qualifiedCluster() {
     return lineage.isEmpty() ? cluster : cluster + "+" + lineage;

@@ -17,8 +17,7 @@ import java.util.concurrent.Executor;
  * <p>TCP retransmits lost packets with exponential backoff. After a network partition of 15 s, a
  * connection can therefore stay silent for another 10 s, while a new connection would work
  * immediately. To detect this, a connection in use is probed, with one probe in flight at a time.
- * Any response proves that it is alive, including an error from a release that does not implement
- * the probe.
+ * Any response proves that it is alive, including an error.
  *
  * <p>Used only on the event loop of its connection.
  */

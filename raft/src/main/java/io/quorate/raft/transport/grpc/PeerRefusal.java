@@ -11,9 +11,13 @@ public enum PeerRefusal {
   OTHER_CLUSTER("it belongs to another cluster (check the cluster of both nodes)"),
   /** A different node is listening at that address: check {@link GrpcTransportConfig#peers()}. */
   OTHER_NODE("another node listens at its address (check the addresses of the peers)"),
-  /** The nodes have no common version of the wire format: upgrade one release at a time. */
+  /**
+   * The nodes have no common version of the wire format, because their releases are too far apart
+   * for a rolling upgrade: stop all nodes, and start them with the same release.
+   */
   WIRE_VERSION(
-      "the nodes have no common version of the wire format (upgrade one release at a time)"),
+      "the nodes have no common version of the wire format (stop all nodes, and start them with"
+          + " the same release)"),
   /** The certificate does not contain the node's name; see {@link GrpcTls}. */
   CERTIFICATE(
       "the certificate does not have the node's name (check its subject alternative names)"),
