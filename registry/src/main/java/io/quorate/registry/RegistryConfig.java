@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  * @param ttl the lease's time to live, for which the instances of a killed process stay visible;
  *     whole seconds, 2 s to 1 h, 10 s by default. The lease is renewed three times per TTL
  * @param timeout the timeout of a request to etcd; 3 s by default
- * @param watchTimeout how long the watch stream may be unresponsive
- *     before views become stale and the next member is tried; 3 s by default
- * @param reregisterJitter the maximum random delay before a process
- *     registers again after an outage that outlasted its lease; 10 s by default
- * @param selfPreservation how long instances stay in a view when more
- *     than half of a service's instances disappear together; 2 min by default
+ * @param watchTimeout how long the watch stream may be unresponsive before views become stale and
+ *     the next member is tried; 3 s by default
+ * @param reregisterJitter the maximum random delay before a process registers again after an outage
+ *     that outlasted its lease; 10 s by default
+ * @param selfPreservation how long instances stay in a view when more than half of a service's
+ *     instances disappear together; 2 min by default
  * @param checkEvery how often views are compared with etcd; 5 min by default
  * @param directory a disk cache of viewed instances and configurations, for a start while etcd is
  *     unavailable; none by default

@@ -13,14 +13,13 @@ import org.jspecify.annotations.Nullable;
  * @param timeout the timeout of a call, including all attempts; 10 s by default
  * @param attemptTimeout the timeout of one attempt; at most {@code timeout}, which is the default
  * @param attempts the maximum number of attempts; 1 to 10, 3 by default
- * @param backoff the initial backoff, which doubles with each
- *     retry and has full jitter; 50 ms by default
+ * @param backoff the initial backoff, which doubles with each retry and has full jitter; 50 ms by
+ *     default
  * @param backoffMax the maximum backoff; 2 s by default
  * @param retryOn the failures that are retried: gRPC status codes, HTTP statuses, and simple or
  *     qualified names of exceptions, which match subclasses and causes too. By default {@code
  *     UNAVAILABLE}, which includes HTTP 502, 503 and 504, and {@code java.io.IOException}
- * @param retryBudget the retry budget, as a ratio of all calls; 0
- *     to 1, 0.2 by default
+ * @param retryBudget the retry budget, as a ratio of all calls; 0 to 1, 0.2 by default
  * @param retriesPerSecond the rate of retries that is allowed regardless of the budget, averaged
  *     over 10 s; 1 by default
  * @param hedges the maximum number of hedged attempts of a slow idempotent call, which use the

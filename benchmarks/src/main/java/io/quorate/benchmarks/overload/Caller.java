@@ -92,8 +92,7 @@ interface Caller {
             "service",
             RetryConfig.custom()
                 .maxAttempts(ATTEMPTS)
-                .intervalFunction(
-                    IntervalFunction.ofExponentialRandomBackoff(defaults.backoff()))
+                .intervalFunction(IntervalFunction.ofExponentialRandomBackoff(defaults.backoff()))
                 .build());
     Bulkhead calls = Bulkhead.ofDefaults("service");
     return (request, isCritical) ->

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Like a vote, a stamp takes effect only once it is durable, and a failed write stops the node.
  *
- * <p>A directory that an early release wrote has entries but no identity. A group that has had such a
- * member is flagged {@link IdentityStamp#MIXED}, and keeps serving without a final identity. Its
+ * <p>A directory that an early release wrote has entries but no identity. A group that has had such
+ * a member is flagged {@link IdentityStamp#MIXED}, and keeps serving without a final identity. Its
  * leader waits for the stamps of all members, and reuses a final identity among them.
  */
 final class GroupIdentity {

@@ -98,8 +98,7 @@ final class RecoveryMistakes {
     survivor.disk().rot();
     counts.fault("slip-corrupt-survivor");
     try {
-      survivor.disk()
-          .run(DisasterRecovery.recovery(NodeIds.of(survivor.id()), 0, random));
+      survivor.disk().run(DisasterRecovery.recovery(NodeIds.of(survivor.id()), 0, random));
       survivor.start();
     } catch (IllegalArgumentException refused) {
       group.nodes.forEach(SimNode::start);
@@ -127,10 +126,8 @@ final class RecoveryMistakes {
     switch (action) {
       case KEPT, EMPTY, EMPTY_WITH_MEMBERS -> {}
       case RESTORED -> node.disk().run(backup.restore(ALL, TERM));
-      case RESTORED_WITH_ANOTHER_TERM ->
-          node.disk().run(backup.restore(ALL, TERM + 1));
-      case RESTORED_ALONE ->
-          node.disk().run(backup.restoreAlone(node.id(), 0, random));
+      case RESTORED_WITH_ANOTHER_TERM -> node.disk().run(backup.restore(ALL, TERM + 1));
+      case RESTORED_ALONE -> node.disk().run(backup.restoreAlone(node.id(), 0, random));
       case RECOVERED ->
           node.disk()
               .run(

@@ -2,7 +2,6 @@ package io.quorate.raftsim;
 
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * The result of a simulation.

@@ -3,7 +3,6 @@ package io.quorate.raftsim;
 import io.quorate.raft.core.Message;
 import io.quorate.raft.core.Role;
 import io.quorate.raft.replica.Replica;
-import io.quorate.raftsim.disk.WalDisk;
 import io.quorate.raftsim.net.SimNetwork;
 import io.quorate.raftsim.node.SimNode;
 import io.quorate.raftsim.world.World;

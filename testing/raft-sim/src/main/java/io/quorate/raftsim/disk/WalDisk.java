@@ -26,9 +26,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The simulated disk of one node, which survives the node's crashes. It runs the production log and snapshot store, so that their own code for writing,
- * fsync and recovery is tested. A crash may interrupt a write, and a bit may be flipped while the
- * node is down ({@link #rot}).
+ * The simulated disk of one node, which survives the node's crashes. It runs the production log and
+ * snapshot store, so that their own code for writing, fsync and recovery is tested. A crash may
+ * interrupt a write, and a bit may be flipped while the node is down ({@link #rot}).
  *
  * <p>The store has no threads here: it performs its queued I/O when the simulation calls {@code
  * pump}.
@@ -367,8 +367,8 @@ public final class WalDisk {
   /**
    * Deletes the Raft group from the store while the node is down. Unlike {@link #wipe}, this keeps
    * the files of the write-ahead log, to test that their old records do not recreate the group. A
-   * disk that is full or corrupt is wiped instead, because the drop could fail, or a new group on it
-   * would start in doubt.
+   * disk that is full or corrupt is wiped instead, because the drop could fail, or a new group on
+   * it would start in doubt.
    */
   public void drop() {
     boolean isIntact;

@@ -1,7 +1,7 @@
 package io.quorate.raftsim.node;
 
-import io.quorate.raftsim.disk.WalDisk;
 import io.quorate.raftsim.disk.StoredLog;
+import io.quorate.raftsim.disk.WalDisk;
 import java.io.IOException;
 
 /** Reads the log that a node has recovered from its disk at startup. */

@@ -22,10 +22,7 @@ public final class Storage {
 
   /** A copy that was made while the node was down. */
   private record Copy(
-      WalDisk.Copy contents,
-      DiskState durable,
-      Map<String, byte[]> machine,
-      boolean isRestoring) {}
+      WalDisk.Copy contents, DiskState durable, Map<String, byte[]> machine, boolean isRestoring) {}
 
   private final WalDisk disk;
   private final SimStore machineStore = new SimStore();
