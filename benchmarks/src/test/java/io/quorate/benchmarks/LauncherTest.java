@@ -55,8 +55,8 @@ final class LauncherTest {
     "txlog,   core/src/main/java/io/quorate/core/tx/log/file/TransactionLogTool.java",
     "tx,      twopc/src/main/java/io/quorate/twopc/InDoubtTool.java",
     "history, testing/testkit/src/main/java/io/quorate/testkit/linearizability/CheckHistory.java",
-    "sim,     testing/raft-sim/src/main/java/io/quorate/raftsim/Simulate.java",
-    "soak,    testing/raft-sim/src/main/java/io/quorate/raftsim/soak/Soak.java"
+    "sim,     testing/raft-sim/src/main/java/io/quorate/raftsim/internal/tool/Simulate.java",
+    "soak,    testing/raft-sim/src/main/java/io/quorate/raftsim/internal/tool/Soak.java"
         + " testing/saga-soak/src/main/java/io/quorate/sagasoak/SoakSaga.java",
     "demo,    demo/src/main/java/io/quorate/demo/Options.java"
   })

@@ -83,6 +83,7 @@ final class Repository {
               "io.quorate.core.internal.tx.database", union(JDK_AND_FACADES, "com.zaxxer.hikari.")),
           Map.entry("io.quorate.core.internal.grpc", union(JDK_AND_FACADES, "io.grpc.")),
           Map.entry("io.quorate.raft", JDK_AND_FACADES),
+          Map.entry("io.quorate.raft.internal.grpc", union(JDK_AND_FACADES, "io.grpc.")),
           Map.entry("io.quorate.raft.transport.grpc", union(JDK_AND_FACADES, "io.grpc.")),
           Map.entry("io.quorate.raftsim", JDK_AND_FACADES),
           Map.entry("io.quorate.etcd", union(JDK_AND_FACADES, "io.grpc.", "com.google.")),

@@ -3,9 +3,9 @@ package io.quorate.raft;
 import io.quorate.raft.internal.EventLoop;
 import io.quorate.raft.internal.GroupRunner;
 import io.quorate.raft.internal.SnapshotExecutor;
-import io.quorate.raft.replica.Replica;
+import io.quorate.raft.internal.replica.Replica;
+import io.quorate.raft.internal.storage.StoredReplica;
 import io.quorate.raft.replica.ReplicaConfig;
-import io.quorate.raft.storage.StoredReplica;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 

@@ -1,7 +1,7 @@
 package io.quorate.raft;
 
 import io.quorate.core.wal.Room;
-import io.quorate.raft.storage.RaftStore;
+import io.quorate.raft.internal.storage.RaftStore;
 import io.quorate.raft.storage.StorageException;
 import java.util.Comparator;
 import java.util.HashMap;

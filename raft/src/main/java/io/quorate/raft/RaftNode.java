@@ -7,15 +7,16 @@ import io.quorate.raft.core.Refusal;
 import io.quorate.raft.core.RoleChange;
 import io.quorate.raft.core.Status;
 import io.quorate.raft.internal.Answers;
+import io.quorate.raft.internal.Diagnostics;
 import io.quorate.raft.internal.GroupRunner;
 import io.quorate.raft.internal.IdentityStamp;
+import io.quorate.raft.internal.replica.Proposal;
+import io.quorate.raft.internal.replica.ReadTask;
+import io.quorate.raft.internal.replica.Replica;
 import io.quorate.raft.internal.telemetry.GroupTelemetry;
+import io.quorate.raft.internal.trace.TraceSink;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raft.membership.MembershipChange;
-import io.quorate.raft.replica.Proposal;
-import io.quorate.raft.replica.ReadTask;
-import io.quorate.raft.replica.Replica;
-import io.quorate.raft.trace.TraceSink;
 import io.quorate.raft.transport.Transport;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -315,7 +316,8 @@ public final class RaftNode {
 
   /**
    * Starts tracing every step of this node's consensus core, using the event names of etcd's raft
-   * library. Tracing is slow and intended for diagnosis only.
+   * library. Tracing is slow and intended for diagnosis only: print the events, whose types are
+   * internal.
    *
    * @param sink receives the events on the consensus thread
    */
@@ -337,6 +339,8 @@ public final class RaftNode {
   /**
    * Returns the status together with details for troubleshooting, such as a stalled disk or the
    * reason why the node stopped.
+   *
+   * @hidden
    */
   public CompletableFuture<Diagnostics> diagnostics() {
     CompletableFuture<Diagnostics> result = new CompletableFuture<>();

@@ -6,10 +6,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.raft.internal.storage.SnapshotStore;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raft.membership.MembershipChange;
 import io.quorate.raft.storage.SnapshotDamagedException;
-import io.quorate.raft.storage.SnapshotStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

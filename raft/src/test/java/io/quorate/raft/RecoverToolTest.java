@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.raft.core.Role;
 import io.quorate.raft.core.Starts;
+import io.quorate.raft.internal.storage.StoredReplica;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raft.membership.MembershipChange;
 import io.quorate.raft.quorum.NodeIds;
-import io.quorate.raft.storage.StoredReplica;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.raft.core.CoreConfig;
+import io.quorate.raft.internal.storage.SnapshotStorageException;
+import io.quorate.raft.internal.storage.SnapshotStore;
 import io.quorate.raft.membership.Membership;
 import io.quorate.raft.replica.ReplicaConfig;
 import io.quorate.raft.session.SessionMachine;
-import io.quorate.raft.storage.SnapshotStorageException;
-import io.quorate.raft.storage.SnapshotStore;
 import io.quorate.raft.transport.local.LocalNetwork;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -5,6 +5,7 @@ import io.grpc.LoadBalancerProvider;
 import io.grpc.NameResolver.ConfigOrError;
 import io.grpc.Status;
 import io.grpc.util.GracefulSwitchLoadBalancer;
+import io.quorate.core.internal.Internal;
 import io.quorate.core.internal.Minimum;
 import io.quorate.core.time.Ticker;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.Optional;
  *   "childPolicy": [{"round_robin": {}}]}}]}
  * }</pre>
  */
+@Internal
 public final class EndpointBreakerProvider extends LoadBalancerProvider {
   private static final String CHILDREN = "childPolicy";
   private static final String POLICY = "policy";

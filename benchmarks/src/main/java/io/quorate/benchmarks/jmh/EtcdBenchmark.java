@@ -2,8 +2,8 @@ package io.quorate.benchmarks.jmh;
 
 import com.google.protobuf.ByteString;
 import io.quorate.etcd.api.PutRequest;
-import io.quorate.etcd.machine.Command;
-import io.quorate.etcd.machine.EtcdMachine;
+import io.quorate.etcd.internal.machine.Command;
+import io.quorate.etcd.internal.machine.EtcdMachine;
 import io.quorate.raft.StateMachine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,8 +1,8 @@
 package io.quorate.benchmarks.jmh;
 
-import io.quorate.raft.codec.BatchCodec;
-import io.quorate.raft.codec.MessageCodec;
 import io.quorate.raft.core.Message;
+import io.quorate.raft.internal.codec.BatchCodec;
+import io.quorate.raft.internal.codec.MessageCodec;
 import io.quorate.raft.log.EntryBatch;
 import io.quorate.raft.log.LogIndex;
 import io.quorate.raft.log.Payload;

@@ -2,8 +2,8 @@ package io.quorate.etcd;
 
 import io.quorate.core.internal.Minimum;
 import io.quorate.etcd.internal.HeapShare;
-import io.quorate.etcd.server.EtcdMember;
-import io.quorate.etcd.server.Trash;
+import io.quorate.etcd.internal.server.EtcdMember;
+import io.quorate.etcd.internal.server.Trash;
 import io.quorate.raft.transport.local.LocalNetwork;
 import java.io.IOException;
 import java.nio.file.Path;

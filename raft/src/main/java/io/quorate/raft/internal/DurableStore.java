@@ -6,7 +6,7 @@ import io.quorate.raft.DurableStateMachine;
 import io.quorate.raft.StateMachine;
 import io.quorate.raft.StateMismatchException;
 import io.quorate.raft.core.Restored;
-import io.quorate.raft.replica.SnapshotVault;
+import io.quorate.raft.internal.replica.SnapshotVault;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.core.tx.codec.Codec;
 import io.quorate.raft.NodeHealth;
-import io.quorate.raft.replica.Replica;
+import io.quorate.raft.internal.replica.Replica;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.quorate.raft.operator;
 
-import io.quorate.raft.Diagnostics;
 import io.quorate.raft.RaftServer;
 import io.quorate.raft.core.Status;
+import io.quorate.raft.internal.Diagnostics;
 import io.quorate.raft.membership.Membership;
 import java.time.Duration;
 import java.util.Locale;

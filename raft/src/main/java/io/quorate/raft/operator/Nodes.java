@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.raft.RaftNode;
 import io.quorate.raft.RaftServer;
+import io.quorate.raft.internal.grpc.OperatorPort;
+import io.quorate.raft.internal.replica.Replica;
 import io.quorate.raft.operator.OperatorException.Reason;
-import io.quorate.raft.replica.Replica;
-import io.quorate.raft.transport.grpc.OperatorPort;
 import io.quorate.raft.transport.grpc.PeerAddress;
 import java.time.Duration;
 import java.util.Collection;

@@ -2,9 +2,9 @@ package io.quorate.raft.operator;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.raft.internal.grpc.OperatorCalls;
 import io.quorate.raft.operator.Request.Command;
 import io.quorate.raft.transport.grpc.GrpcTls;
-import io.quorate.raft.transport.grpc.OperatorCalls;
 import io.quorate.raft.transport.grpc.PeerAddress;
 import java.time.Duration;
 import java.util.List;

@@ -1,12 +1,4 @@
-/**
- * One node of one group: a {@link io.quorate.raft.replica.Replica} drives the consensus core,
- * writes its log to a {@link io.quorate.raft.replica.ReplicaStore} and its snapshots to a {@link
- * io.quorate.raft.replica.SnapshotVault}, sends its messages through a transport, and applies
- * commands to the state machine. It starts no threads: the server, or a simulator, provides the
- * executors ({@link io.quorate.raft.replica.Lanes}).
- *
- * <p>For terminology, see {@link io.quorate.raft.core} and {@link io.quorate.raft.storage}.
- */
+/** The options of a group on one node: {@link io.quorate.raft.replica.ReplicaConfig}. */
 @NullMarked
 package io.quorate.raft.replica;
 

@@ -7,7 +7,7 @@ package io.quorate.raft.storage;
 public final class OtherNodeException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
 
-  OtherNodeException(String disk, Object found, Object expected) {
+  public OtherNodeException(String disk, Object found, Object expected) {
     super(
         "%s: belongs to %s, not to %s; check the directory, node id and cluster name"
             .formatted(disk, found, expected));

@@ -7,11 +7,11 @@ package io.quorate.raft.storage;
 public final class SnapshotDamagedException extends StorageException {
   private static final long serialVersionUID = 1;
 
-  SnapshotDamagedException(String file, String field, Object value, String rule) {
+  public SnapshotDamagedException(String file, String field, Object value, String rule) {
     super("%s: %s: %s (expected: %s)".formatted(file, field, value, rule), null);
   }
 
-  SnapshotDamagedException(SnapshotDamagedException damage, String remedy) {
+  public SnapshotDamagedException(SnapshotDamagedException damage, String remedy) {
     super(damage.getMessage() + "; " + remedy, damage);
   }
 }

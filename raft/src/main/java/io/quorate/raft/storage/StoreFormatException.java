@@ -7,7 +7,7 @@ package io.quorate.raft.storage;
 public final class StoreFormatException extends StorageException {
   private static final long serialVersionUID = 1;
 
-  StoreFormatException(String disk, String field, Object value, String rule) {
+  public StoreFormatException(String disk, String field, Object value, String rule) {
     super("%s: %s: %s (expected: %s)".formatted(disk, field, value, rule), null);
   }
 }

@@ -8,7 +8,7 @@ package io.quorate.raft.storage;
 public final class VoteLostException extends StorageException {
   private static final long serialVersionUID = 1;
 
-  VoteLostException(int group) {
+  public VoteLostException(int group) {
     super(
         "group %d: the last vote may be lost, because no stored copy is readable;".formatted(group)
             + " remove this node from the group, and add it under another id",

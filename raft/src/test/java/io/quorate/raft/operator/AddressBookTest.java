@@ -3,9 +3,9 @@ package io.quorate.raft.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.tx.codec.Codec;
+import io.quorate.raft.internal.grpc.OperatorPort;
 import io.quorate.raft.transport.grpc.GrpcTransport;
 import io.quorate.raft.transport.grpc.GrpcTransportConfig;
-import io.quorate.raft.transport.grpc.OperatorPort;
 import io.quorate.raft.transport.grpc.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.harness.Ports;
 import io.quorate.harness.Release;
 import io.quorate.raft.core.Starts;
-import io.quorate.raft.storage.StoredStarts;
+import io.quorate.raft.internal.storage.StoredStarts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

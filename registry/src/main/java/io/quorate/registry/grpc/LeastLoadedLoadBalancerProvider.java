@@ -4,6 +4,7 @@ import io.grpc.LoadBalancer;
 import io.grpc.LoadBalancerProvider;
 import io.grpc.NameResolver.ConfigOrError;
 import io.grpc.Status;
+import io.quorate.core.internal.Internal;
 import io.quorate.core.time.Ticker;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -14,6 +15,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * client's zone. Channels to {@code registry:///…} use it by default. It also works with other name
  * resolvers, whose addresses all have the same weight.
  */
+@Internal
 public final class LeastLoadedLoadBalancerProvider extends LoadBalancerProvider {
   static final String NAME = "registry_least_loaded";
   static final String ZONE = "zone";

@@ -1,6 +1,6 @@
 package io.quorate.etcdsim;
 
-import io.quorate.raftsim.Simulate;
+import io.quorate.raftsim.internal.tool.Simulate;
 
 /** Command line tool that simulates etcd groups; see {@link Simulate}. */
 public final class SimulateEtcd {

@@ -1,8 +1,8 @@
 package io.quorate.etcdsim;
 
-import io.quorate.etcd.machine.EtcdMachine;
-import io.quorate.etcd.machine.Group;
-import io.quorate.etcd.machine.LocalResults;
+import io.quorate.etcd.internal.machine.EtcdMachine;
+import io.quorate.etcd.internal.machine.Group;
+import io.quorate.etcd.internal.machine.LocalResults;
 import io.quorate.raft.RaftException;
 import io.quorate.raft.StateMachine;
 import io.quorate.raft.core.Refusal;

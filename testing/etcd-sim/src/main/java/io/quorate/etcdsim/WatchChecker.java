@@ -7,7 +7,7 @@ import io.quorate.etcd.api.KeyValue;
 import io.quorate.etcd.api.WatchCreateRequest;
 import io.quorate.etcd.api.WatchCreateRequest.FilterType;
 import io.quorate.etcd.api.WatchResponse;
-import io.quorate.etcd.store.KeyRange;
+import io.quorate.etcd.internal.store.KeyRange;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

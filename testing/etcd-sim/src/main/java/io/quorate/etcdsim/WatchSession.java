@@ -4,7 +4,7 @@ import io.quorate.etcd.api.WatchCreateRequest;
 import io.quorate.etcd.api.WatchProgressRequest;
 import io.quorate.etcd.api.WatchRequest;
 import io.quorate.etcd.api.WatchResponse;
-import io.quorate.etcd.machine.WatchStream;
+import io.quorate.etcd.internal.machine.WatchStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -2,11 +2,11 @@ package io.quorate.raftsim;
 
 import io.quorate.core.wal.Disk;
 import io.quorate.core.wal.DiskFile;
+import io.quorate.raft.internal.replica.Replica;
+import io.quorate.raft.internal.storage.StoredReplica;
 import io.quorate.raft.quorum.NodeIds;
-import io.quorate.raft.replica.Replica;
-import io.quorate.raft.storage.StoredReplica;
-import io.quorate.raftsim.disk.WalDisk;
-import io.quorate.raftsim.node.SimNode;
+import io.quorate.raftsim.internal.disk.WalDisk;
+import io.quorate.raftsim.internal.node.SimNode;
 import io.quorate.testkit.disk.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;

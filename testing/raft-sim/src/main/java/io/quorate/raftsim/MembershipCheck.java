@@ -2,9 +2,9 @@ package io.quorate.raftsim;
 
 import io.quorate.raft.core.Starts;
 import io.quorate.raft.membership.Membership;
-import io.quorate.raftsim.disk.DiskState;
-import io.quorate.raftsim.invariant.DiskLosses;
-import io.quorate.raftsim.node.SimNode;
+import io.quorate.raftsim.internal.disk.DiskState;
+import io.quorate.raftsim.internal.invariant.DiskLosses;
+import io.quorate.raftsim.internal.node.SimNode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

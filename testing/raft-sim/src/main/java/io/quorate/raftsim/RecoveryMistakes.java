@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.raft.membership.Membership;
 import io.quorate.raft.quorum.NodeIds;
-import io.quorate.raftsim.invariant.Judge;
-import io.quorate.raftsim.node.Counts;
-import io.quorate.raftsim.node.SimNode;
-import io.quorate.raftsim.world.World;
+import io.quorate.raftsim.internal.invariant.Judge;
+import io.quorate.raftsim.internal.node.Counts;
+import io.quorate.raftsim.internal.node.SimNode;
+import io.quorate.raftsim.internal.world.World;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

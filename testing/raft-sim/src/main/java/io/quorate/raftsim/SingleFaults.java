@@ -2,10 +2,10 @@ package io.quorate.raftsim;
 
 import io.quorate.raft.core.Message;
 import io.quorate.raft.core.Role;
-import io.quorate.raft.replica.Replica;
-import io.quorate.raftsim.net.SimNetwork;
-import io.quorate.raftsim.node.SimNode;
-import io.quorate.raftsim.world.World;
+import io.quorate.raft.internal.replica.Replica;
+import io.quorate.raftsim.internal.net.SimNetwork;
+import io.quorate.raftsim.internal.node.SimNode;
+import io.quorate.raftsim.internal.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,11 +1,11 @@
 package io.quorate.raftsim;
 
 import io.quorate.raft.core.Status;
+import io.quorate.raft.internal.replica.Replica;
 import io.quorate.raft.membership.Membership;
-import io.quorate.raft.replica.Replica;
-import io.quorate.raftsim.node.Counts;
-import io.quorate.raftsim.node.SimNode;
-import io.quorate.raftsim.world.World;
+import io.quorate.raftsim.internal.node.Counts;
+import io.quorate.raftsim.internal.node.SimNode;
+import io.quorate.raftsim.internal.world.World;
 import java.util.Set;
 import java.util.SplittableRandom;
 

@@ -2,7 +2,7 @@ package io.quorate.raftsim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.raftsim.register.RegisterWorkload;
+import io.quorate.raftsim.internal.register.RegisterWorkload;
 import io.quorate.testkit.linearizability.History;
 import io.quorate.testkit.linearizability.Operation;
 import io.quorate.testkit.linearizability.Operation.Outcome;

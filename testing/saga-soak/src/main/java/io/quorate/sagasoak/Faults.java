@@ -3,7 +3,7 @@ package io.quorate.sagasoak;
 import io.quorate.core.time.Ticker;
 import io.quorate.harness.ChildProcess;
 import io.quorate.harness.Release;
-import io.quorate.raftsim.soak.link.LinkState;
+import io.quorate.raftsim.internal.soak.link.LinkState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.harness.Release;
-import io.quorate.raftsim.soak.link.LinkState;
+import io.quorate.raftsim.internal.soak.link.LinkState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

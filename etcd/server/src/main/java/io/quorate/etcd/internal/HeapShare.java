@@ -1,6 +1,6 @@
 package io.quorate.etcd.internal;
 
-import io.quorate.etcd.store.KeySpace;
+import io.quorate.etcd.internal.store.KeySpace;
 import java.lang.management.ManagementFactory;
 import java.util.Map;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.quorate.etcd.internal;
 
-import io.quorate.etcd.machine.RequestChecks;
-import io.quorate.etcd.machine.Watches;
+import io.quorate.etcd.internal.machine.RequestChecks;
+import io.quorate.etcd.internal.machine.Watches;
 import java.time.Duration;
 
 /**

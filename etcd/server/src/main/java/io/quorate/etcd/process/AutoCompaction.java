@@ -1,6 +1,6 @@
 package io.quorate.etcd.process;
 
-import io.quorate.etcd.store.Store;
+import io.quorate.etcd.internal.store.Store;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.OptionalLong;

@@ -3,8 +3,8 @@ package io.quorate.etcd.process;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 
+import io.quorate.raft.internal.grpc.Lineage;
 import io.quorate.raft.transport.grpc.GrpcTransport;
-import io.quorate.raft.transport.grpc.Lineage;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.quorate.etcd.process;
 
 import io.quorate.core.internal.cli.Arguments;
-import io.quorate.etcd.machine.RequestChecks;
+import io.quorate.etcd.internal.machine.RequestChecks;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;

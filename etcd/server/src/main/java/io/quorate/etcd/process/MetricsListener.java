@@ -10,7 +10,7 @@ import io.opentelemetry.sdk.OpenTelemetrySdk;
 import io.opentelemetry.sdk.metrics.SdkMeterProvider;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.quorate.etcd.internal.HttpReply;
-import io.quorate.etcd.server.EtcdServer;
+import io.quorate.etcd.internal.server.EtcdServer;
 import io.quorate.raft.telemetry.RaftTelemetry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,15 +1,15 @@
 package io.quorate.etcd.process;
 
 import io.quorate.core.wal.FileSystemDisk;
-import io.quorate.etcd.server.EtcdMember;
-import io.quorate.etcd.server.Restoration;
-import io.quorate.etcd.server.SnapshotFormat;
-import io.quorate.etcd.server.Trash;
+import io.quorate.etcd.internal.server.EtcdMember;
+import io.quorate.etcd.internal.server.Restoration;
+import io.quorate.etcd.internal.server.SnapshotFormat;
+import io.quorate.etcd.internal.server.Trash;
+import io.quorate.raft.internal.storage.RaftStore;
+import io.quorate.raft.internal.storage.StoredReplica;
 import io.quorate.raft.log.SnapshotMark;
 import io.quorate.raft.membership.Membership;
-import io.quorate.raft.storage.RaftStore;
 import io.quorate.raft.storage.RaftStoreConfig;
-import io.quorate.raft.storage.StoredReplica;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,7 +3,7 @@ package io.quorate.etcd.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.etcd.store.KeySpace;
+import io.quorate.etcd.internal.store.KeySpace;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

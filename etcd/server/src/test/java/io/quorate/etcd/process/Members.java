@@ -5,7 +5,7 @@ import static io.quorate.testsupport.Await.await;
 import io.grpc.Status;
 import io.quorate.etcd.Client;
 import io.quorate.etcd.api.SnapshotRequest;
-import io.quorate.etcd.server.Trash;
+import io.quorate.etcd.internal.server.Trash;
 import io.quorate.harness.Ports;
 import io.quorate.raft.operator.RaftOperator;
 import io.quorate.raft.transport.grpc.PeerAddress;

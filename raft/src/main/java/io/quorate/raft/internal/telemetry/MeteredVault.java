@@ -2,8 +2,8 @@ package io.quorate.raft.internal.telemetry;
 
 import io.quorate.raft.StateMachine;
 import io.quorate.raft.core.Message;
+import io.quorate.raft.internal.replica.SnapshotVault;
 import io.quorate.raft.log.SnapshotMark;
-import io.quorate.raft.replica.SnapshotVault;
 import io.quorate.raft.transport.SnapshotSink;
 import java.io.FilterInputStream;
 import java.io.FilterOutputStream;

@@ -8,7 +8,7 @@ import io.opentelemetry.api.metrics.ObservableLongMeasurement;
 import io.opentelemetry.api.metrics.ObservableMeasurement;
 import io.quorate.raft.core.Status;
 import io.quorate.raft.internal.GroupRunner;
-import io.quorate.raft.storage.RaftStore;
+import io.quorate.raft.internal.storage.RaftStore;
 import io.quorate.raft.telemetry.RaftAttributes;
 import java.util.ArrayList;
 import java.util.List;

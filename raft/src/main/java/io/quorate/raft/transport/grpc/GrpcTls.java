@@ -3,6 +3,7 @@ package io.quorate.raft.transport.grpc;
 import static java.util.Objects.requireNonNull;
 
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.quorate.raft.internal.grpc.TlsContexts;
 import java.nio.file.Path;
 
 /**
@@ -41,7 +42,12 @@ public record GrpcTls(Path certificateChain, Path privateKey, Path trust, boolea
     return prefixOf(cluster) + Long.toUnsignedString(node);
   }
 
-  static String prefixOf(String cluster) {
+  /**
+   * Returns the prefix of the names in a cluster's certificates.
+   *
+   * @hidden
+   */
+  public static String prefixOf(String cluster) {
     return "quorate://" + cluster + "/";
   }
 

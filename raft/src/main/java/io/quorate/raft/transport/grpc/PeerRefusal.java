@@ -32,7 +32,7 @@ public enum PeerRefusal {
   }
 
   /** Returns a human-readable description of the reason and its remedy. */
-  String description() {
+  public String description() {
     return description;
   }
 }

@@ -6,10 +6,6 @@
  * io.quorate.raft.transport.grpc.GrpcTls}, the certificates that authenticate them. A {@link
  * io.quorate.raft.transport.grpc.PeerRefusal} is the reason why a node refuses a connection.
  *
- * <pre>
- *   send ─▶ Peer ─▶ PeerStream ─▶ FrameWriter ═══ gRPC ═══▶ FrameReader ─▶ InboundStream ─▶ receive
- * </pre>
- *
  * <p>For terminology, see {@link io.quorate.raft.core} and {@link io.quorate.raft.transport}.
  */
 @NullMarked

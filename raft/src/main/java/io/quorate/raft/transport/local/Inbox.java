@@ -1,8 +1,8 @@
 package io.quorate.raft.transport.local;
 
-import io.quorate.raft.codec.MessageCodec;
 import io.quorate.raft.core.Message;
-import io.quorate.raft.transport.Traffic;
+import io.quorate.raft.internal.Traffic;
+import io.quorate.raft.internal.codec.MessageCodec;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;

@@ -12,8 +12,8 @@ import java.util.function.UnaryOperator;
  * Creates transports on the loopback interface and configures them as each other's peers. Ports are
  * reserved, so a node can restart on the same port.
  */
-final class GrpcNodes {
-  static final String HOST = "127.0.0.1";
+public final class GrpcNodes {
+  public static final String HOST = "127.0.0.1";
 
   private final Map<Long, PeerAddress> addresses = new HashMap<>();
   private final Map<Long, GrpcTransport> transports = new HashMap<>();

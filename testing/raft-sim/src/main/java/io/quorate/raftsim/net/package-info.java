@@ -1,10 +1,4 @@
-/**
- * A simulated network that loses, duplicates, delays and reorders messages. {@link
- * io.quorate.raftsim.net.NetworkHabits} configures its delays and fault rates.
- *
- * <p>For terminology, see the package {@code io.quorate.raft.core} and {@code
- * io.quorate.raft.transport}.
- */
+/** The delays and fault rates of the simulated network. */
 @NullMarked
 package io.quorate.raftsim.net;
 

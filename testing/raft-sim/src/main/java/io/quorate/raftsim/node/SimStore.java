@@ -19,7 +19,12 @@ public final class SimStore {
   private final List<Map<String, byte[]>> unsynced = new ArrayList<>();
   private Runnable mayCrash = () -> {};
 
-  SimStore() {}
+  /**
+   * Creates an empty store.
+   *
+   * @hidden
+   */
+  public SimStore() {}
 
   /** Returns a read-only, live view of all entries. Their values must not be modified. */
   public NavigableMap<String, byte[]> entries() {
@@ -49,16 +54,31 @@ public final class SimStore {
     unsynced.clear();
   }
 
-  void onWrite(Runnable hook) {
+  /**
+   * Sets the hook at which a write can crash the node.
+   *
+   * @hidden
+   */
+  public void onWrite(Runnable hook) {
     mayCrash = hook;
   }
 
-  void crash(SplittableRandom random) {
+  /**
+   * Loses a random suffix of the writes that were not synced.
+   *
+   * @hidden
+   */
+  public void crash(SplittableRandom random) {
     keep(unsynced.isEmpty() ? 0 : random.nextInt(unsynced.size() + 1));
     replace(Map.copyOf(synced));
   }
 
-  void replace(Map<String, byte[]> entries) {
+  /**
+   * Replaces all entries, durably.
+   *
+   * @hidden
+   */
+  public void replace(Map<String, byte[]> entries) {
     for (Map<String, byte[]> each : List.of(synced, current)) {
       each.clear();
       each.putAll(entries);

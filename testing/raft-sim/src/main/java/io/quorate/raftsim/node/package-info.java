@@ -1,7 +1,6 @@
 /**
- * Simulated nodes, which run real replicas in virtual time and can crash between any two tasks or
- * before any effect. {@link io.quorate.raftsim.node.SimMember} gives a state machine access to its
- * node, and {@link io.quorate.raftsim.node.NodeHabits} configures delays and crashes.
+ * A simulated node as tests see it. {@link io.quorate.raftsim.node.SimMember} gives a state machine
+ * access to its node, and {@link io.quorate.raftsim.node.NodeHabits} configures delays and crashes.
  */
 @NullMarked
 package io.quorate.raftsim.node;

@@ -1,7 +1,7 @@
 package io.quorate.raftsim.soak;
 
-import io.quorate.raftsim.soak.link.Link;
-import io.quorate.raftsim.soak.link.LinkState;
+import io.quorate.raftsim.internal.soak.link.Link;
+import io.quorate.raftsim.internal.soak.link.LinkState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.quorate.raftsim.soak;
 
-import io.quorate.raftsim.soak.node.SoakNode;
+import io.quorate.raftsim.internal.soak.node.SoakNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

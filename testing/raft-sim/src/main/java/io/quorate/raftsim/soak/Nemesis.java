@@ -1,8 +1,8 @@
 package io.quorate.raftsim.soak;
 
 import io.quorate.core.time.Ticker;
+import io.quorate.raftsim.internal.soak.link.LinkState;
 import io.quorate.raftsim.soak.Fault.Kind;
-import io.quorate.raftsim.soak.link.LinkState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.quorate.raftsim.soak;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.quorate.raftsim.soak.link.Links;
-import io.quorate.raftsim.soak.node.SoakNode;
+import io.quorate.raftsim.internal.soak.link.Links;
+import io.quorate.raftsim.internal.soak.node.SoakNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;

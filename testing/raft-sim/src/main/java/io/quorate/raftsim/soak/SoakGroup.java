@@ -3,8 +3,8 @@ package io.quorate.raftsim.soak;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.core.internal.FileTrees;
-import io.quorate.raftsim.soak.link.Links;
-import io.quorate.raftsim.soak.node.SoakNode;
+import io.quorate.raftsim.internal.soak.link.Links;
+import io.quorate.raftsim.internal.soak.node.SoakNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.quorate.raftsim.soak;
 
 import io.quorate.core.time.Ticker;
+import io.quorate.raftsim.internal.soak.link.Links;
+import io.quorate.raftsim.internal.soak.link.ProxyLinks;
+import io.quorate.raftsim.internal.soak.netns.NamespaceLinks;
 import io.quorate.raftsim.soak.Fault.Kind;
-import io.quorate.raftsim.soak.link.Links;
-import io.quorate.raftsim.soak.link.ProxyLinks;
-import io.quorate.raftsim.soak.netns.NamespaceLinks;
 import io.quorate.testkit.linearizability.History;
 import io.quorate.testkit.linearizability.HistoryWriter;
 import io.quorate.testkit.linearizability.Linearizability;

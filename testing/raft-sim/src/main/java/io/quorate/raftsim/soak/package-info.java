@@ -1,6 +1,6 @@
 /**
  * Soak tests: a Raft group of real processes on real disks, under load, with injected faults.
- * {@link io.quorate.raftsim.soak.Soak} is the command line tool.
+ * {@code quorate soak raft} is the command line tool.
  *
  * <p>For terminology, see the package {@code io.quorate.raft.core}.
  */

@@ -15,7 +15,7 @@ import io.quorate.raft.membership.Membership;
 import io.quorate.raft.replica.ReplicaConfig;
 import io.quorate.raft.storage.RaftStoreConfig;
 import io.quorate.raft.transport.local.LocalNetwork;
-import io.quorate.raftsim.soak.node.KeyMachine;
+import io.quorate.raftsim.internal.soak.node.KeyMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,10 +3,10 @@ package io.quorate.raftsim.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
+import io.quorate.raftsim.internal.soak.netns.Namespaces;
+import io.quorate.raftsim.internal.soak.node.SoakNode;
 import io.quorate.raftsim.soak.Fault.Kind;
 import io.quorate.raftsim.soak.SoakConfig.Network;
-import io.quorate.raftsim.soak.netns.Namespaces;
-import io.quorate.raftsim.soak.node.SoakNode;
 import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

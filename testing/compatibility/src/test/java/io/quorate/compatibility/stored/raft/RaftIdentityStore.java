@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.compatibility.stored.Fixture;
 import io.quorate.compatibility.stored.Store;
 import io.quorate.core.wal.FileSystemDisk;
-import io.quorate.raft.storage.NodeIdentity;
+import io.quorate.raft.internal.storage.NodeIdentity;
 import java.io.IOException;
 
 /** The file that identifies the owner of a Raft node's directory. */

@@ -1,8 +1,0 @@
-/**
- * The in-memory multi-version (MVCC) key-value store. Each {@link io.quorate.etcd.store.Store} is
- * an immutable snapshot, so reads and backups do not block writes.
- */
-@NullMarked
-package io.quorate.etcd.store;
-
-import org.jspecify.annotations.NullMarked;

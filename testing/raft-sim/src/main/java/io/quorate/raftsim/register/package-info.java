@@ -1,8 +1,0 @@
-/**
- * The built-in workload and state machine: versioned registers, which allow each response to be
- * checked as soon as it arrives.
- */
-@NullMarked
-package io.quorate.raftsim.register;
-
-import org.jspecify.annotations.NullMarked;

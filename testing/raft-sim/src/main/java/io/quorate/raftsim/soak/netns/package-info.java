@@ -1,9 +1,0 @@
-/**
- * Nodes in Linux network namespaces. {@link io.quorate.raftsim.soak.netns.NamespaceLinks} connects
- * them by a bridge that can drop packets. Needs root, and does not change the machine's own
- * network.
- */
-@NullMarked
-package io.quorate.raftsim.soak.netns;
-
-import org.jspecify.annotations.NullMarked;
