@@ -7,17 +7,16 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.quorate.gateway.Gateway;
 import io.quorate.resilience.PolicyConfig;
 import java.io.IOException;
-import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Lists the keys that the gateway on the class path reads from its configuration file.
@@ -99,25 +98,22 @@ final class GatewayKeys {
     }
   }
 
-  /**
-   * Lists the settings of a policy, which is written as a single string. The parser's error message
-   * omits deprecated names, so those are taken from the configuration record.
-   */
+  /** Lists the settings of a policy, which is written as a single string. */
   private void visitPolicy() {
-    String unknown = policyError("unknown");
-    Stream.concat(
-            choices(unknown).stream(),
-            Stream.of(PolicyConfig.class.getRecordComponents()).map(RecordComponent::getName))
-        .filter(name -> !policyError(name).equals(unknown.replace("unknown", name)))
-        .forEach(name -> keys.add("policy " + name));
+    String error = String.valueOf(catchThrowable(() -> PolicyConfig.parse("unknown=1")));
+    choices(error).forEach(name -> keys.add("policy " + name));
   }
 
-  private static String policyError(String name) {
-    return String.valueOf(catchThrowable(() -> PolicyConfig.parse(name + "=1")));
-  }
-
+  /** Returns the fields that an error offers, without a second spelling in camel case. */
   private static List<String> choices(String error) {
     Matcher listed = CHOICES.matcher(error);
-    return listed.find() ? List.of(listed.group(1).split(", ")) : List.of();
+    List<String> all = listed.find() ? List.of(listed.group(1).split(", ")) : List.of();
+    return all.stream()
+        .filter(name -> snakeCase(name).equals(name) || !all.contains(snakeCase(name)))
+        .toList();
+  }
+
+  private static String snakeCase(String name) {
+    return name.replaceAll("[A-Z]", "_$0").toLowerCase(Locale.ROOT);
   }
 }

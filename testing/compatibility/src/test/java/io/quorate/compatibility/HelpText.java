@@ -21,7 +21,8 @@ record HelpText(String text) {
    *
    * @param command the words after {@code quorate}, such as {@code raft add}
    * @param operands the number of required operands
-   * @param flags all flags of this form, each with a value that passes the parser's type conversion
+   * @param flags the flags of this form that are not deprecated, each with a value that passes the
+   *     parser's type conversion
    */
   record Synopsis(String command, int operands, List<String> flags) {}
 
@@ -41,6 +42,7 @@ record HelpText(String text) {
       if (form.contains("...]") || !usage.contains("...]")) {
         flags.addAll(commonFlags(usage));
       }
+      find("(?m)^ +" + FLAG + "(?: [A-Z]+)? +deprecated", text).forEach(flags::remove);
       String required = form.split(" (\\[|--|with )")[0];
       String words = required.split(" [A-Z]")[0];
       int last = words.lastIndexOf(' ') + 1;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Method;
 import java.net.URL;
 import java.util.Map;
 import java.util.Set;
@@ -11,10 +12,12 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.DeprecatedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.core.ResolvableType;
@@ -22,12 +25,13 @@ import org.springframework.core.ResolvableType;
 /**
  * Lists the properties that Spring's binder looks up for the jars on the class path, with the
  * allowed values of enum properties. The jars' metadata alone would miss properties nested in maps.
- * In the list, {@code any} stands for a map key.
+ * In the list, {@code any} stands for a map key. Deprecated properties are left out.
  */
 final class SpringKeys implements BindHandler {
   private static final Pattern ENTRY = Pattern.compile("\"name\": \"(.+)\",\\s+\"type\": \"(.+)\"");
 
   private final Set<String> keys = new TreeSet<>();
+  private final Set<String> deprecated = new TreeSet<>();
 
   private SpringKeys() {}
 
@@ -69,11 +73,16 @@ final class SpringKeys implements BindHandler {
   @Override
   public <T> Bindable<T> onStart(
       ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
-    if (name.isLastElementIndexed()) {
+    if (name.isLastElementIndexed() || deprecated.contains(name.toString())) {
       return target;
     }
     keys.add(name.toString());
     ResolvableType type = target.getType();
+    for (Method accessor : type.toClass().getDeclaredMethods()) {
+      if (accessor.isAnnotationPresent(DeprecatedConfigurationProperty.class)) {
+        deprecated.add(name + "." + DataObjectPropertyName.toDashedForm(accessor.getName()));
+      }
+    }
     if (Map.class.isAssignableFrom(type.toClass())) {
       bind(name + ".any", type.asMap().getGeneric(1));
     }
