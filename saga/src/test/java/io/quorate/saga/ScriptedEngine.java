@@ -11,7 +11,6 @@ import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.machine.Call;
 import io.quorate.core.tx.runtime.RuntimeConfig;
-import io.quorate.core.tx.runtime.RuntimeHandle;
 import io.quorate.core.tx.runtime.RuntimePort;
 import io.quorate.core.tx.runtime.SteppedRuntime;
 import java.lang.reflect.InvocationHandler;
@@ -75,7 +74,7 @@ final class ScriptedEngine {
             new SagaDefinition<?>[] {saga},
             protocols -> {
               stepped = new SteppedRuntime(watched, epoch, protocols, config, held);
-              return new RuntimeHandle.Fixed(stepped.runtime());
+              return stepped.host();
             });
   }
 
@@ -166,7 +165,7 @@ final class ScriptedEngine {
   /** Closes the engine, and runs an action while it waits for the calls in flight. */
   void close(Runnable action) {
     whileClosing = action;
-    stepped.runtime().close();
+    stepped.host().close();
   }
 
   boolean isLive(String id) {
@@ -174,7 +173,7 @@ final class ScriptedEngine {
   }
 
   boolean isRunning() {
-    return stepped.runtime().isRunning();
+    return stepped.host().active().isPresent();
   }
 
   List<String> inFlight() {

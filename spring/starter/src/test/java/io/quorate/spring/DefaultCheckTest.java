@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.core.internal.tx.call.Attempt;
+import io.quorate.core.internal.tx.call.CallHeaders;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.Refusal;
@@ -256,7 +257,8 @@ class DefaultCheckTest {
 
     /** Charges through a client that records nothing, as a proxy or an SDK does. */
     private static void chargeUnseen(StepContext call, Order order) {
-      var headers = requireNonNull(Attempt.current()).headers();
+      Attempt step = requireNonNull(Attempt.current());
+      var headers = CallHeaders.of(step, step.ref());
       Applications.send(order.bank(), "/charge/none/" + call.tx(), "{}", headers);
     }
 

@@ -7,21 +7,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reports that a barrier has not run a call's work, and that the branch's row is no result for that
- * call either. It is an exception because the released {@code BarrierResult} cannot gain a case.
+ * call either. It is no case of {@code BarrierResult}, over which applications switch exhaustively.
  */
 public sealed class RejectedCallException extends SQLException permits UnfinishedWorkException {
   private static final long serialVersionUID = 1;
 
-  private final transient Failure failure;
+  private final String reason;
 
-  public RejectedCallException(Failure failure) {
-    super(failure.detail());
-    this.failure = failure;
+  /** Creates a rejection whose verdict has this cause. */
+  public RejectedCallException(String reason) {
+    super(Failure.detail(reason));
+    this.reason = reason;
   }
 
   /** Returns the verdict for the coordinator. */
   public Verdict.Unknown verdict() {
-    return failure.toVerdict();
+    return new Verdict.Unknown(reason);
   }
 
   /** Returns the receipt of the call, or {@code null} if its effect is unknown. */
@@ -35,7 +36,10 @@ public sealed class RejectedCallException extends SQLException permits Unfinishe
    */
   public static Verdict.Unknown verdictOr(Verdict.Unknown ordinary, Throwable thrown) {
     return new Ending.Threw(thrown, false)
-        .find(each -> each instanceof RejectedCallException call && !call.failure.allowsRetry())
+        .find(
+            each ->
+                each instanceof RejectedCallException call
+                    && !Failure.of(call.reason).allowsRetry())
         .map(rejected -> ((RejectedCallException) rejected).verdict())
         .orElse(ordinary);
   }

@@ -74,7 +74,7 @@ final class SeveralChangesTest {
     Attempt.begin(REF, Exchange.Request.remote("shop:80", parts[0], payload))
         .end(
             status,
-            Causes.receipt(parts.length > 3 ? parts[3] : ""),
+            Exchange.receiptNamed(parts.length > 3 ? parts[3] : ""),
             status == 200 ? OK : new Verdict.Unknown("failed"));
   }
 }
