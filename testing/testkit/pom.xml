@@ -39,8 +39,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
-          <!-- It holds a package-info alone, for which the tool fails; its sub-packages are not meant. -->
-          <excludePackageNames>io.quorate.testkit</excludePackageNames>
+          <!-- The first holds a package-info alone, for which the tool fails; its sub-packages are not meant. -->
+          <excludePackageNames>io.quorate.testkit:*.internal</excludePackageNames>
         </configuration>
       </plugin>
     </plugins>

@@ -2,6 +2,8 @@ package io.quorate.saga;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.internal.tx.engine.RuntimePort;
+import io.quorate.core.internal.tx.host.SteppedRuntime;
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Phase;
@@ -11,8 +13,6 @@ import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.TransactionLog;
 import io.quorate.core.tx.machine.Call;
 import io.quorate.core.tx.runtime.RuntimeConfig;
-import io.quorate.core.tx.runtime.RuntimePort;
-import io.quorate.core.tx.runtime.SteppedRuntime;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

@@ -1,9 +1,9 @@
 package io.quorate.twopc;
 
 import io.quorate.core.internal.tx.call.Causes;
+import io.quorate.core.internal.tx.call.ForeignText;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
-import io.quorate.core.tx.remote.ForeignText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,12 +1,12 @@
 package io.quorate.raft.txlog;
 
-import static io.quorate.testkit.log.TestRecords.begin;
-import static io.quorate.testkit.log.TestRecords.due;
-import static io.quorate.testkit.log.TestRecords.end;
-import static io.quorate.testkit.log.TestRecords.locking;
-import static io.quorate.testkit.log.TestRecords.record;
-import static io.quorate.testkit.log.TestRecords.step;
-import static io.quorate.testkit.log.TestRecords.tx;
+import static io.quorate.testkit.internal.TestRecords.begin;
+import static io.quorate.testkit.internal.TestRecords.due;
+import static io.quorate.testkit.internal.TestRecords.end;
+import static io.quorate.testkit.internal.TestRecords.locking;
+import static io.quorate.testkit.internal.TestRecords.record;
+import static io.quorate.testkit.internal.TestRecords.step;
+import static io.quorate.testkit.internal.TestRecords.tx;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -156,7 +156,7 @@ final class TransactionTableTest {
   void limits_are_set_with_the_epoch_and_reject_only_new_transactions() {
     acquire("ann");
     byte[] large = new byte[64 << 10];
-    append(1, io.quorate.testkit.log.TestRecords.body(begin(tx("large")), large));
+    append(1, io.quorate.testkit.internal.TestRecords.body(begin(tx("large")), large));
     assertThat(append(1, begin(tx("b")))).isInstanceOf(Full.class);
     assertThat(append(1, step(tx("large"), 1))).isEqualTo(new Done());
     TableLimits more = new TableLimits(1 << 20, LIMITS.retention(), LIMITS.retainedBytesMax());

@@ -1,8 +1,8 @@
 package io.quorate.raft.internal.storage;
 
+import io.quorate.core.internal.ForwardingDisk;
 import io.quorate.core.wal.Disk;
 import io.quorate.core.wal.DiskFile;
-import io.quorate.core.wal.ForwardingDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;

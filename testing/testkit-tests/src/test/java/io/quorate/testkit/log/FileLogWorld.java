@@ -22,6 +22,7 @@ import io.quorate.core.wal.WalException;
 import io.quorate.core.wal.WalRuntime;
 import io.quorate.core.wal.WriteAheadLog;
 import io.quorate.testkit.disk.SimDisk;
+import io.quorate.testkit.internal.TestRecords;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.quorate.testkit.log;
 
-import static io.quorate.testkit.log.TestRecords.begin;
-import static io.quorate.testkit.log.TestRecords.body;
-import static io.quorate.testkit.log.TestRecords.due;
-import static io.quorate.testkit.log.TestRecords.lazy;
-import static io.quorate.testkit.log.TestRecords.step;
-import static io.quorate.testkit.log.TestRecords.tx;
+import static io.quorate.testkit.internal.TestRecords.begin;
+import static io.quorate.testkit.internal.TestRecords.body;
+import static io.quorate.testkit.internal.TestRecords.due;
+import static io.quorate.testkit.internal.TestRecords.lazy;
+import static io.quorate.testkit.internal.TestRecords.step;
+import static io.quorate.testkit.internal.TestRecords.tx;
 import static io.quorate.testsupport.Await.await;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;

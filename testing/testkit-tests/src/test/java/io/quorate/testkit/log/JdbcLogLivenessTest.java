@@ -1,9 +1,9 @@
 package io.quorate.testkit.log;
 
+import static io.quorate.testkit.internal.TestRecords.begin;
+import static io.quorate.testkit.internal.TestRecords.due;
+import static io.quorate.testkit.internal.TestRecords.tx;
 import static io.quorate.testkit.log.JdbcDatabases.number;
-import static io.quorate.testkit.log.TestRecords.begin;
-import static io.quorate.testkit.log.TestRecords.due;
-import static io.quorate.testkit.log.TestRecords.tx;
 import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

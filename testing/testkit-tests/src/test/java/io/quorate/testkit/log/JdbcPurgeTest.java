@@ -1,10 +1,10 @@
 package io.quorate.testkit.log;
 
+import static io.quorate.testkit.internal.TestRecords.begin;
+import static io.quorate.testkit.internal.TestRecords.end;
+import static io.quorate.testkit.internal.TestRecords.record;
+import static io.quorate.testkit.internal.TestRecords.tx;
 import static io.quorate.testkit.log.JdbcDatabases.number;
-import static io.quorate.testkit.log.TestRecords.begin;
-import static io.quorate.testkit.log.TestRecords.end;
-import static io.quorate.testkit.log.TestRecords.record;
-import static io.quorate.testkit.log.TestRecords.tx;
 import static io.quorate.testsupport.Await.await;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,7 +1,7 @@
 package io.quorate.testkit.log;
 
-import static io.quorate.testkit.log.TestRecords.begin;
-import static io.quorate.testkit.log.TestRecords.tx;
+import static io.quorate.testkit.internal.TestRecords.begin;
+import static io.quorate.testkit.internal.TestRecords.tx;
 import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,6 +1,5 @@
 package io.quorate.core.internal.tx.engine;
 
-import io.quorate.core.tx.runtime.RuntimePort;
 import java.time.InstantSource;
 import java.util.function.Supplier;
 

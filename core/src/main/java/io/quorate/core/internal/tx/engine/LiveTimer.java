@@ -1,7 +1,7 @@
 package io.quorate.core.internal.tx.engine;
 
+import io.quorate.core.internal.tx.engine.RuntimePort.Mailbox;
 import io.quorate.core.time.Timers;
-import io.quorate.core.tx.runtime.RuntimePort.Mailbox;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;

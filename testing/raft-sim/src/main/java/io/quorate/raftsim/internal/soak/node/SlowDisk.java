@@ -1,8 +1,8 @@
 package io.quorate.raftsim.internal.soak.node;
 
+import io.quorate.core.internal.ForwardingDisk;
 import io.quorate.core.wal.Disk;
 import io.quorate.core.wal.DiskFile;
-import io.quorate.core.wal.ForwardingDisk;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.locks.Condition;
