@@ -18,7 +18,7 @@ import java.time.Instant;
  * the transition that first makes the call possible.
  */
 final class SagaDueTimes<I> {
-  /** The calls that a barrier has applied. The released {@code Verdict} cannot carry this. */
+  /** The calls that a barrier has applied. A reply holds only the public {@code Verdict}. */
   static final RefTable<Boolean> APPLIED = new RefTable<>();
 
   private final SagaTransitionBuilder<I> builder;

@@ -6,9 +6,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a released type that is public only because another of Quorate's packages uses it. Like
- * every released type it keeps working, but applications should not begin to use it, and the
- * Javadoc omits it. New implementation types go into {@code internal} packages instead.
+ * Marks an entry point that is not API: a class with a {@code main} method, or one that a {@code
+ * ServiceLoader} loads. It stays outside {@code internal} because it uses its package's private
+ * parts. All other implementation types go into {@code internal} packages.
  */
 @Retention(RetentionPolicy.CLASS)
 @Target(ElementType.TYPE)

@@ -3,10 +3,10 @@
  * io.quorate.core.tx.runtime.TransactionRuntime} holds the log's epoch, drives each transaction one
  * input at a time, delays every effect until its records are durable, and recovers unfinished
  * transactions. Its {@link io.quorate.core.tx.runtime.Operator} lets operators inspect and resolve
- * transactions. The saga, TCC and two-phase commit coordinators are facades over it.
+ * transactions.
  *
- * <p>These types are values or facades. The implementation starts at {@code
- * io.quorate.core.internal.tx.host}.
+ * <p>The saga, TCC and two-phase commit coordinators share these types and their implementation,
+ * which starts at {@code io.quorate.core.internal.tx.host}.
  */
 @NullMarked
 package io.quorate.core.tx.runtime;

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Values that accompany single {@link BranchRef} instances for as long as those are reachable,
- * because a released record cannot gain a component. Thread-safe.
+ * because application code passes on nothing else, and they must not affect its equality.
+ * Thread-safe.
  */
 public final class RefTable<V> {
   private final Map<Key, V> values = new ConcurrentHashMap<>();

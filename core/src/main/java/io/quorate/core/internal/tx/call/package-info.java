@@ -6,8 +6,8 @@
  * io.quorate.core.internal.tx.call.Attempt}. They decide nothing. {@link
  * io.quorate.core.internal.tx.call.CallRules} then derives the verdict from that record and from
  * how the code ended. The protocols handle an unknown outcome by its {@link
- * io.quorate.core.internal.tx.call.Failure}, which {@link io.quorate.core.internal.tx.call.Causes}
- * converts to and from the text that is stored and sent.
+ * io.quorate.core.internal.tx.call.Failure}, whose phrase begins the text that is stored and sent.
+ * {@link io.quorate.core.internal.tx.call.Causes} reads the rest of that text.
  *
  * <h2>Terminology</h2>
  *
