@@ -220,14 +220,33 @@ final class SourceRules {
         });
   }
 
-  /** Finds {@code @Deprecated} annotations without {@code since}. */
-  static List<Finding> undatedDeprecations(List<Source> sources) {
+  /** Finds deprecations, in place of which a break gets an upgrade step. */
+  static List<Finding> deprecations(List<Source> sources) {
+    return annotations(sources, "@Deprecated.*", "a deprecation (expected: an upgrade step)");
+  }
+
+  /**
+   * Finds {@code @Internal} on types that are no entry points.
+   *
+   * @param providers the classes that a {@code ServiceLoader} loads
+   */
+  static List<Finding> misplacedInternals(List<Source> sources, List<String> providers) {
+    List<String> files = providers.stream().map(name -> name.replace('.', '/') + ".java").toList();
+    return annotations(
+        sources.stream()
+            .filter(source -> !isCommand(source) && files.stream().noneMatch(source.name()::endsWith))
+            .toList(),
+        "@Internal",
+        "@Internal without a main method or a service file (expected: an internal package)");
+  }
+
+  private static List<Finding> annotations(List<Source> sources, String regex, String problem) {
     return each(
         sources,
         AnnotationTree.class,
         (visitor, annotation) -> {
-          if (annotation.toString().matches("@Deprecated(?!.*\\bsince = ).*")) {
-            visitor.report(annotation, "a deprecation without since");
+          if (annotation.toString().matches(regex)) {
+            visitor.report(annotation, problem);
           }
         });
   }

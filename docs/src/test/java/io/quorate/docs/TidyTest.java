@@ -207,9 +207,23 @@ final class TidyTest {
   }
 
   @Test
-  void deprecations_name_their_version() {
-    assertNoViolations("deprecations", SourceRules.undatedDeprecations(main));
-    assertThat(SourceRules.undatedDeprecations(parse("@Deprecated class A {}"))).hasSize(1);
+  void nothing_is_deprecated() {
+    assertNoViolations("deprecations", SourceRules.deprecations(main));
+    assertThat(SourceRules.deprecations(parse("@Deprecated(since = \"1\") class A {}"))).hasSize(1);
+  }
+
+  @Test
+  void only_entry_points_are_marked_internal() {
+    List<String> providers =
+        texts.stream()
+            .filter(text -> text.name().contains("/src/main/resources/META-INF/services/"))
+            .flatMap(text -> text.text().lines())
+            .filter(line -> !line.isBlank())
+            .toList();
+    assertNoViolations("internal-types", SourceRules.misplacedInternals(main, providers));
+    List<Source> marked = parse("@Internal class A {}");
+    assertThat(SourceRules.misplacedInternals(marked, List.of())).hasSize(1);
+    assertThat(SourceRules.misplacedInternals(marked, List.of("x.A"))).isEmpty();
   }
 
   @Test
