@@ -234,7 +234,8 @@ final class SourceRules {
     List<String> files = providers.stream().map(name -> name.replace('.', '/') + ".java").toList();
     return annotations(
         sources.stream()
-            .filter(source -> !isCommand(source) && files.stream().noneMatch(source.name()::endsWith))
+            .filter(
+                source -> !isCommand(source) && files.stream().noneMatch(source.name()::endsWith))
             .toList(),
         "@Internal",
         "@Internal without a main method or a service file (expected: an internal package)");
