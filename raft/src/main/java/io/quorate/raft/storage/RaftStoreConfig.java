@@ -6,8 +6,7 @@ import io.quorate.core.internal.Require;
 import io.quorate.core.wal.WalConfig;
 
 /**
- * The immutable options of a {@link io.quorate.raft.internal.storage.RaftStore}. Start from {@link
- * #defaults}.
+ * The immutable options of the log that the groups of a node share. Start from {@link #defaults}.
  *
  * @param wal the options of the write-ahead log; default {@link WalConfig#defaults}. Its corruption
  *     policy is ignored: a corrupt log is always opened, and the corruption is reported. A batch of
