@@ -79,6 +79,11 @@ final class Choice {
         .toList();
   }
 
+  /** Returns the signals that carry no value. */
+  List<String> valueless() {
+    return signals().stream().filter(name -> option(name).codec() == Codec.nothing()).toList();
+  }
+
   /**
    * Returns the result when this option expires, or {@code null} if that is a timeout of the whole
    * step.

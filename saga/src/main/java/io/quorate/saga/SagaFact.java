@@ -107,6 +107,9 @@ sealed interface SagaFact {
     }
   }
 
+  /** An operator has requested the rollback; directly follows its {@link Decided}. */
+  record CancelledBy(String by) implements SagaFact {}
+
   /** A step is undone. */
   record Undone(String step) implements SagaFact {}
 

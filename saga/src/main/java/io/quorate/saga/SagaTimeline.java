@@ -44,6 +44,8 @@ public final class SagaTimeline implements TimelineReader {
               : FactCodec.decode(record.body(), 0, time::add)) {
         if (fact instanceof SagaFact.Began began) {
           time.add(began.startedAt());
+        } else if (fact instanceof SagaFact.CancelledBy) {
+          events.removeLast(); // Its event replaces that of the decision.
         }
         Optional.ofNullable(event(fact, ledger))
             .map(event -> event.at() != null || time.isEmpty() ? event : event.at(time.getFirst()))
@@ -97,6 +99,8 @@ public final class SagaTimeline implements TimelineReader {
       case SagaFact.Refused(String step, String reason) ->
           TimelineEvent.of(EventType.REFUSED, step, reason);
       case SagaFact.Decided decided -> TimelineEvent.of(EventType.ROLLBACK, "", decided.why());
+      case SagaFact.CancelledBy(String by) ->
+          TimelineEvent.cancelled(Objects.requireNonNull(ledger.undoing()), by);
       case SagaFact.Undone(String step) -> TimelineEvent.of(EventType.UNDONE, step);
       case SagaFact.Parked(String step, Phase phase, int attempts, String why) ->
           TimelineEvent.of(EventType.PARKED, step, why).in(phase, attempts);

@@ -339,6 +339,7 @@ final class SagaTransitionBuilder<I> {
       // If this were lost in a crash, recovery could complete a saga whose steps were already
       // compensated.
       case SagaFact.Decided d -> true;
+      case SagaFact.CancelledBy c -> true;
       case SagaFact.Undone u -> everyStep;
       case SagaFact.Parked p -> true;
       case SagaFact.Conflicted c -> true;

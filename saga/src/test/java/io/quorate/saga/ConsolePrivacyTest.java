@@ -91,7 +91,7 @@ final class ConsolePrivacyTest extends Running {
 
   private static List<String> reads(String source) {
     List<String> all = new ArrayList<>();
-    for (String route : List.of("counts", "inventory", "transactions")) {
+    for (String route : List.of("counts", "inventory", "transactions", "parked")) {
       all.add("/api/" + route + "?source=" + source);
     }
     all.add("/api/transactions?status=parked&definition=order&source=" + source);

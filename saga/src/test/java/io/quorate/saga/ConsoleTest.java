@@ -113,7 +113,11 @@ final class ConsoleTest {
   @Test
   void a_cancellation_without_effect_is_an_error() throws IOException {
     assertThat(client.act(CANCEL, OPERATOR).status()).isEqualTo(200);
-    assertThat(showToOperator("a")).contains("T-1 (by on-call)", "'canCancel':false");
+    assertThat(showToOperator("a"))
+        .contains(
+            "'reason':'cancelled: T-1 (by on-call)'",
+            "'detail':'cancelled: T-1','by':'on-call'",
+            "'canCancel':false");
     assertThat(client.act(CANCEL, OPERATOR).status()).isEqualTo(409);
 
     sagas.run(saga, new TxId("b"), "");
@@ -121,6 +125,53 @@ final class ConsoleTest {
     ConsoleClient.Reply late = client.act(CANCEL.replace("'a'", "'b'"), OPERATOR);
     assertThat(late.body()).contains("point of no return");
     assertThat(late.status()).isEqualTo(409);
+  }
+
+  @Test
+  void the_reason_of_a_cancellation_cannot_imitate_an_operator() throws IOException {
+    sagas.coordinator().operator().cancel(ID, "on-call", "T-1 (by support)");
+    sagas.run(saga, new TxId("b"), "");
+    sagas.coordinator().cancel(new TxId("b"), "T-2 (by support)").join();
+
+    assertThat(showToOperator("a"))
+        .containsOnlyOnce("'ROLLBACK'")
+        .contains("'cancelled: T-1 (by support)','by':'on-call'");
+    assertThat(client.show("a")).contains("'by':'on-call'").doesNotContain("support");
+    assertThat(showToOperator("b")).contains("'cancelled: T-2 (by support)','by':''");
+  }
+
+  @Test
+  void a_cancellation_records_its_operator_even_if_name_and_reason_are_too_long()
+      throws IOException {
+    sagas
+        .coordinator()
+        .operator()
+        .cancel(ID, " ".repeat(1_000) + "n".repeat(1_001), "w".repeat(2_000));
+
+    assertThat(client.show("a")).contains("'by':'" + "n".repeat(1_000) + "'");
+  }
+
+  @Test
+  void steps_without_a_value_are_listed_under_the_names_that_the_graph_shows() throws IOException {
+    var choice =
+        steps.firstOf(
+            "decision",
+            steps.await("yes", String.class, Duration.ofDays(1)),
+            steps.await("no", Void.class, Duration.ofDays(1)));
+    var waiting =
+        SagaDefinition.named("order", 1, String.class)
+            .then(amount)
+            .then(steps.await("seen", Void.class, Duration.ofDays(1)))
+            .then(choice)
+            .then(steps.pivot("pay", (context, input) -> {}))
+            .build();
+    try (TestSagas other = TestSagas.open(waiting)) {
+      other.run(waiting, ID, "");
+      var console = TxConsole.builder().coordinator("shop", other.coordinator()::operator);
+
+      assertThat(new ConsoleClient(console.build()).show("a"))
+          .contains("'valueless':['@end','decision/no','pay','seen']");
+    }
   }
 
   @Test
@@ -203,6 +254,7 @@ final class ConsoleTest {
           /api/counts?source=shop                                 | 200 | 'open':1,'parked':0
           /api/retry-search?source=shop                           | 405 | POST
           /api/inventory?source=shop                              | 200 | 'runnable':true
+          /api/parked?source=shop                                 | 200 | 'count':0
           /api/counts?source=other                                | 404 | one of [shop]
           /api/transactions?source=shop&tag=length=12&status=open | 200 | 'step':'amount'
           /api/transactions?source=shop&definition=saga:order     | 200 | 'id':'a'
@@ -256,6 +308,9 @@ final class ConsoleTest {
     sagas.signal(new TxId("b"), amount, 1L);
     sagas.signal(ID, amount, 1L);
 
+    assertThat(client.get("/api/parked?source=shop").body())
+        .isEqualTo("{'count':2,'isPartial':false}");
+    assertThat(client.get("/api/parked?source=shop&tag=length=12").body()).contains("'count':1");
     assertThat(retry("", "T-1", Map.of()).status()).isEqualTo(403);
     assertThat(retry("", " ", OPERATOR).status()).isEqualTo(400);
     assertThat(retry("&tags=length=12", "T-1", OPERATOR).status()).isEqualTo(400);

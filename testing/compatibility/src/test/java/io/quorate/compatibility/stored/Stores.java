@@ -23,6 +23,7 @@ import io.quorate.compatibility.stored.raft.StoredAddresses;
 import io.quorate.compatibility.stored.raft.ThreeNodes;
 import io.quorate.compatibility.stored.transactions.AgedSagaStore;
 import io.quorate.compatibility.stored.transactions.AgedSagas;
+import io.quorate.compatibility.stored.transactions.Cancellations;
 import io.quorate.compatibility.stored.transactions.Choices;
 import io.quorate.compatibility.stored.transactions.ChoosingSagaStore;
 import io.quorate.compatibility.stored.transactions.Endings;
@@ -101,6 +102,8 @@ final class Stores {
 
   private static Store of(String kind, Backend backend) {
     return switch (kind) {
+      case "cancelled-saga" -> new Cancellations(backend, true);
+      case "cancelled-tcc" -> new Cancellations(backend, false);
       case "choices" -> new Choices(backend);
       case "choosing-sagas" -> new ChoosingSagaStore(backend);
       case "due-times" -> new AgedSagaStore(backend);

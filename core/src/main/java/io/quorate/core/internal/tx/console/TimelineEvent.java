@@ -1,5 +1,6 @@
 package io.quorate.core.internal.tx.console;
 
+import io.quorate.core.internal.tx.protocol.AuditText;
 import io.quorate.core.internal.tx.protocol.CrashCount;
 import io.quorate.core.tx.Phase;
 import io.quorate.core.tx.machine.Resolution;
@@ -84,6 +85,13 @@ public record TimelineEvent(
     return of(EventType.valueOf(resolution.action().name()), resolution.branch(), resolution.why())
         .by(resolution.by())
         .at(at);
+  }
+
+  /** Returns the event of a rollback that an operator has requested, with the name set apart. */
+  public static TimelineEvent cancelled(String why, String by) {
+    String signature = AuditText.signature(by);
+    int end = why.length() - (why.endsWith(signature) ? signature.length() : 0);
+    return of(EventType.ROLLBACK, "", why.substring(0, end)).by(by);
   }
 
   /** Returns a copy with this phase and attempt. */

@@ -17,7 +17,6 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Delivers requests, such as cancellations and operator decisions, to transactions. If a
@@ -53,7 +52,7 @@ public final class RequestDispatcher {
    *     unknown
    * @throws CoordinatorStoppedException if this coordinator is closing or has stopped
    */
-  CompletableFuture<Standing> dispatch(TxId tx, Function<Instant, Input> input) {
+  CompletableFuture<Standing> dispatch(TxId tx, InputSource input) {
     lifecycle.requireRunning();
     CompletableFuture<Standing> result = new CompletableFuture<>();
     if (table.isActive(tx)) {
@@ -65,8 +64,7 @@ public final class RequestDispatcher {
     return result;
   }
 
-  private void deliver(
-      TxId tx, Function<Instant, Input> input, CompletableFuture<Standing> result) {
+  private void deliver(TxId tx, InputSource input, CompletableFuture<Standing> result) {
     if (table.isRunning(tx)) {
       table.submit(tx, job(tx, input, result));
       return;
@@ -85,7 +83,7 @@ public final class RequestDispatcher {
     }
   }
 
-  private Job job(TxId tx, Function<Instant, Input> input, CompletableFuture<Standing> result) {
+  private Job job(TxId tx, InputSource input, CompletableFuture<Standing> result) {
     return job(
         input, result::complete, result::completeExceptionally, () -> redeliver(tx, input, result));
   }
@@ -95,14 +93,15 @@ public final class RequestDispatcher {
    * callbacks.
    */
   public static Job job(
-      Function<Instant, Input> input,
+      InputSource input,
       Consumer<Standing> onApplied,
       Consumer<RuntimeException> onFailure,
       Runnable ifNotRunning) {
     return entry -> {
       LiveTransaction<?> live = entry.running;
       try {
-        LiveTransaction<?> applied = live == null ? null : live.step(input.apply(live.now()));
+        LiveTransaction<?> applied =
+            live == null ? null : live.step(input.at(live.now()), input.by());
         if (applied == null) {
           entry.afterJob(ifNotRunning);
         } else {
@@ -117,12 +116,11 @@ public final class RequestDispatcher {
     };
   }
 
-  private void redeliver(
-      TxId tx, Function<Instant, Input> input, CompletableFuture<Standing> result) {
+  private void redeliver(TxId tx, InputSource input, CompletableFuture<Standing> result) {
     try {
       // A closing coordinator loads nothing, but can still answer for a transaction that has ended.
       Optional<TransactionView> ended =
-          lifecycle.isRunning() || canBeRefused(input.apply(Instant.EPOCH))
+          lifecycle.isRunning() || canBeRefused(input.at(Instant.EPOCH))
               ? Optional.empty()
               : views.of(tx).filter(TransactionView::isEnded);
       if (ended.isPresent()) {

@@ -19,6 +19,17 @@ public final class AuditText {
     require(by, why, Integer.MAX_VALUE);
   }
 
+  /** Returns the name that a cancellation stores, which is at most as long as a resolution's. */
+  public static String storedName(String by, int lengthMax) {
+    String name = by.strip();
+    return name.substring(0, Math.min(name.length(), lengthMax));
+  }
+
+  /** Returns the end of the reason of an operator's cancellation, which callers see too. */
+  public static String signature(String by) {
+    return " (by " + by + ")";
+  }
+
   private static void requireText(String field, String value, int lengthMax) {
     if (requireNonNull(value, field).isBlank()) {
       throw new IllegalArgumentException(field + ": blank (expected: a name or reason, for audit)");

@@ -17,6 +17,7 @@ final class ConsoleJson {
   static final Codec<Session> SESSION = Codec.json(Session.class);
   static final Codec<Counts> COUNTS = Codec.json(Counts.class);
   static final Codec<Page> PAGE = Codec.json(Page.class);
+  static final Codec<Parked> PARKED = Codec.json(Parked.class);
   static final Codec<Detail> DETAIL = Codec.json(Detail.class);
   static final Codec<Command> COMMAND = Codec.json(Command.class);
   static final Codec<Reason> REASON = Codec.json(Reason.class);
@@ -32,6 +33,9 @@ final class ConsoleJson {
 
   record Page(List<Row> rows, @Nullable String next) {}
 
+  /** The number of parked matches of a search; {@code isPartial} if there may be more. */
+  record Parked(int count, boolean isPartial) {}
+
   /** A search result; {@code state} is the log's status if the records were not read. */
   record Row(
       String id,
@@ -44,6 +48,7 @@ final class ConsoleJson {
       Instant startedAt,
       Instant changedAt) {}
 
+  /** A transaction; {@code valueless} has the steps and options that take no value. */
   record Detail(
       Row row,
       String reason,
@@ -52,6 +57,7 @@ final class ConsoleJson {
       boolean canAbandon,
       List<Node> nodes,
       int nodesOmitted,
+      List<String> valueless,
       Events timeline) {}
 
   /** A step; {@code after} holds the indexes of earlier nodes. */

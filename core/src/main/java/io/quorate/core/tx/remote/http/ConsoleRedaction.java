@@ -27,6 +27,7 @@ final class ConsoleRedaction {
         detail.canAbandon(),
         detail.nodes().stream().map(ConsoleRedaction::node).toList(),
         detail.nodesOmitted(),
+        detail.valueless(),
         new ConsoleJson.Events(
             page.events().stream().map(ConsoleRedaction::event).toList(),
             page.start(),
