@@ -3,16 +3,18 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { after, test } from 'node:test';
-import type { Page } from 'playwright-core';
+import type { Page, Route } from 'playwright-core';
 import { accessibilityFindings } from '../test/browser.ts';
 import { openShop } from './shop.ts';
 
 const MARKUP = "<script>document.title='run'</script><img src=x>";
+const PHONE = { width: 390, height: 844 };
 const shop = await openShop();
 after(shop.close);
 
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 const event = (page: Page, hasText: string | RegExp) => page.getByRole('listitem').filter({ hasText });
+const as = (username: string) => ({ httpCredentials: { username, password: 'example' } });
 
 async function enter(page: Page, label: string, value: string) {
   await page.getByLabel(label, { exact: true }).fill(value);
@@ -29,6 +31,13 @@ async function finish(page: Page, problems: string[]) {
   assert.deepEqual(problems, []);
   assert.deepEqual(await accessibilityFindings(page), []);
   await page.close();
+}
+
+/** Returns the bodies of the actions that a page has sent, as a list that grows. */
+function sentActions(page: Page) {
+  const sent: Record<string, string>[] = [];
+  page.on('request', (request) => request.method() === 'POST' && sent.push(request.postDataJSON()));
+  return sent;
 }
 
 test('an operator finds a parked saga by tag, reads its error and retries it, by keyboard', async () => {
@@ -130,7 +139,7 @@ test('another origin can neither frame the console nor cancel a saga, but the op
   await page.goto(`${shop.url}/admin/console/#id=order/4715`);
   await button(page, 'Cancel transaction').click();
   await enter(page, 'Reason', 'duplicate order');
-  await event(page, 'duplicate order (by on-call)').waitFor();
+  await event(page, /Rollback decided.*by on-call.*duplicate order$/).waitFor();
   await page.close();
 });
 
@@ -210,7 +219,9 @@ test('a choice offers its signals and shows the winner', async () => {
   const { page, problems } = await shop.open('/contracts/#id=renewal/2');
   await page.getByText('expired (timer)').waitFor();
   await button(page, 'Send signal').click();
+  await page.getByLabel('Value').waitFor();
   await page.getByLabel('Option').selectOption('declined');
+  assert.equal(await page.getByLabel('Value').count(), 0);
   await enter(page, 'Reason', 'declined by phone');
   await button(page, 'decision → declined Done choice').click();
   await page.getByRole('region', { name: 'decision' }).getByText('Winner: declined').waitFor();
@@ -234,5 +245,184 @@ test('a parallel list of 60 items fits the graph, and each item can be selected'
   await page.getByRole('region', { name: 'sites/30' }).getByRole('button', { name: 'Move timer' }).waitFor();
   assert.deepEqual(await page.locator('.totals small').allInnerTexts(), ['Done 23', 'Waiting 8', 'Not started 29']);
   assert.ok(await page.locator('#graph').evaluate((frame) => frame.scrollWidth === frame.clientWidth));
+  await finish(page, problems);
+});
+
+test('of two operators who send different values, the second is told that the first stands', async () => {
+  const [first, second] = await Promise.all(
+    ['on-call', 'support'].map(async (user) => {
+      const { page } = await shop.open('/desk/#id=refund/1', as(user));
+      await button(page, 'Send signal').click();
+      await page.getByLabel('Value').fill(`account of ${user}`);
+      return page;
+    }),
+  );
+  await enter(first, 'Reason', 'first call');
+  await first.getByText('Recorded: Send signal').waitFor();
+  await enter(second, 'Reason', 'second call');
+  await second.getByRole('alert').getByText('it was already sent with a different value').waitFor();
+
+  await event(second, /Signal received.*by on-call.*first call/).waitFor({ state: 'attached' });
+  assert.equal(await event(second, 'second call').count(), 0);
+  assert.equal(await second.getByText('Recorded').count(), 0);
+  await Promise.all([first.close(), second.close()]);
+});
+
+for (const [id, action, label, recorded] of [
+  ['refund/2', 'Send signal', 'Value', 'Signal received'],
+  ['payout/1', 'Mark as done', 'Result', 'Marked as done'],
+] as const) {
+  test(`"${action}" asks again before it sends an empty value, and has no field for a step without one`, async () => {
+    const { page, problems } = await shop.open(`/desk/#id=${id}`);
+    const sent = sentActions(page);
+    const question = page.getByLabel('Continue with an empty value');
+    await button(page, action).click();
+    await enter(page, 'Reason', 'left empty');
+    await question.waitFor();
+    await question.check();
+    await page.getByLabel(label, { exact: true }).fill(' ');
+    await question.waitFor({ state: 'detached' });
+    await page.getByLabel(label, { exact: true }).clear();
+    await enter(page, 'Reason', 'left empty');
+    await enter(page, 'Reason', 'left empty');
+    assert.deepEqual(await accessibilityFindings(page), []);
+    assert.equal(sent.length, 0);
+
+    await question.check();
+    await enter(page, 'Reason', 'left empty');
+    await event(page, new RegExp(`${recorded}.*left empty`)).waitFor();
+
+    await page.getByRole('region', { name: /returned|notify/ }).getByRole('button', { name: action }).click();
+    assert.equal(await page.locator('dialog :is(textarea, select)').count(), 0);
+    await enter(page, 'Reason', 'has no value');
+    await event(page, 'Transaction done').waitFor();
+    assert.deepEqual(
+      sent.map(({ text }) => text),
+      ['', ''],
+    );
+    await finish(page, problems);
+  });
+}
+
+test('the timeline names who cancelled a saga apart from the reason, also for a read-only user', async () => {
+  const { page, problems } = await shop.open('/desk/#id=refund/3');
+  await button(page, 'Cancel transaction').click();
+  await enter(page, 'Reason', 'duplicate (by support)');
+  await event(page, 'Rollback decided').waitFor();
+  assert.deepEqual(await event(page, 'Rollback decided').locator('.badge, .message').allInnerTexts(), [
+    'by on-call',
+    'cancelled: duplicate (by support)',
+  ]);
+  await finish(page, problems);
+
+  const { page: reader } = await shop.open('/desk/#id=refund/3', as('auditor'));
+  await event(reader, 'Rollback decided').waitFor();
+  assert.deepEqual(await event(reader, 'Rollback decided').locator('.badge, .message').allInnerTexts(), [
+    'by on-call',
+    '(hidden from read-only users)',
+  ]);
+  await reader.close();
+});
+
+test('a bulk retry states its count and filter, and uses a tag that was typed but not searched for', async () => {
+  const { page, problems } = await shop.open('/desk/#status=parked');
+  await page.getByLabel('Tag', { exact: true }).fill('bank=south');
+  await button(page, 'Retry all parked').click();
+  await page.getByRole('dialog').waitFor();
+  assert.deepEqual(await page.locator('dialog dd').allInnerTexts(), ['4', 'bank=south', 'Any', 'Any']);
+  await enter(page, 'Reason', 'the bank is back');
+  await page.getByText('Transactions retried: 4').waitFor();
+  await page.getByRole('link', { name: 'payout/2' }).waitFor({ state: 'detached' });
+  assert.match(page.url(), /tag=bank%3Dsouth/);
+  await finish(page, problems);
+});
+
+test('hidden texts, errors and invalid fields are reported in Chinese', async () => {
+  const { page } = await shop.open('/desk/#id=payout/2', { ...as('auditor'), locale: 'zh-CN' });
+  await page.getByRole('region', { name: 'transfer' }).waitFor();
+  assert.equal(await page.locator('.callout .message').innerText(), '（对只读用户隐藏）');
+  assert.doesNotMatch(await page.locator('main').innerText(), /hidden/);
+
+  for (const [fragment, translation, original] of [
+    ['id=missing', /^日志中没有该事务/, /is not known to this log/],
+    ['id=a%20b', /^事务 ID 只能由/, /^tx: /],
+    ['status=late', /^请求中有无效的内容/, /^status: late/],
+  ] as const) {
+    await page.goto(`${shop.url}/desk/#${fragment}`);
+    const alert = page.getByRole('alert').filter({ hasText: translation });
+    await alert.getByText('原始信息').click();
+    assert.match(await alert.locator('p').innerText(), original);
+  }
+  await enter(page, '标签', 'bank');
+  const tag = page.getByLabel('标签', { exact: true });
+  assert.equal(await tag.evaluate((input: HTMLInputElement) => input.validationMessage), '请按“名称=值”的格式填写。');
+  await enter(page, '标签', 'bank=north');
+  await page.getByRole('link', { name: 'payout/2' }).waitFor();
+  await page.close();
+});
+
+test('a search ignores stray spaces and a version, and is kept when the reader returns from a result', async () => {
+  const { page, problems } = await shop.open('/desk/');
+  await page.getByLabel('Definition').fill('payout v1 ');
+  await enter(page, 'Tag', ' bank = north ');
+  await page.waitForURL(/#source=desk&tag=bank%3Dnorth&definition=payout$/);
+  await page.getByRole('link', { name: 'refund/1' }).waitFor({ state: 'detached' });
+  await page.getByRole('link', { name: 'payout/2' }).click();
+  await page.reload();
+  await page.getByRole('link', { name: '← Transactions' }).click();
+  await page.getByRole('table').waitFor();
+  assert.deepEqual(await page.locator('.id').allInnerTexts(), ['payout/1', 'payout/2']);
+
+  await page.goto(`${shop.url}/admin/console/#source=payments`);
+  await enter(page, 'Definition', 'TCC');
+  await page.waitForURL(/definition=tcc%3Atransaction/);
+  await page.getByRole('link', { name: 'transfer/1' }).waitFor();
+  await finish(page, problems);
+});
+
+for (const moment of ['before', 'after']) {
+  test(`an error stays on the page if Esc closes its dialog ${moment} it arrives`, async () => {
+    const { page } = await shop.open('/desk/#id=refund/4');
+    const request = new Promise<Route>((resolve) => page.route('**/api/action?*', resolve));
+    await button(page, 'Send signal').click();
+    await page.getByLabel('Format').selectOption('Base64');
+    await page.getByLabel('Value').fill('!');
+    await enter(page, 'Reason', 'mistyped');
+    if (moment === 'after') {
+      await (await request).continue();
+      await page.getByRole('alert').waitFor();
+    }
+    await page.keyboard.press('Escape');
+    await page.keyboard.press('Escape');
+    await page.locator('dialog').waitFor({ state: 'detached' });
+    if (moment === 'before') await (await request).continue();
+
+    await button(page, 'account Waiting signal').click();
+    await button(page, 'Show all').waitFor();
+    await page.locator('main').getByRole('alert').getByText('expected: Base64').waitFor();
+    await page.close();
+  });
+}
+
+test('on a phone, a graph fits its frame, or says that it scrolls and lets every step be reached', async () => {
+  const hint = 'Scroll sideways to see the whole graph';
+  for (const path of ['/admin/console/#id=order/4712', '/contracts/#id=rollout/1']) {
+    const { page, problems } = await shop.open(path, { viewport: PHONE });
+    assert.equal(await page.locator('#graph').evaluate((frame) => frame.scrollWidth - frame.clientWidth), 0);
+    assert.equal(await page.getByText(hint).count(), 0);
+    await finish(page, problems);
+  }
+
+  const { page, problems } = await shop.open('/desk/#id=refund/5', { viewport: PHONE });
+  await page.getByText(hint).waitFor();
+  const cutOff = await page.locator('#graph').evaluate((frame) =>
+    [...frame.querySelectorAll('.node')].flatMap((node) => {
+      node.scrollIntoView({ inline: 'center' });
+      const { left, right } = node.getBoundingClientRect();
+      return left < 0 || right > innerWidth ? [node.id] : [];
+    }),
+  );
+  assert.deepEqual(cutOff, []);
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), PHONE.width);
   await finish(page, problems);
 });

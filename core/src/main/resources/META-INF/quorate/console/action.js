@@ -1,42 +1,69 @@
-// The dialog that confirms an action and asks for its reason and value.
-/** @import { Action, Detail, Options, Source } from './api.js' */
+// The dialog that confirms an action and asks for its reason, and the report of the action's result.
+/** @import { Action, Detail, Source } from './api.js' */
 import { perform } from './api.js';
 import { element, replace } from './dom.js';
+import { timeEditor, valueEditor } from './editors.js';
 import { format, text } from './language.js';
-import { button, failure, field, select } from './widgets.js';
+import { button, failure, field } from './widgets.js';
+
+/**
+ * @typedef {object} Question
+ * @property {string} title
+ * @property {string[]} [subjects]
+ * @property {string} consequence
+ * @property {boolean} [isDangerous]
+ * @property {HTMLElement} [fields]
+ * @property {() => boolean} [confirm] returns false if the action must not be sent yet
+ * @property {(why: string) => Promise<string>} send returns the report of its success
+ */
+
+/** Returns the place on a page for the result of its last action, which stays there until the next one. */
+export function resultSlot() {
+  return element('div', { className: 'slot', role: 'status', tabIndex: -1 });
+}
+
+/**
+ * @param {HTMLElement} slot
+ * @param {HTMLElement} result
+ */
+export function report(slot, result) {
+  replace(slot, result);
+  slot.focus();
+}
 
 /**
  * @param {Source} source
  * @param {Detail} detail
  * @param {Action} action
  * @param {string} step
- * @param {() => void} onRecorded
+ * @returns {Question}
  */
-export function confirmAction(source, { row, nodes }, action, step, onRecorded) {
+export function actionQuestion(source, { row, nodes, valueless }, action, step) {
   const node = nodes.find(({ name }) => name === step);
-  const hasValue = row.family === 'saga' && ['SIGNAL', 'TAKE_AS_DONE'].includes(action);
-  const value = hasValue ? valueEditor(action, node?.options) : undefined;
+  const hasValue = node && row.family === 'saga' && ['SIGNAL', 'TAKE_AS_DONE'].includes(action);
+  const value = hasValue ? valueEditor(action, node, valueless) : undefined;
   const editor = action === 'MOVE_TIMER' ? timeEditor(node?.until) : value;
-  const question = {
+  return {
     title: text().actions[action],
     subjects: [row.id, step],
     consequence: text().consequences[action],
     isDangerous: ['CANCEL', 'UNDO', 'ABANDON'].includes(action),
     fields: editor?.fields,
+    confirm: editor?.confirm,
+    send: async (why) => {
+      await perform(source, { id: row.id, action, step, why, ...editor?.read() });
+      return format(text().recorded, text().actions[action]);
+    },
   };
-  askForReason(source, question, async (why) => {
-    await perform(source, { id: row.id, action, step, why, ...editor?.read() });
-    return onRecorded;
-  });
 }
 
 /**
  * @param {Source} source
- * @param {{ title: string, subjects: (string | undefined)[], consequence: string, isDangerous?: boolean,
- *   fields?: HTMLElement }} question
- * @param {(why: string) => Promise<() => void>} send returns the function to call once the dialog has closed
+ * @param {Question} question
+ * @param {HTMLElement} slot receives the result once the dialog has closed
+ * @param {() => void} onRecorded
  */
-export function askForReason(source, { title, subjects, consequence, isDangerous, fields }, send) {
+export function ask(source, { title, subjects, consequence, isDangerous, fields, confirm, send }, slot, onRecorded) {
   const why = element('input', { id: 'why', required: true, maxLength: 500, placeholder: text().whyHint });
   const errors = element('div', 'slot');
   const submit = element('button', isDangerous ? 'danger' : 'primary', title);
@@ -45,7 +72,7 @@ export function askForReason(source, { title, subjects, consequence, isDangerous
     'form',
     'stack',
     element('h2', '', title),
-    element('div', 'row slot', ...subjects.map((subject) => subject && element('code', '', subject))),
+    element('div', 'row slot', ...(subjects ?? []).map((subject) => subject && element('code', '', subject))),
     element('p', '', consequence),
     fields,
     field(text().why, why),
@@ -54,63 +81,29 @@ export function askForReason(source, { title, subjects, consequence, isDangerous
     element('div', 'row end', close, submit),
   );
   const dialog = element('dialog', { ariaLabel: title }, form);
-  dialog.onclose = () => dialog.remove();
-  // The dialog stays open while a request is in flight, so that its error is seen.
+  dialog.onclose = () => {
+    dialog.remove();
+    if (errors.firstElementChild instanceof HTMLElement) report(slot, errors.firstElementChild);
+  };
+  // The dialog stays open while a request is in flight, but browsers let a second Esc close it anyway.
   dialog.oncancel = () => !submit.disabled;
   form.onsubmit = async (event) => {
     event.preventDefault();
+    if (confirm?.() === false) return;
     submit.disabled = close.disabled = true;
+    replace(errors);
+    replace(slot);
     try {
-      const onRecorded = await send(why.value);
+      const success = await send(why.value);
       dialog.close();
+      report(slot, element('p', 'notice is-DONE', success));
       onRecorded();
     } catch (error) {
-      replace(errors, failure(error));
+      if (dialog.open) replace(errors, failure(error));
+      else report(slot, failure(error));
       submit.disabled = close.disabled = false;
     }
   };
   document.body.append(dialog);
   dialog.showModal();
-}
-
-/**
- * @param {Action} action
- * @param {Options} [options] of a choice, whose value is stored as `{"option": value}`
- */
-function valueEditor(action, options) {
-  const names = options?.signals ?? [];
-  const option = names.length > 0 && select({ id: 'option' }, Object.fromEntries(names.map((name) => [name, name])));
-  const encoding = select({ id: 'encoding' }, text().encodings);
-  const input = element('textarea', { id: 'value', rows: 3, spellcheck: false, autofocus: !option });
-  encoding.onchange = () => {
-    input.disabled = encoding.value === 'none';
-  };
-  const read = () => {
-    if (!option) return input.disabled ? {} : { [encoding.value]: input.value };
-    if (encoding.value === 'base64') return { base64: btoa(`{"${option.value}":${atob(input.value)}}`) };
-    return { text: `{"${option.value}":${(!input.disabled && input.value.trim()) || 'null'}}` };
-  };
-  return {
-    fields: element(
-      'div',
-      'stack',
-      option && field(text().option, option),
-      field(action === 'SIGNAL' ? text().value : text().result, input),
-      element('small', 'muted', option ? text().optionHint : text().valueHint),
-      field(text().encoding, encoding),
-    ),
-    read,
-  };
-}
-
-/** @param {string} [until] */
-function timeEditor(until) {
-  const current = new Date(until ?? Date.now());
-  const value = new Date(current.getTime() - current.getTimezoneOffset() * 60_000).toISOString().slice(0, 16);
-  const max = '9999-12-31T23:59';
-  const input = element('input', { id: 'until', type: 'datetime-local', required: true, max, value });
-  return {
-    fields: field(format(text().newTime, Intl.DateTimeFormat().resolvedOptions().timeZone), input),
-    read: () => ({ until: new Date(input.value).toISOString() }),
-  };
 }

@@ -5,18 +5,19 @@ import { element } from './dom.js';
 import { format, text } from './language.js';
 
 const SVG = 'http://www.w3.org/2000/svg';
-const WIDTH = 204;
-const HEIGHT = 56;
+const NODE = { width: 204, height: 56 };
+/** The size of the steps in a row that is too wide for the frame. */
+const NARROW = { width: 128, height: 80, isNarrow: true };
 const GAP = 26;
 /** A parallel list with at least this many items is drawn as one box with a tile for each item. */
 const TILES_MIN = 3;
 /** The dimensions of such a box, which match `.list` in the style sheet. */
-const LIST = { width: 418, header: 64, columns: 10, row: 32 };
+const LIST = { padding: 18, header: 64, narrowHeader: 84, column: 40, row: 32, columnsMin: 5, columnsMax: 10 };
 
 /**
  * @typedef {{ x: number, y: number, width: number, height: number, level: number }} Area
  *   `x` and `y` are the middle of its top edge
- * @typedef {Area & { steps: [Step, ...Step[]], after: Area[] }} Box
+ * @typedef {Area & { steps: [Step, ...Step[]], after: Area[], isNarrow?: boolean }} Box
  */
 
 /**
@@ -24,7 +25,8 @@ const LIST = { width: 418, header: 64, columns: 10, row: 32 };
  * @param {View} view
  */
 export function graph({ row, nodes, nodesOmitted }, view) {
-  const { boxes, width, height } = layout(nodes);
+  const room = frameWidth();
+  const { boxes, width, height } = layout(nodes, room);
   const origin = { x: width / 2, y: 5 };
   const edges = boxes.flatMap((box) => {
     const starts = box.after.length > 0 ? box.after : [{ ...origin, width: 0, height: 0, level: -1 }];
@@ -34,6 +36,7 @@ export function graph({ row, nodes, nodesOmitted }, view) {
   lines.append(shape('path', { d: edges.join('') }), shape('circle', { cx: origin.x, cy: origin.y, r: 4 }));
   const buttons = boxes.map((box) => {
     const drawn = box.steps.length > 1 ? list(box.steps, view) : node(box.steps[0], nodes, view);
+    drawn.classList.toggle('narrow', box.isNarrow === true);
     Object.assign(drawn.style, {
       left: `${box.x - box.width / 2}px`,
       top: `${box.y}px`,
@@ -43,13 +46,22 @@ export function graph({ row, nodes, nodesOmitted }, view) {
     return drawn;
   });
   const title = row.family === 'saga' ? text().steps : text().branches;
-  const hint = nodesOmitted > 0 ? format(text().omitted, nodesOmitted) : text().graphHint;
+  const hints = [
+    nodesOmitted > 0 ? format(text().omitted, nodesOmitted) : text().graphHint,
+    width > room && text().scrollHint,
+  ];
   return element(
     'section',
     { className: 'card', ariaLabel: title },
-    element('header', '', element('h2', '', title), element('small', 'muted', hint)),
+    element('header', '', element('h2', '', title), ...hints.map((hint) => hint && element('small', 'muted', hint))),
     element('div', { id: 'graph' }, element('div', 'canvas', lines, ...buttons)),
   );
+}
+
+/** Returns the width inside the graph's frame, as `main`, `.columns` and `#graph` in the style sheets set it. */
+function frameWidth() {
+  const page = Math.min(document.documentElement.clientWidth, 1232) - 32;
+  return (innerWidth < 820 ? page : ((page - 16) * 5) / 11) - 18;
 }
 
 /**
@@ -98,8 +110,9 @@ function group(steps) {
 /**
  * Returns the boxes, and the size of the drawing.
  * @param {Step[]} all each after its prerequisites
+ * @param {number} room the width that the drawing should not exceed
  */
-function layout(all) {
+function layout(all, room) {
   /** @type {Box[]} */
   const boxByStep = [];
   /** @type {Box[][]} */
@@ -107,16 +120,17 @@ function layout(all) {
   for (const steps of group(all)) {
     const after = [...new Set(steps[0].after.flatMap((index) => boxByStep[index] ?? []))];
     const level = Math.max(-1, ...after.map((box) => box.level)) + 1;
-    const size =
-      steps.length > 1
-        ? { width: LIST.width, height: LIST.header + Math.ceil(steps.length / LIST.columns) * LIST.row }
-        : { width: WIDTH, height: HEIGHT };
+    const size = steps.length > 1 ? listSize(steps.length, room) : NODE;
     const box = { steps, after, level, x: 0, y: 0, ...size };
     (rows[level] ??= []).push(box);
     boxByStep.push(...steps.map(() => box));
   }
-  const widths = rows.map((row) => row.reduce((sum, box) => sum + box.width + GAP, 0));
-  const width = Math.max(WIDTH + GAP, ...widths);
+  const widthOf = (/** @type {Box[]} */ row) => row.reduce((sum, box) => sum + box.width + GAP, 0);
+  for (const box of rows.filter((row) => widthOf(row) > room).flat()) {
+    if (box.steps.length === 1) Object.assign(box, NARROW);
+  }
+  const widths = rows.map(widthOf);
+  const width = Math.max(NODE.width + GAP, ...widths);
   let bottom = 5;
   for (const [level, row] of rows.entries()) {
     let left = (width - (widths[level] ?? 0)) / 2;
@@ -128,6 +142,18 @@ function layout(all) {
     bottom += GAP + Math.max(...row.map((box) => box.height));
   }
   return { boxes: [...new Set(boxByStep)], width, height: bottom + 5 };
+}
+
+/**
+ * @param {number} items
+ * @param {number} room
+ */
+function listSize(items, room) {
+  const fitting = Math.floor((room - GAP - LIST.padding) / LIST.column);
+  const columns = Math.max(LIST.columnsMin, Math.min(fitting, LIST.columnsMax));
+  const isNarrow = columns < LIST.columnsMax;
+  const height = (isNarrow ? LIST.narrowHeader : LIST.header) + Math.ceil(items / columns) * LIST.row;
+  return { width: LIST.padding + columns * LIST.column, height, isNarrow };
 }
 
 /**

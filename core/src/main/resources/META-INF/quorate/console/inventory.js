@@ -1,23 +1,24 @@
 // The unfinished transactions by definition and version. Counting reads all of them, so the page does not poll.
-/** @import { Source, Version } from './api.js' */
+/** @import { Query, Source, Version } from './api.js' */
 import { get } from './api.js';
 import { element, replace } from './dom.js';
 import { format, text } from './language.js';
-import { button, definition, failure, link, table, time } from './widgets.js';
+import { back, button, definition, failure, link, table, time } from './widgets.js';
 
 /**
  * @param {Source} source
+ * @param {Query} filter the search to return to
  * @param {AbortSignal} signal
  * @param {() => unknown} reload
  */
-export function inventoryPage(source, signal, reload) {
+export function inventoryPage(source, filter, signal, reload) {
   const content = element('div', 'stack', element('p', 'empty', text().loading));
   get('inventory', { source: source.name }, signal).then(
     ({ versions }) => replace(content, ...sections(source, versions)),
     (error) => replace(content, failure(error)),
   );
   return [
-    element('div', '', element('a', { href: link(source) }, `← ${text().transactions}`)),
+    back(source, filter),
     element('div', 'title', element('h1', 'grow', text().inventory), button('refresh', text().refresh, reload)),
     element('p', 'muted', text().inventoryHint),
     content,

@@ -28,8 +28,8 @@ async function render() {
     ({ sources } = await get('session', {}, signal));
     source = name ? sources.find((each) => each.name === name) : sources[0];
     if (!source) throw new Error(format(text().unknownSource, name ?? ''));
-    if (id) main.append(...transactionPage(source, id, signal));
-    else if (view === 'inventory') main.append(...inventoryPage(source, signal, render));
+    if (id) main.append(...transactionPage(source, id, filter, signal));
+    else if (view === 'inventory') main.append(...inventoryPage(source, filter, signal, render));
     else main.append(...searchPage(source, filter, signal, render));
   } catch (error) {
     main.append(failure(error), element('div', '', button('refresh', text().refresh, render)));
@@ -72,5 +72,16 @@ function setting(name, labels, value) {
   return control;
 }
 
+/**
+ * Replaces the browser's message for an invalid field, which is in the browser's language, until the next input.
+ * @param {Event} event
+ */
+function explainInvalid({ target }) {
+  if (!(target instanceof HTMLInputElement || target instanceof HTMLTextAreaElement)) return;
+  target.setCustomValidity(target.title ? format(text().expected, target.title) : text().incomplete);
+  target.addEventListener('input', () => target.setCustomValidity(''), { once: true });
+}
+
+addEventListener('invalid', explainInvalid, { capture: true });
 addEventListener('hashchange', render);
 void render();

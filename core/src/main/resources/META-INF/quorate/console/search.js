@@ -1,12 +1,13 @@
-// The start page: counts by status, the search form and its results.
-/** @import { Counts, Query, Responses, Row, Source } from './api.js' */
-import { askForReason } from './action.js';
+// The start page: counts by status, and the results of a search.
+/** @import { Question } from './action.js' */
+/** @import { Counts, Query, Responses, Source } from './api.js' */
+import { ask, report, resultSlot } from './action.js';
 import { get, retrySearch } from './api.js';
 import { element, replace } from './dom.js';
+import { filterForm, toQuery } from './filters.js';
 import { format, text } from './language.js';
-import { badge, button, definition, failure, field, link, select, table, tags, time } from './widgets.js';
+import { badge, button, definition, fact, failure, link, table, tags, time } from './widgets.js';
 
-const HOUR_MILLIS = 3_600_000;
 const COUNTS_MILLIS = 30_000;
 
 /**
@@ -28,59 +29,87 @@ export function forgetCounts() {
 export function searchPage(source, filter, signal, reload) {
   const cards = element('div', 'counts', ...countCards(source, filter));
   const results = element('div', 'results', element('p', 'empty', text().loading));
-  const status = element('p', { className: 'slot notice is-DONE', role: 'status', tabIndex: -1 });
-  const query = { source: source.name, ...toQuery(filter) };
-  const retry = retryButton(source, filter, query, (retried) => {
-    replace(status, format(text().retried, retried));
-    status.focus();
-    forgetCounts();
-    load();
+  const result = resultSlot();
+  const inventory = element('a', 'view', text().inventory);
+  const { form, read } = filterForm(filter, (typed) => {
+    if (link(source, typed) === location.hash) reload();
+    else location.hash = link(source, typed);
+  });
+  // A retry uses the filters in the form, even if they have not been searched for yet.
+  const retry = retryBar(async () => {
+    if (!form.reportValidity()) return;
+    const typed = { ...read(), status: filter.status };
+    const question = await retryQuestion(source, typed, signal).catch((error) => report(result, failure(error)));
+    if (!question || signal.aborted) return;
+    ask(source, question, result, () => {
+      filter = typed;
+      if (!signal.aborted) history.replaceState(null, '', link(source, filter));
+      forgetCounts();
+      load();
+    });
   });
   function load() {
+    inventory.href = link(source, { ...filter, view: 'inventory' });
     loadCounts(source, signal).then(
       (counts) => replace(cards, ...countCards(source, filter, counts)),
       (error) => replace(cards, failure(error)),
     );
-    get('transactions', query, signal).then(
+    get('transactions', { source: source.name, ...toQuery(filter) }, signal).then(
       (page) => {
-        const canRetry = source.user && page.rows.some((row) => row.state === 'PARKED');
-        replace(results, canRetry && retry, matches(source, page.rows), pager(source, filter, page));
+        const canRetry = source.user && [undefined, '', 'parked'].includes(filter.status);
+        const hasParked = page.rows.some((row) => row.state === 'PARKED');
+        replace(results, canRetry && hasParked && retry, matches(source, filter, page), pager(source, filter, page));
       },
       (error) => replace(results, failure(error)),
     );
   }
   load();
-  const inventory = element('a', { className: 'view', href: link(source, { view: 'inventory' }) }, text().inventory);
+  const lookup = idForm((id) => (location.hash = link(source, { ...filter, id })));
   const refresh = button('refresh', text().refresh, () => {
     forgetCounts();
     reload();
   });
   return [
-    element('div', 'title', element('h1', 'grow', text().transactions), inventory, idForm(source), refresh),
-    status,
+    element('div', 'title', element('h1', 'grow', text().transactions), inventory, lookup, refresh),
+    result,
     cards,
-    element('section', 'card', filterForm(source, filter, reload), results),
+    element('section', 'card', form, results),
   ];
 }
 
+/** @param {() => Promise<void>} open opens the dialog; further clicks are ignored until it has */
+function retryBar(open) {
+  /** @type {Promise<void> | undefined} */
+  let opening;
+  const onClick = () => (opening ??= open().finally(() => (opening = undefined)));
+  const hint = element('span', 'grow muted', text().hasParked);
+  return element('div', 'row bulk', hint, button('retry-all', text().retryAll, onClick));
+}
+
 /**
- * Returns the button that retries the matches on all pages, unless the search excludes parked transactions.
+ * Counts the parked matches on all pages of a search, and returns the question whether to retry them.
  * @param {Source} source
  * @param {Query} filter
- * @param {Query} query
- * @param {(retried: number) => void} onRetried
+ * @param {AbortSignal} signal
+ * @returns {Promise<Question>}
  */
-function retryButton(source, filter, query, onRetried) {
-  if (filter.status && filter.status !== 'parked') return undefined;
+async function retryQuestion(source, filter, signal) {
+  const query = { source: source.name, ...toQuery({ ...filter, status: '' }) };
+  const { count, isPartial } = await get('parked', query, signal);
   const age = new Map(Object.entries(text().ages)).get(filter.age ?? '');
-  const subjects = [filter.tag, filter.definition, age];
-  const ask = () =>
-    askForReason(source, { title: text().retryAll, subjects, consequence: text().retryAllHint }, async (why) => {
-      const { retried } = await retrySearch({ ...query, status: '', after: '' }, why);
-      return () => onRetried(retried);
-    });
-  const hint = element('span', 'grow muted', text().hasParked);
-  return element('div', 'row bulk', hint, button('retry-all', text().retryAll, ask));
+  return {
+    title: text().retryAll,
+    consequence: text().retryAllHint,
+    fields: element(
+      'dl',
+      'facts',
+      fact(text().parkedMatches, element('strong', '', format(isPartial ? text().atLeast : '{}', count))),
+      fact(text().tag, filter.tag || text().any),
+      fact(text().definitionInAnyVersion, filter.definition || text().any),
+      fact(text().started, age ?? text().any),
+    ),
+    send: async (why) => format(text().retried, (await retrySearch(query, why)).retried),
+  };
 }
 
 /**
@@ -96,13 +125,6 @@ async function loadCounts(source, signal) {
     };
   }
   return recent.counts;
-}
-
-/** @param {Query} filter */
-function toQuery({ tag, definition, status, after, age }) {
-  const [, side, hours] = /^(under|over)(\d{1,5})h$/.exec(age ?? '') ?? [];
-  const bound = side && new Date(Date.now() - Number(hours) * HOUR_MILLIS).toISOString();
-  return { tag, definition, status, after, [side === 'under' ? 'from' : 'before']: bound };
 }
 
 /**
@@ -124,64 +146,30 @@ function countCards(source, filter, counts) {
   });
 }
 
-/** @param {Source} source */
-function idForm(source) {
+/** @param {(id: string) => unknown} open */
+function idForm(open) {
   const id = element('input', { required: true, maxLength: 128, placeholder: text().id, ariaLabel: text().id });
   const form = element('form', 'lookup', id, element('button', '', text().open));
   form.onsubmit = (event) => {
     event.preventDefault();
-    location.hash = link(source, { id: id.value.trim() });
+    open(id.value.trim());
   };
   return form;
 }
 
 /**
  * @param {Source} source
- * @param {Query} filter
- * @param {() => unknown} reload
+ * @param {Query} filter part of each link, so that the transaction's page can return to this search
+ * @param {Responses['transactions']} page
  */
-function filterForm(source, filter, reload) {
-  const { any, tagHint } = text();
-  const tag = element('input', {
-    id: 'tag',
-    value: filter.tag ?? '',
-    placeholder: tagHint,
-    title: tagHint,
-    pattern: '.+=.+',
-  });
-  const name = element('input', { id: 'definition', value: filter.definition ?? '', placeholder: any });
-  const status = select({ id: 'status' }, { '': any, ...text().statuses }, filter.status);
-  const age = select({ id: 'age' }, { '': any, ...text().ages }, filter.age);
-  const form = element(
-    'form',
-    { className: 'filters', role: 'search' },
-    field(text().tag, tag),
-    field(text().definition, name),
-    field(text().status, status),
-    field(text().started, age),
-    element('button', { id: 'search', className: 'primary' }, text().search),
-  );
-  form.onsubmit = (event) => {
-    event.preventDefault();
-    const target = link(source, { tag: tag.value, definition: name.value, status: status.value, age: age.value });
-    if (target === location.hash) reload();
-    else location.hash = target;
-  };
-  return form;
-}
-
-/**
- * @param {Source} source
- * @param {Row[]} rows
- */
-function matches(source, rows) {
+function matches(source, filter, { rows }) {
   if (rows.length === 0) return element('p', 'empty', text().noResults);
   const headings = [text().id, text().status, text().definition, text().tags, text().started];
   const lines = rows.map((row) =>
     element(
       'tr',
       '',
-      element('td', '', element('a', { className: 'id', href: link(source, { id: row.id }) }, row.id)),
+      element('td', '', element('a', { className: 'id', href: link(source, { ...filter, id: row.id }) }, row.id)),
       element('td', '', badge(row.state), ' ', element('small', 'muted', row.step)),
       element('td', '', definition(row)),
       element('td', '', tags(source, row)),

@@ -1,13 +1,13 @@
 // The page of one transaction, which refreshes itself until the transaction ends.
-/** @import { Action, Detail, Options, Source, Step } from './api.js' */
-import { confirmAction } from './action.js';
+/** @import { Action, Detail, Options, Query, Source, Step } from './api.js' */
+import { actionQuestion, ask, resultSlot } from './action.js';
 import { get } from './api.js';
 import { element, replace } from './dom.js';
 import { graph, listOf, reveal } from './graph.js';
 import { format, text } from './language.js';
 import { forgetCounts } from './search.js';
 import { timeline } from './timeline.js';
-import { badge, button, definition, failure, link, tags, time } from './widgets.js';
+import { back, badge, button, definition, fact, failure, tags, time } from './widgets.js';
 
 const POLL_MILLIS = 2000;
 /** A transaction that is slow to read is polled less often: the delay is this multiple of the response time. */
@@ -25,11 +25,12 @@ const CALLOUTS_MAX = 5;
 /**
  * @param {Source} source
  * @param {string} id
+ * @param {Query} filter the search to return to
  * @param {AbortSignal} signal
  */
-export function transactionPage(source, id, signal) {
+export function transactionPage(source, id, filter, signal) {
   const errors = element('div', 'slot');
-  const status = element('p', { className: 'slot notice is-DONE', role: 'status', tabIndex: -1 });
+  const result = resultSlot();
   const content = element('div', 'stack', element('p', 'empty', text().loading));
   let shown = '';
   let latest = 0;
@@ -43,7 +44,7 @@ export function transactionPage(source, id, signal) {
       const detail = await get('transaction', { source: source.name, id, step, end: end?.toString() }, signal);
       if (!isCurrent()) return;
       /** @type {View['act']} */
-      const act = (action, target) => confirmAction(source, detail, action, target, () => recorded(action));
+      const act = (action, target) => ask(source, actionQuestion(source, detail, action, target), result, onRecorded);
       const state = JSON.stringify([step, detail]);
       if (state !== shown) replace(content, ...sections(detail, { source, step, show, act }));
       if (!shown) reveal(detail.row.step);
@@ -68,21 +69,13 @@ export function transactionPage(source, id, signal) {
     setTimeout(poll, Math.max(POLL_MILLIS, POLL_BACKOFF * (performance.now() - start)));
   };
 
-  /** @param {Action} action */
-  function recorded(action) {
+  function onRecorded() {
     forgetCounts();
-    replace(status, format(text().recorded, text().actions[action]));
-    status.focus();
     show('');
   }
 
   show('');
-  return [
-    element('div', '', element('a', { href: link(source) }, `← ${text().transactions}`)),
-    errors,
-    status,
-    content,
-  ];
+  return [back(source, filter), errors, result, content];
 }
 
 /**
@@ -147,14 +140,6 @@ function optionList({ signals, earliest, winner }) {
       : element('code', '', signals.includes(name) ? name : `${name} (${text().kinds.SLEEP})`),
   );
   return element('div', 'row', element('span', 'muted', text().options), ...items);
-}
-
-/**
- * @param {string} name
- * @param {Node | string} value
- */
-function fact(name, value) {
-  return element('div', '', element('dt', 'muted', name), element('dd', '', value));
 }
 
 /**

@@ -86,11 +86,31 @@ export function table(headings, rows) {
   );
 }
 
-/** @param {unknown} error */
+/**
+ * @param {string} name
+ * @param {Node | string} value
+ */
+export function fact(name, value) {
+  return element('div', '', element('dt', 'muted', name), element('dd', '', value));
+}
+
+/**
+ * Returns the link to the start page, with the search from which the reader has come.
+ * @param {Source} source
+ * @param {Query} filter
+ */
+export function back(source, filter) {
+  return element('div', '', element('a', { href: link(source, filter) }, `← ${text().transactions}`));
+}
+
+/** @param {unknown} error its cause, if that is a string, is the server's message before translation */
 export function failure(error) {
+  const { message, cause } = error instanceof Error ? error : new Error(String(error));
   return element(
-    'p',
+    'div',
     { className: 'notice is-FAILED', role: 'alert' },
-    error instanceof Error ? error.message : String(error),
+    message,
+    typeof cause === 'string' &&
+      element('details', '', element('summary', '', text().original), element('p', { lang: 'en' }, cause)),
   );
 }

@@ -39,6 +39,8 @@ final class ConsoleExample {
       Retry.exponential(Duration.ofMillis(1), Duration.ofMillis(2)).attempts(3);
   private static final String MARKUP = "<script>document.title='run'</script><img src=x>";
   private static final SagaDefinition<String> BULK = bulk();
+  private static final SagaDefinition<String> REFUND = refund();
+  private static final SagaDefinition<String> PAYOUT = payout();
 
   record Order(int number, String customer, long cents) {}
 
@@ -53,6 +55,7 @@ final class ConsoleExample {
     Participant<Long, String> credit = account("credit");
     try (TestSagas orders = TestSagas.open(order);
         TestSagas imports = TestSagas.open(BULK);
+        TestSagas desk = TestSagas.open(REFUND, PAYOUT);
         var contractLog = FileTransactionLog.open(Path.of(arguments[0], "contracts"));
         SagaCoordinator contracts = shop.openContracts(contractLog);
         var log = FileTransactionLog.open(Path.of(arguments[0], "payments"));
@@ -71,6 +74,7 @@ final class ConsoleExample {
       mount(server, orders.coordinator(), tcc, login(), Set.of("on-call"));
       server.createContext("/ops/", TxHttp.operator(orders.coordinator().operator(), Set.of()));
       mountImports(server, imports);
+      mountDesk(server, desk);
       server.createContext(
           "/contracts/",
           TxHttp.console(
@@ -119,6 +123,51 @@ final class ConsoleExample {
             .showPayloads(true)
             .build();
     server.createContext("/imports/", TxHttp.console(console));
+  }
+
+  /** Mounts a console for two operators. Any other user can only read. */
+  private static void mountDesk(HttpServer server, TestSagas desk) {
+    for (int number = 1; number <= 6; number++) {
+      desk.run(REFUND, new TxId("refund/" + number), "");
+      desk.run(PAYOUT, new TxId("payout/" + number), number <= 2 ? "north" : "south");
+    }
+    Set<String> operators = Set.of("on-call", "support");
+    TxConsole console =
+        TxConsole.builder()
+            .coordinator("desk", desk.coordinator()::operator)
+            .authorizer(
+                caller -> caller.principal().map(Principal::getName).filter(operators::contains))
+            .build();
+    server.createContext("/desk/", TxHttp.console(console)).setAuthenticator(login());
+  }
+
+  private static SagaDefinition<String> refund() {
+    Steps<String> steps = Step.on(String.class);
+    Step.Work<String> succeed = (context, input) -> {};
+    return SagaDefinition.named("refund", 1, String.class)
+        .allOf(
+            steps.compensatable("check-order", succeed, succeed),
+            steps.compensatable("check-payment", succeed, succeed),
+            steps.compensatable("check-parcel", succeed, succeed),
+            steps.compensatable("check-customer", succeed, succeed))
+        .then(steps.await("account", String.class, Duration.ofDays(3)))
+        .then(steps.await("returned", Void.class, Duration.ofDays(3)))
+        .then(steps.pivot("pay-back", succeed))
+        .build();
+  }
+
+  private static SagaDefinition<String> payout() {
+    Steps<String> steps = Step.on(String.class);
+    return SagaDefinition.named("payout", 1, String.class)
+        .tag("bank", bank -> bank)
+        .then(
+            steps.retriable("transfer", String.class, (call, bank) -> fail()).retry(Retry.never()))
+        .then(steps.retriable("notify", (call, bank) -> fail()).retry(Retry.never()))
+        .build();
+  }
+
+  private static String fail() throws IOException {
+    throw new IOException("the bank is unavailable");
   }
 
   /**
