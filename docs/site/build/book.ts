@@ -77,7 +77,9 @@ function* checkPages(book: Book, pages: Pages, generatedRoutes: string[]) {
     }
   }
   for (const file of pages.keys()) {
-    if (!groupOf(book, file)) yield problem('navigation', `${file} is missing`, 'every page of the repository');
+    if (!groupOf(book, file)) {
+      yield problem('navigation', `${file} is not listed`, 'every Markdown file of the repository; list it, or remove it');
+    }
   }
   for (const { id, area } of book.chapters) {
     if (!pages.has(`${id}/README.md`)) yield problem('chapters.id', id, 'a folder with a README.md');

@@ -11,3 +11,5 @@ export const PUBLIC = join(PAGES, 'public');
 export const CATALOGS = join(SITE, 'target/catalogs.json');
 /** The finished site. */
 export const DIST = join(SITE, 'target/dist');
+/** The fingerprint of the checkout from which the finished site was built. A failed build leaves none. */
+export const BUILT_FROM = join(SITE, 'target/dist.sha256');

@@ -1,10 +1,12 @@
-import { cpSync, existsSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { build } from 'vitepress';
 import { buildPlayground } from '../playground/build.ts';
+import { fingerprint } from './checkout.ts';
 import { deadLinks } from './dead-links.ts';
 import { Failure, failOn } from './failure.ts';
-import { DIST, REPOSITORY, SITE } from './folders.ts';
+import { write } from './files.ts';
+import { BUILT_FROM, DIST, REPOSITORY, SITE } from './folders.ts';
 import { buildJavadoc } from './javadoc.ts';
 import { writePages } from './pages.ts';
 import { serve } from './server.ts';
@@ -22,6 +24,8 @@ function render(): Promise<void> {
 }
 
 async function buildSite(): Promise<void> {
+  const sources = fingerprint(REPOSITORY);
+  rmSync(BUILT_FROM, { force: true });
   failOn(await timed('pages', writePages));
   const [javadoc] = await Promise.all([
     timed('Javadoc', buildJavadoc),
@@ -29,11 +33,13 @@ async function buildSite(): Promise<void> {
   ]);
   cpSync(javadoc, join(DIST, 'api'), { recursive: true });
   failOn(await timed('links', () => deadLinks(DIST)));
+  write(BUILT_FROM, sources);
   console.log(`quorate docs: the site is in ${relative(REPOSITORY, DIST)}`);
 }
 
 async function serveSite(port: number): Promise<void> {
-  if (!existsSync(join(DIST, 'index.html'))) await buildSite();
+  const isBuilt = [BUILT_FROM, DIST].every(existsSync);
+  if (!isBuilt || readFileSync(BUILT_FROM, 'utf8') !== fingerprint(REPOSITORY)) await buildSite();
   const { url } = await serve(DIST, port).catch((error: NodeJS.ErrnoException) => {
     throw new Failure(`--port: ${port}: ${error.code} (expected: a free port that you may use)`);
   });
