@@ -30,4 +30,9 @@ onBeforeUnmount(() => observer?.disconnect());
   min-height: 600px;
   margin: 20px 0;
 }
+
+/* A reader who scrolls up to a player keeps the text below it in place while the player loads and grows. */
+.story-player:not(:has(.stage)) {
+  overflow-anchor: none;
+}
 </style>

@@ -6,10 +6,12 @@ import StoryPlayer from '../../playground/StoryPlayer.vue';
 import MermaidDiagram from './components/MermaidDiagram.vue';
 import PageFooter from './components/PageFooter.vue';
 import PageTools from './components/PageTools.vue';
+import ChecklistBox from './concepts/ChecklistBox.vue';
 import ConceptGraph from './concepts/ConceptGraph.vue';
 import LearningPaths from './concepts/LearningPaths.vue';
 import TagBrowser from './concepts/TagBrowser.vue';
 import LandingPage from './landing/LandingPage.vue';
+import { useReadingPosition } from './position.ts';
 import './styles/colors.css';
 import './styles/controls.css';
 import './styles/document.css';
@@ -18,8 +20,10 @@ export default {
   extends: DefaultTheme,
   Layout: () =>
     h(DefaultTheme.Layout, null, { 'doc-before': () => h(PageTools), 'doc-footer-before': () => h(PageFooter) }),
+  setup: useReadingPosition,
   enhanceApp({ app }) {
     const components = {
+      ChecklistBox,
       ConceptGraph,
       LandingPage,
       LearningPaths,

@@ -1,22 +1,24 @@
 <script setup lang="ts">
 import { useData } from 'vitepress';
 import { computed, onMounted, ref, watch } from 'vue';
+import { LABEL_SIZES } from '../../../common/diagrams.ts';
 import { useBook } from '../book.ts';
-import { keepingAnchorInView } from './anchor.ts';
 import { renderDiagram } from './mermaid.ts';
-
-/** Below this scale the labels are too small to read, and the diagram scrolls instead. */
-const SMALLEST_SCALE = 0.62;
 
 const { source } = defineProps<{ source: string }>();
 const { isDark } = useData();
 const { words } = useBook();
 const svg = ref('');
-const minWidth = computed(() => `${SMALLEST_SCALE * Number(/max-width: ([\d.]+)px/.exec(svg.value)?.[1] ?? 0)}px`);
+
+/** A diagram shrinks until its labels have the smallest readable size, and then scrolls. */
+const minWidth = computed(() => {
+  const width = Number(/max-width: ([\d.]+)px/.exec(svg.value)?.[1] ?? 0);
+  const labelSize = LABEL_SIZES[svg.value.includes('aria-roledescription="sequence"') ? 'sequence' : 'other'];
+  return `calc(${width / labelSize} * var(--smallest-label))`;
+});
 
 async function render() {
-  const rendered = await renderDiagram(decodeURIComponent(source), isDark.value);
-  await keepingAnchorInView(() => (svg.value = rendered));
+  svg.value = await renderDiagram(decodeURIComponent(source), isDark.value);
 }
 
 onMounted(render);
@@ -32,12 +34,18 @@ watch(isDark, render, { flush: 'post' });
 
 <style>
 .diagram {
+  --smallest-label: 10px;
   margin: 20px 0;
   padding: 16px 12px;
   overflow-x: auto;
   border: 1px solid var(--vp-c-divider);
   border-radius: 10px;
   background: var(--vp-c-bg-alt);
+}
+@media (max-width: 639px) {
+  .diagram {
+    --smallest-label: 12px;
+  }
 }
 .diagram svg {
   margin: auto;

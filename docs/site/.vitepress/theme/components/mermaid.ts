@@ -1,5 +1,6 @@
 import type { Mermaid } from 'mermaid';
 import { withBase } from 'vitepress';
+import { DIAGRAM_LAYOUT, LABEL_SIZES } from '../../../common/diagrams.ts';
 
 let queue: Promise<unknown> = Promise.resolve();
 let diagrams = 0;
@@ -16,8 +17,7 @@ export function renderDiagram(source: string, dark: boolean): Promise<string> {
       suppressErrorRendering: true,
       theme: 'base',
       themeVariables: { darkMode: dark, ...themeVariables() },
-      flowchart: { nodeSpacing: 32, rankSpacing: 40, padding: 10 },
-      sequence: { mirrorActors: false, actorMargin: 24, width: 110, height: 40, diagramMarginX: 8 },
+      ...DIAGRAM_LAYOUT,
     });
     return (await mermaid.render(`diagram-${diagrams++}`, source)).svg;
   });
@@ -42,5 +42,5 @@ function themeVariables(): Record<string, string | boolean> {
   const pairs = Object.entries(uses).flatMap(([css, names]) =>
     names.map((name) => [name, style.getPropertyValue(css).trim()]),
   );
-  return { ...Object.fromEntries(pairs), fontSize: '14px', useGradient: false, dropShadow: 'none' };
+  return { ...Object.fromEntries(pairs), fontSize: `${LABEL_SIZES.other}px`, useGradient: false, dropShadow: 'none' };
 }
