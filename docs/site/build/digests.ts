@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import type { Catalog } from '../common/catalog.ts';
 import type { Language } from '../common/languages.ts';
 import type { Links } from './links.ts';
@@ -34,9 +35,15 @@ export function symptoms(material: Material): string {
   ].join('\n\n');
 }
 
+/** A tick is stored under a digest of the item's English text, so it holds in both languages and in any order. */
 export function checklist(material: Material): string {
-  const task = (item: string) => `- <label><input type="checkbox"><span>${item}</span></label>`;
-  return digest(material, chapterFiles(material), 'best-practices', (section) => listItems(section).map(task));
+  const tasks = (section: Section, english: Section) => {
+    const ids = listItems(english).map((item) => createHash('sha256').update(item).digest('hex').slice(0, 8));
+    return listItems(section).map(
+      (item, index) => `- <label><ChecklistBox item="${ids[index]}" /><span>${item}</span></label>`,
+    );
+  };
+  return digest(material, chapterFiles(material), 'best-practices', tasks);
 }
 
 export function bibliography(material: Material): string {
@@ -48,7 +55,7 @@ function digest(
   material: Material,
   files: string[],
   anchor: string,
-  linesOf: (section: Section) => string[],
+  linesOf: (section: Section, english: Section) => string[],
   header = '',
 ): string {
   const { catalog, pages, links, language, problems } = material;
@@ -62,7 +69,7 @@ function digest(
     const name = catalog.chapters.find(({ id }) => english === `${id}/README.md`)?.name ?? title;
     const position = positionOf(page.en, anchor);
     const section = sections[position];
-    const lines = section ? linesOf(section) : [];
+    const lines = section ? linesOf(section, page.en.sections[position] ?? section) : [];
     if (lines.length === 0)
       problems.push(`${file}: #${anchor}: no entries (expected: a section with a table or a list)`);
     const source = WORDS[language].source(

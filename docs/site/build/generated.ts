@@ -72,8 +72,8 @@ export const GENERATED: Record<string, Generated> = {
   '/checklist': {
     title: { en: 'Best-practice checklist', zh: '最佳实践清单' },
     lead: {
-      en: 'Use this checklist in a design review or before going to production. It collects the best practices of all pattern chapters.',
-      zh: '本清单汇总了各模式章节的最佳实践，可用于设计评审和上线前检查。',
+      en: 'Use this checklist in a design review or before going to production. It collects the best practices of all pattern chapters. Your ticks are stored in this browser only.',
+      zh: '本清单汇总了各模式章节的最佳实践，可用于设计评审和上线前检查。勾选结果只保存在当前浏览器中。',
     },
     frontmatter: () => ({ pageClass: 'checklist-page' }),
     body: checklist,

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
+import type { Page } from 'playwright-core';
+import { BASE } from '../common/addresses.ts';
 import { openSite } from './browser.ts';
 
 const site = await openSite();
@@ -89,5 +91,57 @@ test('a goal lists what it requires in reading order, even if the stored progres
     'Saga',
   ]);
   await assertClean();
+  await close();
+});
+
+test('a choice in one tab keeps the progress of another, and both tabs show both', async () => {
+  const { page: first, close } = await site.open('paths');
+  const second = await first.context().newPage();
+  await second.goto(first.url());
+  await second.waitForSelector('.steps');
+  const box = (page: Page, name: string) => page.getByLabel(`Mark as read: ${name}`);
+  const stored = () => second.evaluate(() => JSON.parse(localStorage.getItem('quorate-progress') ?? ''));
+
+  await box(first, 'Failure models').check();
+  await second.getByRole('button', { name: /^Advanced/ }).click();
+  assert.deepEqual((await stored()).read, ['failure-models']);
+  await box(first, 'TCC').check();
+  await second.getByLabel('What must I read for').selectOption({ label: 'Saga' });
+  await box(first, 'Failure models').and(first.locator(':checked')).waitFor();
+  assert.deepEqual(await stored(), { read: ['failure-models', 'tcc'], ticked: [], path: '', goal: 'saga' });
+
+  // A tab gets no event for its own write, like a sleeping tab that missed another's.
+  await second.evaluate(() => localStorage.setItem('quorate-progress', '{"read":["saga","hedging"],"goal":"saga"}'));
+  await second.getByRole('button', { name: 'Reset progress' }).click();
+  assert.deepEqual((await stored()).read, ['hedging']);
+  await close();
+});
+
+test('the next step of a path follows the current one, even if the reader marks nothing', async () => {
+  const { page, close } = await site.open('paths');
+  await page.locator('.steps').getByRole('link', { name: 'Cascading failure' }).click();
+  const next = page.locator('.read-next a', { hasText: 'Next on your path' });
+  for (const [from, to] of [
+    ['resilience/#definition', 'core/#idempotency'],
+    ['core/#idempotency', 'resilience/#retries'],
+    ['resilience/#retries', 'core/#write-ahead-log'],
+  ] as const) {
+    await page.locator(`.VPContent .vp-doc[class*="_${from.split('/')[0]}_"]`).waitFor();
+    assert.equal(await next.getAttribute('href'), BASE + to, `after ${from}`);
+    await next.click();
+  }
+  await close();
+});
+
+test('the checklist keeps its ticks across reloads and languages', async () => {
+  const { page, close } = await site.open('checklist');
+  const boxes = page.locator('.vp-doc input');
+  const ticked = () => boxes.evaluateAll((all) => all.flatMap((box, index) => (box.matches(':checked') ? index : [])));
+  for (const index of [1, 2, 20]) await boxes.nth(index).check();
+  await boxes.nth(2).uncheck();
+  await page.goto(`${site.url}zh/checklist`);
+  await page.waitForFunction(() => '__vue_app__' in (document.querySelector('#app') ?? {}));
+  await page.evaluate('new Promise(requestAnimationFrame)');
+  assert.deepEqual(await ticked(), [1, 20]);
   await close();
 });

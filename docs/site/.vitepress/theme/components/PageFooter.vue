@@ -1,10 +1,12 @@
 <script setup lang="ts">
+import { useData } from 'vitepress';
 import { computed } from 'vue';
 import type { Concept } from '../../../common/catalog.ts';
 import { useBook, useIsHere } from '../book.ts';
 import ConceptCard from '../concepts/ConceptCard.vue';
 import { useProgress } from '../concepts/progress.ts';
 
+const { hash } = useData();
 const { catalog, words, href } = useBook();
 const { steps, isRead, toggle } = useProgress();
 const isHere = useIsHere();
@@ -14,7 +16,13 @@ const tags = computed(() =>
   catalog.value.tags.filter(({ id }) => here.value.some((concept) => concept.tags.includes(id))),
 );
 const isAhead = ({ id, link }: Concept) => !isRead(id) && !isHere(link);
-const onPath = computed(() => steps.value.find(isAhead));
+
+/** A path can visit a page twice. The reader is at the step that the address names, or else at the page's first. */
+const onPath = computed(() => {
+  const onPage = steps.value.filter(({ link }) => isHere(link));
+  const current = onPage.find(({ link }) => encodeURI(link).endsWith(hash.value)) ?? onPage[0];
+  return steps.value.slice(current ? steps.value.indexOf(current) : 0).find(isAhead);
+});
 
 /** The next step of the reader's path, then the unread concepts that are related most closely to this page. */
 const next = computed(() => {
