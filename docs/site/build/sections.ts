@@ -1,4 +1,6 @@
+import { tex } from '@mdit/plugin-tex';
 import GithubSlugger from 'github-slugger';
+import katex from 'katex';
 import MarkdownIt from 'markdown-it';
 import type Token from 'markdown-it/lib/token.mjs';
 
@@ -11,7 +13,7 @@ export interface Section {
   tokens: Token[];
 }
 
-const parser = new MarkdownIt({ html: true });
+const parser = new MarkdownIt({ html: true }).use(tex, { render: formulaText });
 
 /** Splits a page at its headings. Anchors follow GitHub's rule. */
 export function sectionsOf(markdown: string): Section[] {
@@ -34,16 +36,28 @@ export function sectionsOf(markdown: string): Section[] {
 
 /** Returns the words of paragraphs, lists and tables, without markup, code blocks and display formulas. */
 export function plainText(tokens: Token[]): string {
-  const words = (token: Token) =>
-    token.type === 'text' || token.type === 'code_inline' ? token.content : token.type === 'softbreak' ? ' ' : '';
+  const words = ({ type, content }: Token) => {
+    if (type === 'math_inline') return formulaText(content);
+    return type === 'text' || type === 'code_inline' ? content : type === 'softbreak' ? ' ' : '';
+  };
   return tokens
     .map((token) => {
       if (token.type === 'td_close' || token.type === 'th_close') return '·';
-      return token.content.startsWith('$$') ? '' : (token.children ?? []).map(words).join('');
+      return (token.children ?? []).map(words).join('');
     })
     .filter(Boolean)
     .join(' ')
     .replace(/ ·$/, '');
+}
+
+/** Writes a formula in one line of Unicode: `\tau^{n-1}` as `τ^(n−1)`. */
+function formulaText(formula: string): string {
+  const linear = formula
+    .replace(/(?<=[_^])\{([^{}]*)\}/g, '($1)')
+    .replace(/[_^]/g, (mark) => `\\char${mark.charCodeAt(0)}{}`)
+    .replaceAll('\\sqrt', '\\surd');
+  const mathml = katex.renderToString(linear, { output: 'mathml' });
+  return parser.utils.unescapeAll(mathml.replace(/<annotation[^]*<\/annotation>|<[^>]*>|\p{Cf}/gu, ''));
 }
 
 /** Returns the Markdown of each item of a section's lists, in one line each. */

@@ -40,7 +40,7 @@ const en = {
     loading: 'Loading the index…',
     failed: 'The search index could not be loaded.',
     none: 'No results. Try another term, or fewer words.',
-    count: (results: number) => `${results} results`,
+    count: (results: number) => (results === 1 ? '1 result' : `${results} results`),
     examples: ['split brain', 'idempotency', 'circuit breaker', 'CAP', 'canary release'],
     keys: '↑ ↓ to select · Enter to open · Esc to close',
   },

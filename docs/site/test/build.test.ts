@@ -1,14 +1,17 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { checkBook, parseBook } from '../build/book.ts';
+import { fingerprint, withoutUntracked } from '../build/checkout.ts';
 import { deadLinks } from '../build/dead-links.ts';
 import { write } from '../build/files.ts';
 import { REPOSITORY } from '../build/folders.ts';
 import { readGlossary } from '../build/glossary.ts';
 import { Links } from '../build/links.ts';
+import { plainText, sectionsOf } from '../build/sections.ts';
 import { parseSource, readPages, unpairedHeadings } from '../build/sources.ts';
 import { storiesOfPage, withPlayers } from '../build/stories.ts';
 import { recordTranslations, staleTranslations } from '../build/translations.ts';
@@ -51,6 +54,39 @@ const problemsOf = (yaml: string) =>
 test('a task must name an existing section', () => {
   const book = `${bookWith(concept('a'))}\n    tasks: { 'a/README.md#the-xy-option': [x], 'a/README.md#gone': [y] }`;
   assert.deepEqual(problemsOf(book), ['tasks: a/README.md#gone (expected: a page or one of its headings)']);
+});
+
+test('an untracked file is a page only if the book lists it, and a tracked one must be listed', () => {
+  const checkout = folderWith({ 'a/README.md': '# A', 'tracked.md': '# T', 'notes.md': '# N', 'docs/notes.md': '# N' });
+  const book = parseBook(bookWith(concept('a')));
+  const found = () => withoutUntracked(readPages(checkout), book, checkout);
+  assert.equal(found().size, 4, 'an archive has no untracked files');
+  execFileSync('git', ['init', '-q'], { cwd: checkout });
+  execFileSync('git', ['add', 'tracked.md'], { cwd: checkout });
+  assert.deepEqual([...found().keys()], ['a/README.md', 'tracked.md']);
+  assert.deepEqual(checkBook(book, found(), []), [
+    'docs/book.yaml: navigation: tracked.md is not listed (expected: every Markdown file of the repository; list it, or remove it)',
+  ]);
+});
+
+test('a changed, added or deleted source outdates the site, and build output does not', () => {
+  const theme = 'docs/site/.vitepress/config.ts';
+  const checkout = folderWith({ 'a.md': '', [theme]: '' });
+  const outdates = (change: (path: string) => void, file: string) => {
+    const before = fingerprint(checkout);
+    change(join(checkout, file));
+    return fingerprint(checkout) !== before;
+  };
+  const edit = (path: string) => write(path, 'changed');
+  for (const file of ['a.md', 'b/B.java', theme]) assert.ok(outdates(edit, file), file);
+  assert.ok(outdates(rmSync, 'a.md'));
+  assert.ok(!outdates(edit, 'docs/site/target/dist/index.html'));
+});
+
+test('plain text has inline formulas in Unicode, and no display formulas', () => {
+  const text = String.raw`If $\tau < 10^{-15}$, $w_{\max}$ is $1/\sqrt{n}$. It costs $5.`;
+  const [section] = sectionsOf(`# A\n\n${text}\n\n$$\nx\n$$`);
+  assert.equal(plainText(section?.tokens ?? []), 'If τ<10^(−15), w_(max) is 1/√n. It costs $5.');
 });
 
 test('links lead to pages in the reader’s language, and to the repository for sources', () => {

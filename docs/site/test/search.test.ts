@@ -4,6 +4,8 @@ import { REPOSITORY } from '../build/folders.ts';
 import { positionOf, readPages, sectionAddress } from '../build/sources.ts';
 import { BASE } from '../common/addresses.ts';
 import { LANGUAGES, localized } from '../common/languages.ts';
+import type { SearchData } from '../common/search/index.ts';
+import { WORDS } from '../common/words.ts';
 import { openSite } from './browser.ts';
 import { QUERIES } from './queries.ts';
 
@@ -53,4 +55,16 @@ test('search works by keyboard alone, and says when it finds nothing', async () 
   await page.waitForURL((url) => url.pathname + url.hash === second);
   assert.deepEqual(problems, []);
   await close();
+});
+
+test('one result is counted in the singular', () => {
+  assert.deepEqual([1, 2].map(WORDS.en.search.count), ['1 result', '2 results']);
+});
+
+test('no search result has TeX', async () => {
+  for (const language of LANGUAGES) {
+    const { entries }: SearchData = await (await fetch(site.url + localized('/search.json', language).slice(1))).json();
+    const formulas = entries.flatMap(({ text }) => text.match(/\$[a-zA-Z]\$|\\[a-z]{3,}|[_^]\{/g) ?? []);
+    assert.deepEqual(formulas, []);
+  }
 });
