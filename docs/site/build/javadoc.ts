@@ -28,6 +28,7 @@ export async function buildJavadoc(): Promise<string> {
     ['-classpath', [...new Set(classPath)].join(delimiter)],
     ['-doctitle', 'Quorate API', '-windowtitle', 'Quorate API'],
     ['--add-stylesheet', join(SITE, 'build/javadoc.css')],
+    ['--add-script', join(SITE, 'build/javadoc-theme.js')],
     ['-header', `<a href="${BASE}">The Quorate book</a>`],
     // Maven checks the comments when it builds the Javadoc jars.
     ['-quiet', '-notimestamp', '-Xdoclint:none', '-Xmaxerrs', '10', '-encoding', 'UTF-8'],
