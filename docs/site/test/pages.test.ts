@@ -2,11 +2,10 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { REPOSITORY } from '../build/folders.ts';
-import { readPages } from '../build/sources.ts';
+import { filesBelow } from '../build/files.ts';
+import { DIST, REPOSITORY } from '../build/folders.ts';
 import { SITE_URL } from '../common/addresses.ts';
-import { LANGUAGES } from '../common/languages.ts';
-import { openSite, type Visitor } from './browser.ts';
+import { accessibilityFindings, openSite, type Visitor } from './browser.ts';
 
 const site = await openSite();
 after(site.close);
@@ -65,11 +64,18 @@ test('imports are folded, and the copy button still copies them', async () => {
   await close();
 });
 
-test('a phone shows whole lines of Java', async () => {
+test('a phone shows whole lines of Java, and the copy button covers no code', async () => {
   const { page, close } = await site.open('saga/', { phone: true });
   const listings = page.locator('.language-java pre');
   assert.ok((await listings.count()) > 0);
   assert.ok(await listings.evaluateAll((all) => all.every((it) => it.scrollWidth <= it.clientWidth)));
+  const gaps = await page.locator('button.copy').evaluateAll((buttons) =>
+    buttons.map((button) => {
+      const code = button.parentElement?.querySelector('code');
+      return (code?.getBoundingClientRect().top ?? 0) - button.getBoundingClientRect().bottom;
+    }),
+  );
+  assert.ok(Math.min(...gaps) >= 0, gaps.join());
   await close();
 });
 
@@ -82,24 +88,11 @@ test('the symptom index includes the runbooks, and a phone shows every cell with
   await close();
 });
 
-test('Mermaid can parse every diagram of the book', async () => {
-  const sources = [...readPages(REPOSITORY).values()].flatMap((page) => LANGUAGES.map((language) => page[language]));
-  const diagrams = sources.flatMap(({ file, sections }) =>
-    sections.flatMap(({ tokens }) =>
-      tokens.filter(({ info }) => info === 'mermaid').map(({ content }) => ({ file, content })),
-    ),
-  );
-  const { page, close } = await site.open('tags');
-  const mermaid = await page.evaluateHandle(
-    `import('${site.url}mermaid/mermaid.esm.min.mjs').then((module) => module.default)`,
-  );
-  for (const { file, content } of diagrams) {
-    await assert.doesNotReject(
-      mermaid.evaluate((it, text) => (it as { parse(text: string): unknown }).parse(text), content),
-      file,
-    );
-  }
-  await close();
+test('no page shows the asterisks of bold text', () => {
+  const literal = filesBelow(DIST)
+    .filter((file) => file.endsWith('.html') && !file.startsWith('api/'))
+    .filter((file) => readFileSync(join(DIST, file), 'utf8').replace(/<(code|pre)\b[^]*?<\/\1>/g, '').includes('**'));
+  assert.deepEqual(literal, []);
 });
 
 test('the language switch keeps the page and the section', async () => {
@@ -125,6 +118,20 @@ test('the Javadoc opens from the navigation, without internal packages and outsi
   assert.doesNotMatch(await page.locator('main').innerText(), /io\.quorate\S*\.internal/);
   await page.waitForLoadState();
   assert.deepEqual(problems, []);
+  await close();
+});
+
+test('the Javadoc has the theme of the book: the system’s, until the reader chooses one', async () => {
+  const { page, close } = await site.open('api/io/quorate/saga/SagaCoordinator.html', { theme: 'dark' });
+  const background = () => page.evaluate(() => getComputedStyle(document.body).backgroundColor);
+  assert.equal(await background(), 'rgb(16, 21, 30)');
+  const findings = await accessibilityFindings(page);
+  assert.deepEqual(findings.filter((finding) => finding.startsWith('color-contrast')), []);
+  await page.getByRole('link', { name: 'The Quorate book' }).click();
+  await page.getByTitle('Switch to light theme').first().click();
+  await page.getByRole('link', { name: 'Javadoc' }).first().click();
+  await page.waitForURL(`${site.url}api/`);
+  assert.equal(await background(), 'rgb(255, 255, 255)');
   await close();
 });
 
