@@ -249,14 +249,14 @@ test('a parallel list of 60 items fits the graph, and each item can be selected'
 });
 
 test('of two operators who send different values, the second is told that the first stands', async () => {
-  const [first, second] = await Promise.all(
-    ['on-call', 'support'].map(async (user) => {
-      const { page } = await shop.open('/desk/#id=refund/1', as(user));
-      await button(page, 'Send signal').click();
-      await page.getByLabel('Value').fill(`account of ${user}`);
-      return page;
-    }),
-  );
+  async function prepare(user: string) {
+    const { page } = await shop.open('/desk/#id=refund/1', as(user));
+    await button(page, 'Send signal').click();
+    await page.getByLabel('Value').fill(`account of ${user}`);
+    return page;
+  }
+  const first = await prepare('on-call');
+  const second = await prepare('support');
   await enter(first, 'Reason', 'first call');
   await first.getByText('Recorded: Send signal').waitFor();
   await enter(second, 'Reason', 'second call');

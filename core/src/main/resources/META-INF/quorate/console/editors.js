@@ -23,7 +23,8 @@ export function valueEditor(action, step, valueless) {
   const option = names.length > 0 && select({ id: 'option' }, Object.fromEntries(names.map((name) => [name, name])));
   const { none, ...formats } = text().encodings;
   const encoding = select({ id: 'encoding' }, option || action === 'SIGNAL' ? formats : { ...formats, none });
-  const input = element('textarea', { id: 'value', rows: 3, spellcheck: false, autofocus: !option, required: !!option });
+  const input = element('textarea', { id: 'value', rows: 3, spellcheck: false, autofocus: !option });
+  input.required = Boolean(option); // JSON is never empty.
   const entry = [
     field(action === 'SIGNAL' ? text().value : text().result, input),
     element('small', 'muted', option ? text().optionHint : text().valueHint),

@@ -339,13 +339,13 @@ final class SagaTransitionBuilder<I> {
       // If this were lost in a crash, recovery could complete a saga whose steps were already
       // compensated.
       case SagaFact.Decided d -> true;
-      case SagaFact.CancelledBy c -> true;
       case SagaFact.Undone u -> everyStep;
       case SagaFact.Parked p -> true;
       case SagaFact.Conflicted c -> true;
       case SagaFact.Resolved r -> true;
       case SagaFact.Migrated m -> true;
       case SagaFact.Abandoned a -> true;
+      case SagaFact.CancelledBy c -> true;
       case SagaFact.Ended e -> everyStep;
       // After a crash, a condition must not be evaluated again, a timer must not move, and an
       // acknowledged signal must not be lost.
