@@ -152,7 +152,7 @@ final class ConsoleTest {
   }
 
   @Test
-  void steps_without_a_value_are_listed_under_the_names_that_the_graph_shows() throws IOException {
+  void steps_and_options_without_a_value_are_listed() throws IOException {
     var choice =
         steps.firstOf(
             "decision",
