@@ -16,11 +16,13 @@ import io.quorate.saga.Step;
 import io.quorate.saga.StepContext;
 import io.quorate.saga.Steps;
 import io.quorate.saga.TestSagas;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
@@ -47,11 +49,25 @@ final class OrderWithABugTest {
         public void close() {}
       };
 
+  /** Ends each backoff at once, on another thread. */
+  private static final Timers NO_BACKOFF =
+      new Timers() {
+        @Override
+        public Timer after(Duration delay, Runnable task) {
+          Thread.startVirtualThread(task);
+          return () -> {};
+        }
+
+        @Override
+        public void close() {}
+      };
+
   /** A shop whose service fails the given operations of the given orders. */
   private static final class Shop implements AutoCloseable {
     final List<TxId> orders = new ArrayList<>();
     final List<PolicyEvent.Type> events = new ArrayList<>();
     final TestSagas sagas;
+    boolean isAsync;
     private final SagaDefinition<String> saga;
     private final Policy policy;
     private final BiPredicate<String, String> fails;
@@ -76,7 +92,7 @@ final class OrderWithABugTest {
           new Environment(
               "service",
               ticker,
-              NO_TIMEOUTS,
+              NO_BACKOFF,
               CallWatch.ordered(ticker, NO_TIMEOUTS),
               Runnable::run,
               new SplittableRandom(seed)::nextLong);
@@ -85,7 +101,18 @@ final class OrderWithABugTest {
     }
 
     private Step.Work<String> call(String operation) {
-      return (StepContext step, String order) ->
+      return (StepContext step, String order) -> {
+        if (isAsync) {
+          policy
+              .idempotent()
+              .callAsync(
+                  () ->
+                      fails.test(operation, order)
+                          ? CompletableFuture.<String>failedFuture(new IOException("HTTP 500"))
+                          : CompletableFuture.completedFuture(order))
+              .toCompletableFuture()
+              .join();
+        } else {
           policy.call(
               () -> {
                 if (fails.test(operation, order)) {
@@ -93,6 +120,8 @@ final class OrderWithABugTest {
                 }
                 return order;
               });
+        }
+      };
     }
 
     TxId order(String id, String item) {
@@ -136,6 +165,21 @@ final class OrderWithABugTest {
         assertThat(shop.events).as("seed %d", seed).isEmpty();
         assertThat(shop.sagas.outcome(bad))
             .isInstanceOf(operations.equals("hold") ? Outcome.Undone.class : Outcome.Parked.class);
+      }
+    }
+  }
+
+  @Test
+  void the_policys_own_retries_on_other_threads_do_not_open_the_breaker_either() {
+    for (long seed = 0; seed < SEEDS; seed++) {
+      try (Shop shop =
+          new Shop(seed, (operation, item) -> item.equals("bug") && operation.equals("charge"))) {
+        shop.isAsync = true;
+        shop.order("bad/" + seed, "bug");
+        shop.trade(seed, ofMinutes(10));
+
+        assertThat(shop.unfinished()).as("seed %d", seed).isEmpty();
+        assertThat(shop.events).as("seed %d", seed).doesNotContain(PolicyEvent.Type.BREAKER_OPENED);
       }
     }
   }

@@ -35,7 +35,7 @@ abstract class Attempt extends CallWatch.Watched {
   private final long begunNanos;
   private final long slowNanos;
   private final long endNanos;
-  private final boolean isLateRetryOfStep = isLateRetryOfStep();
+  private final boolean isLateRetryOfStep;
 
   /** Whether the breaker has received the result. */
   private volatile boolean counted;
@@ -45,6 +45,7 @@ abstract class Attempt extends CallWatch.Watched {
    *
    * @param granted a permit that the call has waited for, or {@link ConcurrencyGate#REFUSED}
    * @param endNanos the deadline of the whole call
+   * @param isLateRetryOfStep the result of {@link #isLateRetryOfStep()} on the caller's thread
    * @throws CallRefusedException if either rejects the attempt
    */
   Attempt(
@@ -53,7 +54,9 @@ abstract class Attempt extends CallWatch.Watched {
       Importance importance,
       int granted,
       long now,
-      long endNanos) {
+      long endNanos,
+      boolean isLateRetryOfStep) {
+    this.isLateRetryOfStep = isLateRetryOfStep;
     this.environment = environment;
     this.settings = settings;
     ConcurrencyGate gate = settings.gate();
@@ -79,7 +82,7 @@ abstract class Attempt extends CallWatch.Watched {
   }
 
   /** A step with a fixed number of attempts needs the open breaker, whose rejections cost none. */
-  private static boolean isLateRetryOfStep() {
+  static boolean isLateRetryOfStep() {
     var step = io.quorate.core.internal.tx.call.Attempt.current();
     return step != null && step.isRetriedByTime() && step.ref().attempt() > STEP_ATTEMPTS_COUNTED;
   }

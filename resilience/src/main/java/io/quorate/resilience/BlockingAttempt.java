@@ -20,7 +20,7 @@ final class BlockingAttempt extends Attempt {
       int granted,
       long now,
       long endNanos) {
-    super(environment, settings, importance, granted, now, endNanos);
+    super(environment, settings, importance, granted, now, endNanos, isLateRetryOfStep());
   }
 
   @Override
