@@ -3,8 +3,12 @@ package io.quorate.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.docs.TextRules.Text;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -213,13 +217,16 @@ final class TidyTest {
   }
 
   @Test
-  void only_entry_points_are_marked_internal() {
-    List<String> providers =
-        texts.stream()
-            .filter(text -> text.name().contains("/src/main/resources/META-INF/services/"))
-            .flatMap(text -> text.text().lines())
-            .filter(line -> !line.isBlank())
-            .toList();
+  void only_entry_points_are_marked_internal() throws IOException {
+    List<String> providers = new ArrayList<>();
+    for (String module : Repository.modules()) {
+      Path services = Repository.ROOT.resolve(module + "/src/main/resources/META-INF/services");
+      if (Files.isDirectory(services)) {
+        try (Stream<Path> files = Files.list(services)) {
+          files.forEach(file -> providers.addAll(Repository.read(file).lines().toList()));
+        }
+      }
+    }
     assertNoViolations("internal-types", SourceRules.misplacedInternals(main, providers));
     List<Source> marked = parse("@Internal class A {}");
     assertThat(SourceRules.misplacedInternals(marked, List.of())).hasSize(1);
