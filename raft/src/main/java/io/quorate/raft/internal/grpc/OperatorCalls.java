@@ -68,6 +68,7 @@ public final class OperatorCalls {
     }
   }
 
+  /** Calls a method on an open channel, and blocks until it responds. */
   public static byte[] call(
       ManagedChannel channel,
       MethodDescriptor<InputStream, ByteBuffer> method,
