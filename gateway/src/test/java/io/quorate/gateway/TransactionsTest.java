@@ -204,7 +204,8 @@ class TransactionsTest {
   private Verdict guardedCall(Transport transport, String tx, Phase phase, String item) {
     BranchRef ref = new BranchRef(new TxId(tx), "stock", phase, 1, new Epoch("orders", 1), STARTED);
     Situation situation =
-        new Situation(new Check.Guarded(false), phase, false, true, false, false, false, false);
+        new Situation(
+            new Check.Guarded(false), phase, false, true, false, false, false, false, false);
     return CallRules.perform(
         ref,
         situation,

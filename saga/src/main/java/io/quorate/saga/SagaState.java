@@ -157,7 +157,8 @@ record SagaState<I>(
         step.kind() == StepKind.RETRIABLE,
         !(isUndo ? step.undoRetry() : step.retry()).allowsAfter(1),
         undoesSuccess,
-        /* isDelivery= */ false);
+        /* isDelivery= */ false,
+        replaying());
   }
 
   /** Returns the reference for the next call of a step. */

@@ -104,6 +104,13 @@ final class SagaSimulationTest {
     assertThat(Simulation.run(Kind.SAGA, seed, SimTrace.hashed()).violation()).isNull();
   }
 
+  @ParameterizedTest
+  @CsvSource({"13370874396145", "13370874396220"})
+  @Tag("integration")
+  void a_replayed_step_that_refuses_after_its_change_starts_no_rollback(long seed) {
+    assertThat(Simulation.run(Kind.SAGA, seed, SimTrace.hashed()).violation()).isNull();
+  }
+
   /** Runs a seed that has found a fault without variations, which would change its events. */
   private static EventLoop.@Nullable Violation replayRegression(Kind kind, long seed) {
     assertThat(Variations.draw(seed)).isEqualTo(Variations.NONE);

@@ -12,6 +12,8 @@ import io.quorate.core.tx.Phase;
  * @param undoesSuccess whether this is the cancel of an action that reported success
  * @param isDelivery whether this is a confirm or cancel of TCC, which by default is retried without
  *     limit after an ordinary failure, but parked if it stays in progress
+ * @param isReplay whether a crash may have lost this action's success and that of later ones, which
+ *     a rollback would miss. Then only a participant's refusal shows that it has never succeeded
  */
 public record Situation(
     Check check,
@@ -21,4 +23,5 @@ public record Situation(
     boolean isRetriable,
     boolean isOnlyAttempt,
     boolean undoesSuccess,
-    boolean isDelivery) {}
+    boolean isDelivery,
+    boolean isReplay) {}
