@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { accessibilityFindings } from '../test/browser.ts';
-import { openDemo } from './demo.ts';
+import { openDemo, PHONE, smallTargets } from './demo.ts';
 
-const demo = await openDemo('--orders=1500', '--etcd-nodes=3', '--seed=1');
+const demo = await openDemo('--stay', '--orders=1500', '--etcd-nodes=3', '--seed=1');
 after(demo.close);
 const { page, problems } = await demo.open();
 
@@ -27,10 +27,23 @@ test('a visitor kills an order replica, sees the takeover, and opens one of its 
   const [saga] = await Promise.all([page.context().waitForEvent('page'), link.click()]);
   await saga.getByRole('heading', { name: id }).waitFor();
   await saga.getByText(/Transaction (done|undone|rolled back)/).waitFor();
+  const timeline = (await saga.locator('.timeline strong').allInnerTexts()).join(', ');
+  assert.match(timeline, /^Started, (.*, )?Taken over by order-2, (.*, )?Transaction (done|rolled back)$/);
+  assert.deepEqual(await accessibilityFindings(saga), []);
+  await saga.getByRole('link', { name: 'Transaction console' }).click();
+  await saga.locator('#graph').waitFor();
   await saga.close();
   await page.mouse.move(0, 0);
   await node('order-1', 'running').waitFor();
   await node('stock-2', /[1-9]\d* calls\/s/).waitFor();
+});
+
+test('on a phone, every control is large enough for a finger, and the page fits', async () => {
+  const phone = (await demo.open(PHONE)).page;
+  await phone.locator('#events a').first().waitFor();
+  assert.deepEqual(await smallTargets(phone), []);
+  assert.equal(await phone.evaluate(() => document.documentElement.scrollWidth), PHONE.viewport.width);
+  await phone.close();
 });
 
 test('the map shows PostgreSQL, and the same rates as the table', async () => {
@@ -76,9 +89,11 @@ test('a killed service opens the circuit breakers, which close when it has resta
 });
 
 test("every invariant holds after the visitor's faults, and orders continue", async () => {
-  assert.match((await demo.awaitLine(/. (.*) invariants (hold|are broken)/))[0], /invariants hold/);
-  await page.locator('#invariants .tone-LATER').first().waitFor({ state: 'detached' });
-  assert.equal(await page.locator('#invariants .tone-HOLDS').count(), 19);
+  assert.match((await demo.awaitLine(/\d+ restarted.*/))[0], /^2 restarted, 0 not found$/);
+  const [verdict, count] = await demo.awaitLine(/(\d+) invariants (hold|are broken)/);
+  assert.match(verdict, /invariants hold/);
+  await page.locator('#audit', { hasText: verdict }).waitFor();
+  assert.equal(await page.locator('#invariants .tone-HOLDS').count(), Number(count));
   await page.locator('#orders').getByText(/order-00(1[5-9]|[2-9])/).first().waitFor();
   assert.deepEqual([...problems, ...(await accessibilityFindings(page))], []);
 });

@@ -1,12 +1,12 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { chromium, type BrowserContextOptions } from 'playwright-core';
+import { chromium, type BrowserContextOptions, type Page } from 'playwright-core';
 import { REPOSITORY } from '../build/folders.ts';
 
-/** Starts `./quorate demo --stay` with more options, and Chromium. `QUORATE` names another launcher. */
+/** Starts `./quorate demo` with some options, and Chromium. `QUORATE` names another launcher. */
 export async function openDemo(...options: string[]) {
-  const demo = spawn(process.env.QUORATE ?? './quorate', ['demo', '--stay', ...options], {
+  const demo = spawn(process.env.QUORATE ?? './quorate', ['demo', ...options], {
     cwd: REPOSITORY,
     stdio: ['ignore', 'pipe', 'inherit'],
   });
@@ -51,5 +51,18 @@ export async function openDemo(...options: string[]) {
     await exited;
   }
 
-  return { shopUrl, awaitLine, open, close };
+  return { shopUrl, awaitLine, exited, open, close };
+}
+
+/** A phone, as the options of `open`. */
+export const PHONE = { viewport: { width: 390, height: 844 }, isMobile: true, hasTouch: true };
+
+/** Returns the controls and links of a page that are too small for a finger. */
+export function smallTargets(page: Page) {
+  return page.locator('a, button, input, select').evaluateAll((targets) =>
+    targets.flatMap((target) => {
+      const { width, height } = target.getBoundingClientRect();
+      return Math.round(Math.min(width, height)) < 44 ? `${target.textContent || target.id}: ${width} × ${height}` : [];
+    }),
+  );
 }

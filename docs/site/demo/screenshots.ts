@@ -8,7 +8,7 @@ import { openDemo } from './demo.ts';
 const [BEFORE_KILL_MS, AFTER_TAKEOVER_MS] = [65_000, 35_000];
 const viewport = { width: 1400, height: 1016 };
 
-const demo = await openDemo('--orders=300', '--no-kill', '--etcd-nodes=3', '--seed=1');
+const demo = await openDemo('--stay', '--orders=300', '--no-kill', '--etcd-nodes=3', '--seed=1');
 try {
   const { page } = await demo.open({ viewport });
   await page.getByLabel('Product views routed to the canary').fill('50');

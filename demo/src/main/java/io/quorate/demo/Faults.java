@@ -137,7 +137,8 @@ final class Faults {
         victim == Victim.ORDER
             ? awaitTakeover(before.getRecovered(), beganNanos)
             : before.getUnfinished();
-    return new Kill(victim, node.name(), pid, port, answered, inFlight, prepared, recoveryTime);
+    return new Kill(
+        victim, node.name(), pid, port != 0, answered, inFlight, prepared, recoveryTime);
   }
 
   /** Waits until the replicas have resumed the sagas of a killed one, and returns their number. */

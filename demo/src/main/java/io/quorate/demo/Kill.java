@@ -2,25 +2,27 @@ package io.quorate.demo;
 
 import io.quorate.demo.load.Victim;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The measurements from killing and restarting one process.
  *
- * @param victim the service
- * @param process the name of the replica
+ * @param victim the service, or null for the gateway and etcd
+ * @param process the name of the node
  * @param pid the id of the killed process
- * @param port the port of the restarted process, or 0 if it did not register
+ * @param isFound whether the restarted process has registered; the gateway and etcd keep their
+ *     addresses, and only need to be ready
  * @param afterAnswers the number of orders completed before the kill
- * @param inFlight the number of sagas taken over from an order replica; for any other service, the
- *     number of unfinished transactions
- * @param prepared the number of prepared transactions that the process left behind
- * @param recoveryTime the time from the kill until the restarted process was registered
+ * @param inFlight the number of sagas taken over after a scripted kill of an order replica;
+ *     otherwise the number of unfinished transactions
+ * @param prepared the number of prepared transactions that a scripted kill left behind
+ * @param recoveryTime the time from the kill until the restarted process was found
  */
 record Kill(
-    Victim victim,
+    @Nullable Victim victim,
     String process,
     long pid,
-    int port,
+    boolean isFound,
     int afterAnswers,
     int inFlight,
     int prepared,

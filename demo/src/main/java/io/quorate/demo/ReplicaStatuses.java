@@ -26,19 +26,23 @@ final class ReplicaStatuses implements AutoCloseable {
   private record Connected(int port, ManagedChannel channel) {}
 
   private final Map<String, Connected> replicas = new ConcurrentHashMap<>();
+  private final Map<Long, StandingReply> latestByPid = new ConcurrentHashMap<>();
 
   /** Returns the status of a replica, or empty if it is not running or does not respond. */
   Optional<StandingReply> of(Node replica) {
     if (replica.state() != Node.State.RUNNING) {
       return Optional.empty();
     }
+    long pid = replica.pid();
     ManagedChannel channel =
         replicas.compute(replica.name(), (name, known) -> connect(known, replica.port())).channel();
     try {
-      return Optional.of(
+      StandingReply status =
           OrdersGrpc.newBlockingStub(channel)
               .withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-              .standing(StandingRequest.getDefaultInstance()));
+              .standing(StandingRequest.getDefaultInstance());
+      latestByPid.put(pid, status);
+      return Optional.of(status);
     } catch (StatusRuntimeException unavailable) {
       return Optional.empty();
     }
@@ -58,20 +62,19 @@ final class ReplicaStatuses implements AutoCloseable {
   }
 
   /**
-   * Sums the replicas' counters. The numbers of unfinished and parked transactions are taken from
-   * one replica, because all replicas read them from the same log.
+   * Sums the replicas' counters, including the last ones seen of each process that was killed. The
+   * numbers of unfinished and parked transactions are taken from one replica, because all replicas
+   * read them from the same log.
    */
   StandingReply sum(List<Node> nodes) {
     StandingReply.Builder sum = StandingReply.newBuilder();
     for (Node node : nodes) {
-      of(node)
-          .ifPresent(
-              one ->
-                  sum.setUnfinished(one.getUnfinished())
-                      .setParked(one.getParked())
-                      .setRecovered(sum.getRecovered() + one.getRecovered())
-                      .setRetried(sum.getRetried() + one.getRetried())
-                      .setUnavailable(sum.getUnavailable() + one.getUnavailable()));
+      of(node).ifPresent(one -> sum.setUnfinished(one.getUnfinished()).setParked(one.getParked()));
+    }
+    for (StandingReply one : latestByPid.values()) {
+      sum.setRecovered(sum.getRecovered() + one.getRecovered())
+          .setRetried(sum.getRetried() + one.getRetried())
+          .setUnavailable(sum.getUnavailable() + one.getUnavailable());
     }
     return sum.build();
   }

@@ -40,8 +40,10 @@ final class Report {
   /** Prints the report and returns whether every invariant holds. */
   boolean print(
       Answers answers, List<Kill> kills, @Nullable Outage outage, List<Finding> findings) {
-    screen.heading("Answers to the clients");
-    outcomes(answers.all().values()).forEach(screen::line);
+    if (answers.count() > 0) {
+      screen.heading("Answers to the clients");
+      outcomes(answers.all().values()).forEach(screen::line);
+    }
     if (!kills.isEmpty()) {
       screen.heading("Killed with SIGKILL");
       killed(kills, outage).forEach(screen::line);

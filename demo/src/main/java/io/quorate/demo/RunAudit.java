@@ -12,30 +12,29 @@ import org.jspecify.annotations.Nullable;
 final class RunAudit {
   private RunAudit() {}
 
-  /** Checks that each kill interrupted orders and that each restarted service registered again. */
-  static List<Finding> ofKills(List<Victim> victims, List<Kill> kills) {
+  /** Checks that each scripted kill interrupted orders. */
+  static Finding ofKills(List<Victim> victims, List<Kill> kills) {
     List<String> missed = new ArrayList<>();
     for (Victim victim : victims) {
       if (kills.stream().noneMatch(kill -> kill.victim() == victim && kill.inFlight() > 0)) {
         missed.add(victim.lowerName());
       }
     }
-    List<String> lost =
-        kills.stream()
-            .filter(kill -> kill.port() == 0)
-            .map(kill -> kill.victim().lowerName())
-            .toList();
-    return List.of(
-        new Finding(
-                "each kill interrupted orders",
-                "%d kills, %d without orders in progress%s"
-                    .formatted(victims.size(), missed.size(), names(missed)),
-                missed.isEmpty())
-            .ofCoverage(),
-        new Finding(
-            "every restarted service was found at its new address",
-            "%d restarted, %d not found%s".formatted(kills.size(), lost.size(), names(lost)),
-            lost.isEmpty()));
+    return new Finding(
+            "each kill interrupted orders",
+            "%d scripted kills, %d without orders in progress%s"
+                .formatted(victims.size(), missed.size(), names(missed)),
+            missed.isEmpty())
+        .ofCoverage();
+  }
+
+  /** Checks that each killed process was found again after its restart. */
+  static Finding ofRestarts(List<Kill> kills) {
+    List<String> lost = kills.stream().filter(kill -> !kill.isFound()).map(Kill::process).toList();
+    return new Finding(
+        "every restarted service was found at its new address",
+        "%d restarted, %d not found%s".formatted(kills.size(), lost.size(), names(lost)),
+        lost.isEmpty());
   }
 
   /** Checks that a kill left prepared transactions for the other replica to commit. */

@@ -25,6 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The demo's script: starts the shop, places orders, injects faults, and audits the result. */
 final class Scenario {
@@ -94,7 +96,7 @@ final class Scenario {
           String.format(Locale.ROOT, "http://127.0.0.1:%d/shop", shop.gateway().port());
       screen.event("page", "to order yourself: " + shopUrl);
       boolean hasPage = options.stay() || !options.headless();
-      VisitorControls controls = new VisitorControls(shop, screen);
+      VisitorControls controls = new VisitorControls(shop, answers, screen, ticker);
       try (Load load = new Load(mix, answers, shop, screen, ticker);
           LivePage page =
               hasPage
@@ -112,17 +114,17 @@ final class Scenario {
           // The databases show why the orders are stuck.
           screen.event("stalled", String.valueOf(stalled.getMessage()));
           List<Finding> findings = Audit.of(databases, answers, mix.orders(), shop.status());
-          new Report(screen).print(answers, faults.kills(), faults.outage(), findings);
+          report(allKills(faults, controls), faults.outage(), findings, page);
           return false;
         }
         if (!options.stay()) {
           controls.disable();
         }
-        List<Finding> findings = audit(shop, databases);
-        boolean passed =
-            new Report(screen).print(answers, faults.kills(), faults.outage(), findings);
+        StandingReply status = awaitIdle(shop, databases);
+        List<Kill> kills = allKills(faults, controls);
+        runFindings.add(RunAudit.ofRestarts(kills));
+        boolean passed = report(kills, faults.outage(), audit(shop, databases, status), page);
         if (page != null && options.stay()) {
-          page.showAudit(findings);
           screen.line("");
           screen.event("stay", "ten orders per second until Ctrl-C; watch them at " + page.url());
           load.keepPlacing();
@@ -130,6 +132,21 @@ final class Scenario {
         return passed;
       }
     }
+  }
+
+  /** Returns the kills of the script and of visitors, once their processes have restarted. */
+  private static List<Kill> allKills(Faults faults, VisitorControls controls)
+      throws InterruptedException {
+    return Stream.concat(faults.kills().stream(), controls.awaitRepairs().stream()).toList();
+  }
+
+  /** Shows the audit on the page and on the screen, and returns whether every invariant holds. */
+  private boolean report(
+      List<Kill> kills, @Nullable Outage outage, List<Finding> findings, @Nullable LivePage page) {
+    if (page != null) {
+      page.showAudit(findings);
+    }
+    return new Report(screen).print(answers, kills, outage, findings);
   }
 
   private void placeOrders(Shop shop, Load load, Faults faults)
@@ -157,7 +174,7 @@ final class Scenario {
             mix.orders(),
             seconds,
             mix.orders() / seconds));
-    runFindings.addAll(RunAudit.ofKills(options.kills(), faults.kills()));
+    runFindings.add(RunAudit.ofKills(options.kills(), faults.kills()));
     if (options.kills().contains(Victim.ORDER) && shop.settles()) {
       runFindings.add(RunAudit.ofSettlement(faults.kills()));
     }
@@ -210,9 +227,8 @@ final class Scenario {
             (ticker.nanos() - began) / 1e9));
   }
 
-  private List<Finding> audit(Shop shop, Databases databases)
+  private List<Finding> audit(Shop shop, Databases databases, StandingReply status)
       throws IOException, InterruptedException, SQLException {
-    StandingReply status = awaitIdle(shop, databases);
     if (!options.stay()) {
       shop.shutDown();
       screen.event(

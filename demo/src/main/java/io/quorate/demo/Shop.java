@@ -27,6 +27,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -149,6 +150,13 @@ final class Shop implements AutoCloseable {
     return replicas(service).getFirst();
   }
 
+  /** Returns the service that a node runs, or empty for the gateway and etcd. */
+  Optional<Victim> serviceOf(Node node) {
+    return node == canaryStock
+        ? Optional.of(Victim.STOCK)
+        : services.keySet().stream().filter(service -> replicas(service).contains(node)).findAny();
+  }
+
   Etcd etcd() {
     return etcd;
   }
@@ -223,14 +231,12 @@ final class Shop implements AutoCloseable {
     }
   }
 
-  /** Returns the combined status of the order replicas that are running. */
+  /** Returns the combined status of the order replicas. */
   StandingReply status() {
     return replicaStatuses.sum(replicas(Victim.ORDER));
   }
 
-  /**
-   * Returns how many calls by clients and running order replicas failed with {@code UNAVAILABLE}.
-   */
+  /** Returns how many calls by clients and order replicas failed with {@code UNAVAILABLE}. */
   long unavailable() {
     return customers.unavailable() + channels.unavailable() + status().getUnavailable();
   }

@@ -1,6 +1,9 @@
 package io.quorate.demo;
 
+import io.quorate.core.time.Ticker;
 import io.quorate.demo.live.Controls;
+import io.quorate.demo.load.Answers;
+import io.quorate.demo.load.Victim;
 import io.quorate.demo.process.Node;
 import io.quorate.demo.view.Screen;
 import io.quorate.demo.wire.StandingReply;
@@ -8,7 +11,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Injects the faults that a visitor of the live page asks for, and heals them. Thread-safe. */
 final class VisitorControls implements Controls {
@@ -18,12 +23,18 @@ final class VisitorControls implements Controls {
   private static final Duration RESUME_AFTER = Duration.ofSeconds(8);
 
   private final Shop shop;
+  private final Answers answers;
   private final Screen screen;
+  private final Ticker ticker;
+  private final Queue<Thread> repairs = new ConcurrentLinkedQueue<>();
+  private final Queue<Kill> kills = new ConcurrentLinkedQueue<>();
   private volatile boolean isDisabled;
 
-  VisitorControls(Shop shop, Screen screen) {
+  VisitorControls(Shop shop, Answers answers, Screen screen, Ticker ticker) {
     this.shop = shop;
+    this.answers = answers;
     this.screen = screen;
+    this.ticker = ticker;
   }
 
   @Override
@@ -48,10 +59,23 @@ final class VisitorControls implements Controls {
 
   @Override
   public void kill(Node node) {
+    int unfinished = shop.status().getUnfinished();
     takeControl();
     requireRunning(node, node.tryKill());
+    long pid = node.pid();
+    int answered = answers.count();
+    long killedNanos = ticker.nanos();
     screen.event("visitor", "killed " + node.name());
-    heal(RESTART_AFTER, node::start);
+    heal(
+        RESTART_AFTER,
+        () -> {
+          node.start();
+          Victim service = shop.serviceOf(node).orElse(null);
+          boolean isFound = service == null || shop.awaitPort(service, node) != 0;
+          Duration downtime = Duration.ofNanos(ticker.nanos() - killedNanos);
+          kills.add(
+              new Kill(service, node.name(), pid, isFound, answered, unfinished, 0, downtime));
+        });
   }
 
   @Override
@@ -100,15 +124,24 @@ final class VisitorControls implements Controls {
   }
 
   private void heal(Duration after, Repair repair) {
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            Thread.sleep(after);
-            repair.run();
-          } catch (IOException | InterruptedException | IllegalStateException failed) {
-            screen.event("failed", failed.toString());
-          }
-        });
+    repairs.add(
+        Thread.startVirtualThread(
+            () -> {
+              try {
+                Thread.sleep(after);
+                repair.run();
+              } catch (IOException | InterruptedException | IllegalStateException failed) {
+                screen.event("failed", failed.toString());
+              }
+            }));
+  }
+
+  /** Waits until every killed or paused process is running again, and returns the kills. */
+  List<Kill> awaitRepairs() throws InterruptedException {
+    for (Thread repair = repairs.poll(); repair != null; repair = repairs.poll()) {
+      repair.join();
+    }
+    return List.copyOf(kills);
   }
 
   /** Rejects further faults. Those in progress are still healed. */

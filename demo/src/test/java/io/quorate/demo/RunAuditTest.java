@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 final class RunAuditTest {
   private static final Duration TIME = Duration.ofSeconds(15);
 
-  private static Kill kill(Victim victim, int port, int inFlight) {
-    return new Kill(victim, victim.lowerName(), 1, port, 10, inFlight, 0, TIME);
+  private static Kill kill(Victim victim, boolean isFound, int inFlight) {
+    return new Kill(victim, victim.lowerName(), 1, isFound, 10, inFlight, 0, TIME);
   }
 
   private static Outage outage(int answered, long unavailable) {
@@ -31,20 +31,20 @@ final class RunAuditTest {
   @Test
   void at_least_one_kill_of_each_victim_must_interrupt_orders() {
     List<Victim> victims = List.of(Victim.ORDER, Victim.STOCK);
-    Kill order = kill(Victim.ORDER, 4_000, 9);
-    Kill missed = kill(Victim.STOCK, 4_001, 0);
-    assertThat(broken(RunAudit.ofKills(victims, List.of(order, missed))))
+    Kill order = kill(Victim.ORDER, true, 9);
+    Kill missed = kill(Victim.STOCK, true, 0);
+    assertThat(broken(List.of(RunAudit.ofKills(victims, List.of(order, missed)))))
         .containsExactly(
-            "each kill interrupted orders: 2 kills, 1 without orders in progress: stock");
-    Kill again = kill(Victim.STOCK, 4_002, 1);
-    assertThat(broken(RunAudit.ofKills(victims, List.of(order, missed, again)))).isEmpty();
+            "each kill interrupted orders: 2 scripted kills, 1 without orders in progress: stock");
+    Kill again = kill(Victim.STOCK, true, 1);
+    assertThat(RunAudit.ofKills(victims, List.of(order, missed, again)).holds()).isTrue();
   }
 
   @Test
   void a_kill_has_to_leave_a_settlement_prepared() {
-    Kill between = new Kill(Victim.ORDER, "order-1", 1, 4_000, 10, 9, 2, TIME);
+    Kill between = new Kill(Victim.ORDER, "order-1", 1, true, 10, 9, 2, TIME);
     assertThat(RunAudit.ofSettlement(List.of(between)).holds()).isTrue();
-    assertThat(RunAudit.ofSettlement(List.of(kill(Victim.ORDER, 4_000, 9))).holds()).isFalse();
+    assertThat(RunAudit.ofSettlement(List.of(kill(Victim.ORDER, true, 9))).holds()).isFalse();
   }
 
   @Test
@@ -58,10 +58,12 @@ final class RunAuditTest {
 
   @Test
   void a_restarted_service_must_be_discovered_at_its_new_address() {
+    Kill gateway = new Kill(null, "gateway", 1, true, 10, 9, 0, TIME);
+    assertThat(RunAudit.ofRestarts(List.of(gateway)).holds()).isTrue();
     assertThat(
-            broken(RunAudit.ofKills(List.of(Victim.PAYMENT), List.of(kill(Victim.PAYMENT, 0, 9)))))
+            broken(List.of(RunAudit.ofRestarts(List.of(gateway, kill(Victim.PAYMENT, false, 9))))))
         .containsExactly(
-            "every restarted service was found at its new address: 1 restarted, 1 not found:"
+            "every restarted service was found at its new address: 2 restarted, 1 not found:"
                 + " payment");
   }
 

@@ -28,8 +28,8 @@ final class LiveAudit {
   private final Answers answers;
   private volatile List<Finding> latestFindings = List.of();
 
-  /** The findings of the audit that ran while no order was in flight. */
-  private volatile List<Finding> atRest = List.of();
+  /** The findings of the final audit, which also covers the run itself; empty until then. */
+  private volatile List<Finding> finalFindings = List.of();
 
   LiveAudit(Databases databases, Answers answers) {
     this.databases = databases;
@@ -51,22 +51,31 @@ final class LiveAudit {
     return Duration.ofNanos(Math.max(INTERVAL_MIN.toNanos(), 10 * (System.nanoTime() - began)));
   }
 
-  void setAtRest(List<Finding> findings) {
-    atRest = List.copyOf(findings);
+  void setFinal(List<Finding> findings) {
+    finalFindings = List.copyOf(findings);
+    latestFindings = finalFindings;
   }
 
   List<Invariant> invariants() {
+    List<Finding> audited = finalFindings;
+    return audited.isEmpty()
+        ? latestFindings.stream().map(LiveAudit::inFlight).toList()
+        : audited.stream().map(finding -> of(updated(finding))).toList();
+  }
+
+  private static Invariant inFlight(Finding finding) {
+    return finding.kind() == Finding.Kind.ALWAYS
+        ? of(finding)
+        : new Invariant(finding.promise(), "", "LATER");
+  }
+
+  /** Returns the latest result of an invariant, unless the final audit has found it broken. */
+  private Finding updated(Finding audited) {
     return latestFindings.stream()
-        .map(
-            finding ->
-                finding.kind() == Finding.Kind.ALWAYS
-                    ? of(finding)
-                    : atRest.stream()
-                        .filter(earlier -> earlier.promise().equals(finding.promise()))
-                        .map(LiveAudit::of)
-                        .findAny()
-                        .orElse(new Invariant(finding.promise(), "", "LATER")))
-        .toList();
+        .filter(latest -> latest.kind() == Finding.Kind.ALWAYS && audited.holds())
+        .filter(latest -> latest.promise().equals(audited.promise()))
+        .findAny()
+        .orElse(audited);
   }
 
   private static Invariant of(Finding finding) {

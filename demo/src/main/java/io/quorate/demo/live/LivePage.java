@@ -7,6 +7,7 @@ import com.google.gson.Gson;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.quorate.core.time.Ticker;
 import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
 import io.quorate.core.tx.remote.http.TxConsole;
@@ -18,6 +19,7 @@ import io.quorate.demo.load.Answers;
 import io.quorate.demo.order.Pricing;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -33,6 +35,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 /** Serves the live page, its API and a read-only transaction console, on loopback. */
 public final class LivePage implements AutoCloseable {
   private static final Duration SCRAPE_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration CLOSE_POLL_INTERVAL = Duration.ofMillis(50);
   private static final int REQUEST_BYTES_MAX = 1_024;
   private static final Pattern FILE = Pattern.compile("/[a-z]+\\.(html|css|js)");
   private static final Pattern LOOPBACK = Pattern.compile("(127\\.0\\.0\\.1|localhost)(:\\d+)?");
@@ -44,10 +47,12 @@ public final class LivePage implements AutoCloseable {
   private final Map<String, String> urls;
   private final LiveAudit audit;
   private final StatusClient status = new StatusClient();
+  private final Viewers viewers = new Viewers(Ticker.system());
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final JdbcTransactionLog log;
   private final HttpServer server;
   private volatile Snapshot snapshot;
+  private volatile boolean isClosing;
 
   /**
    * Starts serving.
@@ -102,9 +107,9 @@ public final class LivePage implements AutoCloseable {
     return String.format(Locale.ROOT, "http://127.0.0.1:%d/", server.getAddress().getPort());
   }
 
-  /** Shows the results of the invariants that can only be checked while no order is in flight. */
+  /** Shows the results of the final audit. */
   public void showAudit(List<Finding> findings) {
-    audit.setAtRest(findings);
+    audit.setFinal(findings);
   }
 
   private void handle(HttpExchange exchange) throws IOException {
@@ -119,7 +124,7 @@ public final class LivePage implements AutoCloseable {
       } else if (path.equals("/api/action")) {
         act(exchange);
       } else if (path.equals("/api/state")) {
-        respond(exchange, 200, "json", state());
+        serveState(exchange);
       } else {
         serveFile(exchange, path.equals("/") ? "/index.html" : path);
       }
@@ -148,7 +153,14 @@ public final class LivePage implements AutoCloseable {
     }
   }
 
-  private String state() {
+  private void serveState(HttpExchange exchange) throws IOException {
+    boolean isLast = isClosing;
+    respond(exchange, 200, "json", state(isLast));
+    // Each tab identifies itself by its query.
+    viewers.served(requireNonNullElse(exchange.getRequestURI().getRawQuery(), ""), isLast);
+  }
+
+  private String state(boolean isLast) {
     List<OrderView> orders =
         answers.latest().stream()
             .map(
@@ -163,13 +175,22 @@ public final class LivePage implements AutoCloseable {
     return new Gson()
         .toJson(
             Map.of(
-                "system", snapshot,
-                "orders", orders,
-                "answered", answers.count(),
-                "invariants", audit.invariants(),
-                "delay", shop.delayMillis(),
-                "canary", shop.canaryPercent(),
-                "urls", urls));
+                "system",
+                snapshot,
+                "orders",
+                orders,
+                "answered",
+                answers.count(),
+                "invariants",
+                audit.invariants(),
+                "delay",
+                shop.delayMillis(),
+                "canary",
+                shop.canaryPercent(),
+                "urls",
+                urls,
+                "ended",
+                isLast));
   }
 
   private static void serveFile(HttpExchange exchange, String path) throws IOException {
@@ -195,11 +216,22 @@ public final class LivePage implements AutoCloseable {
     headers.set("Cache-Control", "no-store");
     byte[] body = text.getBytes(UTF_8);
     exchange.sendResponseHeaders(status, body.length);
-    exchange.getResponseBody().write(body);
+    try (OutputStream out = exchange.getResponseBody()) {
+      out.write(body);
+    }
   }
 
+  /** Stops serving once every open tab has received the last state, with the final audit. */
   @Override
   public void close() {
+    isClosing = true;
+    try {
+      while (viewers.isAnyWaiting()) {
+        Thread.sleep(CLOSE_POLL_INTERVAL);
+      }
+    } catch (InterruptedException hurried) {
+      Thread.currentThread().interrupt();
+    }
     server.stop(0);
     threads.shutdownNow();
     status.close();

@@ -7,6 +7,7 @@ import io.quorate.demo.live.Snapshot.Event;
 import io.quorate.demo.live.Snapshot.Link;
 import io.quorate.demo.live.Snapshot.NodeView;
 import io.quorate.demo.live.Snapshot.Point;
+import io.quorate.demo.live.Snapshot.Saga;
 import io.quorate.demo.order.OrderReplica;
 import io.quorate.demo.process.Node;
 import java.util.ArrayDeque;
@@ -149,9 +150,12 @@ final class Monitor {
               long total = replicaStatus.getRecovered();
               long newTakeovers = total - requireNonNullElse(recoveredByPid.put(pid, total), 0L);
               if (newTakeovers > 0) {
-                List<String> ids =
-                    replicaStatus.getRecoveredIdsList().stream().limit(newTakeovers).toList();
-                addEvent("TAKEOVER", replica, Long.toString(newTakeovers), ids);
+                List<Saga> sagas =
+                    replicaStatus.getTakeoversList().stream()
+                        .limit(newTakeovers)
+                        .map(saga -> new Saga(saga.getId(), saga.getLastEventMillis()))
+                        .toList();
+                addEvent("TAKEOVER", replica, Long.toString(newTakeovers), sagas);
               }
             });
   }
@@ -183,7 +187,7 @@ final class Monitor {
     return before != null && !before.equals(value.toString());
   }
 
-  private void addEvent(String kind, Node node, String detail, List<String> sagas) {
+  private void addEvent(String kind, Node node, String detail, List<Saga> sagas) {
     events.addFirst(new Event(elapsedSeconds(), kind, node.name(), detail, sagas));
     if (events.size() > EVENTS_MAX) {
       events.removeLast();

@@ -54,5 +54,12 @@ record Snapshot(
    *     {@code BREAKER_CLOSED}
    * @param detail the number of sagas that were taken over, or the service behind a breaker
    */
-  record Event(double second, String kind, String node, String detail, List<String> sagas) {}
+  record Event(double second, String kind, String node, String detail, List<Saga> sagas) {}
+
+  /**
+   * A saga that was taken over.
+   *
+   * @param lastEventMillis the time of its last event before the takeover, since the epoch
+   */
+  record Saga(String id, long lastEventMillis) {}
 }

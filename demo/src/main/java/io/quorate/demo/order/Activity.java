@@ -1,5 +1,7 @@
 package io.quorate.demo.order;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.core.tx.Epoch;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.log.LogRecord;
@@ -9,7 +11,10 @@ import io.quorate.core.tx.machine.TxEvent;
 import io.quorate.core.tx.machine.TxObserver;
 import io.quorate.core.tx.machine.UnreadableHistoryException;
 import io.quorate.demo.wire.StandingReply;
+import io.quorate.demo.wire.Takeover;
 import io.quorate.saga.SagaDefinition;
+import io.quorate.saga.SagaTimeline;
+import java.time.Instant;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -30,14 +35,14 @@ import org.slf4j.LoggerFactory;
 final class Activity implements TxObserver {
   private static final Logger LOGGER = LoggerFactory.getLogger(Activity.class);
 
-  private static final int IDS_MAX = 5;
+  private static final int LATEST_MAX = 5;
 
   private final TransactionLog log;
   private final SagaDefinition<?> saga;
   private final Executor reader;
   private final LongAdder retried = new LongAdder();
   private final LongAdder takenOver = new LongAdder();
-  private final Deque<String> takenOverIds = new ConcurrentLinkedDeque<>();
+  private final Deque<Takeover> latest = new ConcurrentLinkedDeque<>();
 
   /**
    * Creates the observer.
@@ -63,8 +68,9 @@ final class Activity implements TxObserver {
   private void countIfTakeover(TxEvent.Recovered resumed) {
     try {
       // The saga is running again, so only its first records show the state in which it was found.
-      if (hadOwner(log.read(resumed.tx()).subList(0, resumed.records()))) {
-        count(resumed.tx().value());
+      List<LogRecord> history = log.read(resumed.tx()).subList(0, resumed.records());
+      if (hadOwner(history)) {
+        count(resumed.tx().value(), history);
         LOGGER.info("saga taken over tx={} records={}", resumed.tx(), resumed.records());
       }
     } catch (UnreadableHistoryException | RuntimeException failed) {
@@ -82,10 +88,12 @@ final class Activity implements TxObserver {
     return !awaitsApproval && history.getLast().kind() != LogRecord.Kind.PARK;
   }
 
-  private void count(String id) {
-    takenOverIds.addFirst(id);
-    if (takenOverIds.size() > IDS_MAX) {
-      takenOverIds.pollLast();
+  private void count(String id, List<LogRecord> history) throws UnreadableHistoryException {
+    Instant lastEvent = requireNonNull(new SagaTimeline().read(history).events().getLast().at());
+    latest.addFirst(
+        Takeover.newBuilder().setId(id).setLastEventMillis(lastEvent.toEpochMilli()).build());
+    if (latest.size() > LATEST_MAX) {
+      latest.pollLast();
     }
     takenOver.increment();
   }
@@ -94,7 +102,7 @@ final class Activity implements TxObserver {
   StandingReply.Builder standing() {
     return StandingReply.newBuilder()
         .setRecovered(takenOver.sum())
-        .addAllRecoveredIds(takenOverIds)
+        .addAllTakeovers(latest)
         .setRetried(retried.sum());
   }
 }

@@ -1,8 +1,12 @@
 package io.quorate.demo.live;
 
+import static io.quorate.testsupport.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.quorate.demo.check.Finding;
 import io.quorate.demo.database.Databases;
 import io.quorate.demo.load.Answers;
 import io.quorate.demo.process.Node;
@@ -10,6 +14,7 @@ import io.quorate.demo.wire.StandingReply;
 import io.quorate.harness.Command;
 import io.quorate.harness.Postgres;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.Socket;
 import java.net.URI;
 import java.util.List;
@@ -35,6 +40,7 @@ final class LivePageTest {
   private static final String JSON = "Content-Type: application/json";
 
   private final RecordingShop shop = new RecordingShop();
+  private Databases databases;
   private LivePage page;
   private String host;
 
@@ -84,7 +90,7 @@ final class LivePageTest {
 
   @BeforeAll
   void start() throws Exception {
-    Databases databases = new Databases(Postgres.shared().url(Postgres.USER), "_live");
+    databases = new Databases(Postgres.shared().url(Postgres.USER), "_live");
     databases.create();
     page = new LivePage(shop, databases, new Answers(), "", "");
     host = URI.create(page.url()).getAuthority();
@@ -147,6 +153,33 @@ final class LivePageTest {
   void only_the_files_of_the_page_are_served_and_never_in_a_frame() throws IOException {
     assertThat(send("GET /", host, JSON, "")).contains("frame-ancestors 'none'", "main.js");
     assertThat(send("GET /../../shop.html", host, JSON, "")).startsWith("HTTP/1.1 404");
+  }
+
+  private static JsonObject stateOf(LivePage served) throws IOException {
+    try (InputStream body = URI.create(served.url() + "api/state?tab").toURL().openStream()) {
+      return JsonParser.parseString(new String(body.readAllBytes(), UTF_8)).getAsJsonObject();
+    }
+  }
+
+  @Test
+  void an_open_tab_receives_the_whole_final_audit_before_the_page_closes() throws Exception {
+    LivePage ending = new LivePage(shop, databases, new Answers(), "", "");
+    ending.showAudit(
+        List.of(
+            new Finding("no effect happened twice", "1 more than once", false),
+            new Finding("each kill interrupted orders", "2 kills", true).ofCoverage()));
+    assertThat(stateOf(ending).get("ended").getAsBoolean()).isFalse();
+    Thread closing = Thread.startVirtualThread(ending::close);
+    JsonObject last =
+        await().until(() -> stateOf(ending), state -> state.get("ended").getAsBoolean());
+    closing.join();
+    assertThat(last.get("invariants"))
+        .isEqualTo(
+            JsonParser.parseString(
+                """
+                [{promise: "no effect happened twice", figures: "1 more than once", state: BROKEN},
+                 {promise: "each kill interrupted orders", figures: "2 kills", state: HOLDS}]
+                """));
   }
 
   @ParameterizedTest

@@ -2,6 +2,7 @@ package io.quorate.demo.order;
 
 import static io.quorate.testsupport.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.Outcome;
@@ -16,11 +17,14 @@ import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.demo.wire.Line;
 import io.quorate.demo.wire.Order;
 import io.quorate.demo.wire.StandingReply;
+import io.quorate.demo.wire.Takeover;
 import io.quorate.saga.SagaCoordinator;
 import io.quorate.saga.SagaDefinition;
+import io.quorate.saga.SagaTimeline;
 import io.quorate.saga.Step;
 import io.quorate.testkit.sim.SimTransactionLog;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -127,11 +131,14 @@ final class ActivityTest {
       await().until(() -> events.stream().anyMatch(TxEvent.RetryScheduled.class::isInstance));
     }
     payment = PAID;
+    Instant lastEvent = new SagaTimeline().read(log.read(ID)).events().getLast().at();
     try (SagaCoordinator second = replica(activity)) {
       StandingReply standing = statusAfterCompletion();
       assertThat(second.outcome(ID)).containsInstanceOf(Outcome.Done.class);
       assertThat(standing.getRecovered()).isOne();
-      assertThat(standing.getRecoveredIdsList()).containsExactly(ID.value());
+      assertThat(standing.getTakeoversList())
+          .extracting(Takeover::getId, Takeover::getLastEventMillis)
+          .containsExactly(tuple(ID.value(), lastEvent.toEpochMilli()));
     }
   }
 }

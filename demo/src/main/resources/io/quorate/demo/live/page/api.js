@@ -1,4 +1,5 @@
 // The page's API. The types mirror the records of Snapshot.java.
+import { encode } from './console/api.js';
 
 /** @typedef {{ name: string, state: string, pid: number, rate: number, role: string }} NodeView */
 /**
@@ -7,7 +8,8 @@
  */
 /** @typedef {'done' | 'undone' | 'tcc' | 'twopc' | 'p50' | 'p99'} Series */
 /** @typedef {{ second: number } & Partial<Record<Series, number>>} Point */
-/** @typedef {{ second: number, kind: string, node: string, detail: string, sagas: string[] }} ShopEvent */
+/** @typedef {{ id: string, lastEventMillis: number }} Saga */
+/** @typedef {{ second: number, kind: string, node: string, detail: string, sagas: Saga[] }} ShopEvent */
 /** @typedef {{ id: string, result: string, cents: number, wallet: boolean, large: boolean }} Order */
 /** @typedef {{ promise: string, figures: string, state: string }} Invariant */
 /**
@@ -19,12 +21,34 @@
  * @property {number} delay
  * @property {number} canary
  * @property {{ shop: string, zipkin: string }} urls
+ * @property {boolean} ended whether this is the last state
  */
 /** @typedef {{ action: string, node?: string, value?: number }} Action */
 
-/** @returns {Promise<State>} */
-export async function fetchState() {
-  return (await checked(fetch('api/state'))).json();
+/** Identifies this tab, so that the demo does not exit before the tab has its last state. */
+const viewer = crypto.randomUUID();
+
+/** @returns {Promise<State | undefined>} nothing if the demo has exited */
+export function fetchState() {
+  return read(`api/state?viewer=${viewer}`);
+}
+
+/**
+ * Reads a saga through the console's API.
+ * @param {import('./console/api.js').Query} query
+ * @returns {Promise<import('./console/api.js').Detail | undefined>} nothing if the demo has exited
+ */
+export function fetchSaga(query) {
+  return read(`console/api/transaction?${encode({ source: 'shop', ...query })}`);
+}
+
+/** @param {string} path */
+async function read(path) {
+  try {
+    return await (await checked(fetch(path))).json();
+  } catch (failure) {
+    if (!(failure instanceof TypeError)) throw failure; // A TypeError reports a lost connection.
+  }
 }
 
 /** @param {Action} action */

@@ -3,11 +3,22 @@ import { element } from './console/dom.js';
 import { format } from './console/language.js';
 import { label, text } from './texts.js';
 
-/** @import { Invariant, Link, ShopEvent, State } from './api.js' */
+/** @import { Invariant, Link, Saga, ShopEvent, State } from './api.js' */
+
+/** @param {string} id */
+export function consoleAddress(id) {
+  return `console/#${new URLSearchParams({ source: 'shop', id })}`;
+}
 
 /** @param {string} id */
 function consoleLink(id) {
-  return element('a', { href: `console/#${new URLSearchParams({ source: 'shop', id })}`, target: '_blank' }, id);
+  return element('a', { href: consoleAddress(id), target: '_blank' }, id);
+}
+
+/** @type {(saga: Saga, by: string) => HTMLElement} */
+function takeoverLink({ id, lastEventMillis }, by) {
+  const takeover = new URLSearchParams({ id, by, after: String(lastEventMillis) });
+  return element('a', { href: `takeover.html#${takeover}`, target: '_blank' }, id);
 }
 
 /** @type {(tone: string, content: string) => HTMLElement} */
@@ -22,7 +33,7 @@ export function eventRows(events) {
       `event-${kind}`,
       element('time', 'muted', `${second.toFixed(0)} s `),
       state(kind, format(text().events[kind] ?? kind, node, detail)),
-      element('div', 'tags', ...sagas.map(consoleLink)),
+      element('div', 'tags', ...sagas.map((saga) => takeoverLink(saga, node))),
     ),
   );
 }
@@ -59,6 +70,15 @@ export function linkRows(links) {
       ...[...cells, state(breaker, label(breaker)), `${inFlight} / ${limit}`].map((cell) => element('td', '', cell)),
     );
   });
+}
+
+/** Returns the result of the final audit, or nothing before it has run. @param {Invariant[]} invariants */
+export function verdict(invariants) {
+  const count = (/** @type {string} */ result) => invariants.filter((one) => one.state === result).length;
+  if (invariants.length === 0 || count('LATER') > 0) return undefined;
+  return count('BROKEN') > 0
+    ? state('BROKEN', format(text().auditFailed, count('BROKEN'), invariants.length))
+    : state('HOLDS', format(text().auditPassed, invariants.length));
 }
 
 /** @param {Invariant[]} invariants */

@@ -4,7 +4,7 @@ import { chart } from './chart.js';
 import { element, replace } from './console/dom.js';
 import { format } from './console/language.js';
 import { prefer } from './console/preferences.js';
-import { eventRows, invariantRows, linkRows, openRows, orderRows } from './lists.js';
+import { eventRows, invariantRows, linkRows, openRows, orderRows, verdict } from './lists.js';
 import { createMap } from './map.js';
 import { text } from './texts.js';
 
@@ -18,6 +18,7 @@ const links = element('tbody', '');
 const events = element('ul', { id: 'events', tabIndex: 0 });
 const orders = element('ul', { id: 'orders' });
 const open = element('div', 'tags');
+const audit = element('p', { id: 'audit', className: 'slot' });
 const invariants = element('ul', { id: 'invariants', className: 'invariants' });
 
 /** @param {Action} action */
@@ -71,7 +72,8 @@ function header(urls) {
   const pages = [[t.shop, urls.shop], [t.console, 'console/'], ['Zipkin', urls.zipkin]];
   const onclick = () => {
     prefer('language', t.locale === 'en' ? 'zh' : 'en');
-    location.reload();
+    update = build(latest);
+    update(latest);
   };
   return element(
     'header',
@@ -85,6 +87,8 @@ function header(urls) {
 /** Builds the page, and returns the function that updates it. @param {State} first */
 function build(first) {
   const t = text();
+  document.documentElement.lang = t.locale;
+  document.title = t.title;
   const map = createMap(first.system.nodes, act);
   const sliders = [slider('delay', { max: '3000', step: '100' }, 'ms'), slider('canary', { max: '100', step: '5' }, '%')];
   const heading = element('thead', '', element('tr', '', ...t.linkColumns.map((name) => element('th', '', name))));
@@ -94,7 +98,7 @@ function build(first) {
     card(t.services, t.servicesHint, map.root),
     element('div', 'pair', card(t.throughput, t.perSecond, throughput), card(t.latency, t.latencyHint, latency)),
     card(t.links, '', element('table', '', heading, links)),
-    card(t.invariantsTitle, t.invariantsHint, invariants),
+    card(t.invariantsTitle, t.invariantsHint, audit, invariants),
   );
   const right = element(
     'div',
@@ -117,7 +121,17 @@ function build(first) {
     refresh(orders, orderRows(state));
     refresh(open, openRows(state.system.open));
     refresh(invariants, invariantRows(state.invariants));
+    replace(audit, verdict(state.invariants));
+    if (state.ended) showEnd(state);
   };
+}
+
+/** @param {State} state */
+function showEnd(state) {
+  const result = verdict(state.invariants) ?? element('span', '', text().noAudit);
+  notice.classList.add('ended');
+  replace(notice, result, ' ', text().ended);
+  for (const control of document.querySelectorAll('main :is(button, input)')) control.setAttribute('disabled', '');
 }
 
 /**
@@ -130,17 +144,13 @@ function refresh(list, rows) {
   if (!isSame && !list.querySelector('a:hover, a:focus-visible')) replace(list, ...rows);
 }
 
-document.documentElement.lang = text().locale;
-document.title = text().title;
-try {
-  let state = await fetchState();
-  const update = build(state);
-  for (;;) {
-    update(state);
-    await new Promise((next) => setTimeout(next, 1000));
-    state = await fetchState();
-  }
-} catch (failure) {
-  if (!(failure instanceof TypeError && /fetch|network|load/i.test(failure.message))) throw failure;
-  notice.textContent = text().ended;
+const first = await fetchState();
+if (!first) throw new Error(text().ended);
+let latest = first;
+let update = build(latest);
+update(latest);
+while (!latest.ended) {
+  await new Promise((next) => setTimeout(next, 1000));
+  latest = (await fetchState()) ?? { ...latest, ended: true };
+  update(latest);
 }

@@ -30,7 +30,12 @@ const en = {
   invariantsTitle: 'Invariants',
   invariantsHint: 'Read from the databases; some can only be checked at rest',
   rejected: 'Not done: {}',
-  ended: 'The demo has ended. Run it with --stay to keep it running.',
+  auditPassed: 'Final audit: all {} invariants hold.',
+  auditFailed: 'Final audit: {} of {} invariants are broken.',
+  noAudit: 'The final audit did not run.',
+  ended: 'The demo has ended. With --stay, it runs until Ctrl-C.',
+  takenOver: 'Taken over by {}',
+  takenOverHint: 'The previous owner lost its lease. The new owner resumed the saga from the shared log.',
   /** @type {Record<string, string>} */
   labels: {
     kill: 'Kill',
@@ -103,7 +108,12 @@ const zh = {
   invariantsTitle: '不变量',
   invariantsHint: '直接查询数据库；部分不变量只能在没有流量时检查',
   rejected: '操作未执行：{}',
-  ended: '演示已结束。加上 --stay 可让它持续运行。',
+  auditPassed: '最终对账：{} 条不变量全部成立。',
+  auditFailed: '最终对账：{} 条不变量被破坏，共 {} 条。',
+  noAudit: '最终对账没有执行。',
+  ended: '演示已结束。加上 --stay 可让它一直运行到按下 Ctrl-C。',
+  takenOver: '由 {} 接管',
+  takenOverHint: '原副本的租约已失效，新副本根据共享日志继续执行这个 saga。',
   labels: {
     kill: '杀掉',
     pause: '暂停',
@@ -160,6 +170,14 @@ const zh = {
     'large orders were done only after an approval': '大额订单都在审批后才完成',
     'the barriers agree with the answers': '屏障记录与订单结果一致',
     'no transaction is left in doubt': '没有未决事务',
+    'orders went on while stock was slow': '库存服务变慢时订单照常处理',
+    'the canary served product views until it was rolled back': '灰度版本在回滚前承接了商品浏览请求',
+    'each kill interrupted orders': '每次杀进程都打断了订单',
+    'a kill interrupted a two-phase commit': '有一次杀进程打断了两阶段提交',
+    'orders were answered while etcd was down': 'etcd 宕机期间订单照常响应',
+    'no call failed because etcd was down': '没有调用因 etcd 宕机而失败',
+    'all services have the changed setting': '配置变更已在所有服务生效',
+    'every restarted service was found at its new address': '重启的服务都在新地址上被发现',
   },
 };
 
