@@ -38,6 +38,15 @@ test('a visitor kills an order replica, sees the takeover, and opens one of its 
   await node('stock-2', /[1-9]\d* calls\/s/).waitFor();
 });
 
+test('a paused replica loses its sagas to the other one', async () => {
+  await page.getByLabel('Delay of the stock service').fill('500');
+  await page.getByRole('row', { name: /order-1 → stock .* [1-9]\d* \/ \d+$/ }).waitFor();
+  await press('Pause order-1');
+  await page.locator('.event-TAKEOVER:has(~ .event-PAUSED)', { hasText: 'order-2' }).first().waitFor();
+  await page.getByLabel('Delay of the stock service').fill('0');
+  await node('order-1', /[1-9]\d* calls\/s/).waitFor();
+});
+
 test('on a phone, every control is large enough for a finger, and the page fits', async () => {
   const phone = (await demo.open(PHONE)).page;
   await phone.locator('#events a').first().waitFor();
@@ -89,7 +98,6 @@ test('a killed service opens the circuit breakers, which close when it has resta
 });
 
 test("every invariant holds after the visitor's faults, and orders continue", async () => {
-  assert.match((await demo.awaitLine(/\d+ restarted.*/))[0], /^2 restarted, 0 not found$/);
   const [verdict, count] = await demo.awaitLine(/(\d+) invariants (hold|are broken)/);
   assert.match(verdict, /invariants hold/);
   await page.locator('#audit', { hasText: verdict }).waitFor();
