@@ -12,14 +12,20 @@ const press = (name: string) => page.getByRole('button', { name, exact: true }).
 const event = (hasText: string | RegExp) => page.locator('#events li').filter({ hasText }).first();
 const node = (name: string, hasText: string | RegExp) => page.locator(`#node-${name}`).filter({ hasText });
 
+/** Slows the stock service down until order-1 has sagas to take over. */
+async function keepSagasInFlight() {
+  await page.getByLabel('Delay of the stock service').fill('500');
+  await page.getByRole('row', { name: /order-1 → stock .* [1-9]\d* \/ \d+$/ }).waitFor();
+}
+
 test('a visitor kills an order replica, sees the takeover, and opens one of its sagas', async () => {
   await page.getByLabel('Product views routed to the canary').fill('50');
-  // Early in the run, while the clients keep sagas in flight on both replicas.
-  await node('order-1', /[1-9]\d* calls\/s/).waitFor();
+  await keepSagasInFlight();
   await press('Kill order-1');
   await node('order-1', 'killed').waitFor();
   const takeover = event(/order-2 took over sagas: [1-9]/);
   await takeover.waitFor();
+  await page.getByLabel('Delay of the stock service').fill('0');
   assert.equal(await page.locator('.chart .kill', { hasText: 'order-1 was killed' }).count(), 2);
 
   const link = takeover.getByRole('link').first();
@@ -39,8 +45,7 @@ test('a visitor kills an order replica, sees the takeover, and opens one of its 
 });
 
 test('a paused replica loses its sagas to the other one', async () => {
-  await page.getByLabel('Delay of the stock service').fill('500');
-  await page.getByRole('row', { name: /order-1 → stock .* [1-9]\d* \/ \d+$/ }).waitFor();
+  await keepSagasInFlight();
   await press('Pause order-1');
   await page.locator('.event-TAKEOVER:has(~ .event-PAUSED)', { hasText: 'order-2' }).first().waitFor();
   await page.getByLabel('Delay of the stock service').fill('0');

@@ -1,5 +1,4 @@
 // The page's API. The types mirror the records of Snapshot.java.
-import { encode } from './console/api.js';
 
 /** @typedef {{ name: string, state: string, pid: number, rate: number, role: string }} NodeView */
 /**
@@ -29,23 +28,9 @@ import { encode } from './console/api.js';
 const viewer = crypto.randomUUID();
 
 /** @returns {Promise<State | undefined>} nothing if the demo has exited */
-export function fetchState() {
-  return read(`api/state?viewer=${viewer}`);
-}
-
-/**
- * Reads a saga through the console's API.
- * @param {import('./console/api.js').Query} query
- * @returns {Promise<import('./console/api.js').Detail | undefined>} nothing if the demo has exited
- */
-export function fetchSaga(query) {
-  return read(`console/api/transaction?${encode({ source: 'shop', ...query })}`);
-}
-
-/** @param {string} path */
-async function read(path) {
+export async function fetchState() {
   try {
-    return await (await checked(fetch(path))).json();
+    return await (await checked(fetch(`api/state?viewer=${viewer}`))).json();
   } catch (failure) {
     if (!(failure instanceof TypeError)) throw failure; // A TypeError reports a lost connection.
   }

@@ -6,13 +6,8 @@ import { label, text } from './texts.js';
 /** @import { Invariant, Link, Saga, ShopEvent, State } from './api.js' */
 
 /** @param {string} id */
-export function consoleAddress(id) {
-  return `console/#${new URLSearchParams({ source: 'shop', id })}`;
-}
-
-/** @param {string} id */
 function consoleLink(id) {
-  return element('a', { href: consoleAddress(id), target: '_blank' }, id);
+  return element('a', { href: `console/#${new URLSearchParams({ source: 'shop', id })}`, target: '_blank' }, id);
 }
 
 /** @type {(saga: Saga, by: string) => HTMLElement} */
