@@ -30,14 +30,15 @@ function watchAnchor(): () => void {
   const app = document.getElementById('app') ?? document.body;
   let isHeld = false;
   let height = 0;
+  let placed = NaN;
   new ResizeObserver(() => {
     height = app.offsetHeight;
     const position = isHeld ? anchorPosition() : undefined;
-    if (position !== undefined) scrollTo(0, position);
+    if (position !== undefined) scrollTo(0, (placed = position));
   }).observe(app);
   addEventListener('scroll', () => {
-    // While a change of the height is pending, the heading may have moved without the reader.
-    if (app.offsetHeight === height) isHeld = isAtAnchor();
+    // The heading can move without the reader: while a change of the height is pending, or after this has scrolled.
+    if (app.offsetHeight === height && !(isHeld && Math.abs(scrollY - placed) < 2)) isHeld = isAtAnchor();
   });
   // What the reader unfolds above the heading must push it down.
   for (const input of ['pointerdown', 'keydown']) addEventListener(input, () => (isHeld = false), { capture: true });
