@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The console's actions, access rules and input checks. */
 final class ConsoleTest {
@@ -125,6 +126,30 @@ final class ConsoleTest {
     ConsoleClient.Reply late = client.act(CANCEL.replace("'a'", "'b'"), OPERATOR);
     assertThat(late.body()).contains("point of no return");
     assertThat(late.status()).isEqualTo(409);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'action':'SIGNAL','text':'42'", "'action':'MOVE_TIMER','until':'%s'"})
+  void an_action_that_another_operator_has_already_taken_is_an_error(String action)
+      throws IOException {
+    String fields =
+        "'id':'a','step':'amount','why':'T-1'," + action.formatted(sagas.now().plusSeconds(60));
+
+    assertThat(client.act(fields, OPERATOR).status()).isEqualTo(200);
+    ConsoleClient.Reply second = client.act(fields, Map.of("User", "support"));
+
+    assertThat(second.body()).contains("an earlier request has done the same");
+    assertThat(second.status()).isEqualTo(409);
+    assertThat(client.show("a")).contains("'by':'on-call'").doesNotContain("support");
+    assertThat(client.act(fields, OPERATOR).status()).as("its own repetition").isEqualTo(200);
+  }
+
+  @Test
+  void a_cancellation_with_the_longest_name_and_reason_succeeds() throws IOException {
+    String fields = CANCEL.replace("T-1", "重复\\n😀".repeat(100));
+
+    assertThat(client.act(fields, Map.of("User", "值班".repeat(100))).status()).isEqualTo(200);
+    assertThat(sagas.outcome(ID)).isInstanceOf(Outcome.Undone.class);
   }
 
   @Test

@@ -3,10 +3,12 @@ package io.quorate.saga;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.log.JoinableLog;
 import io.quorate.core.tx.remote.http.TxConsole;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,6 +19,12 @@ final class TwoOperatorsTest extends LongRunning {
       throws IOException {
     String fields = "'id':'%s','action':'SIGNAL','step':'approval','why':'T-1','text':'%s'";
     return console(instance).act(fields.formatted(ID, user), Map.of("User", user));
+  }
+
+  private static ConsoleClient.Reply cancel(SagaCoordinator instance, String user)
+      throws IOException {
+    String fields = "'id':'%s','action':'CANCEL','step':'','why':'T-1'".formatted(ID);
+    return console(instance).act(fields, Map.of("User", user));
   }
 
   private static ConsoleClient console(SagaCoordinator instance) {
@@ -66,6 +74,41 @@ final class TwoOperatorsTest extends LongRunning {
   private static void assertRejected(ConsoleClient.Reply reply) {
     assertThat(reply.body()).contains("it was already sent with a different value");
     assertThat(reply.status()).isEqualTo(409);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"FILE", "H2", "REPLICAS"})
+  void of_two_concurrent_cancellations_only_the_recorded_one_succeeds(Setup setup)
+      throws Exception {
+    startDormant(setup);
+
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      var replies =
+          Map.of(
+              "on-call", threads.submit(() -> cancel(owner(), "on-call")),
+              "support", threads.submit(() -> cancel(sender(), "support")));
+
+      awaitOutcome(ID);
+      boolean hasSupportWon = console(owner()).show(ID.value()).contains("'by':'support'");
+      assertThat(replies.get(hasSupportWon ? "support" : "on-call").get().status()).isEqualTo(200);
+      ConsoleClient.Reply loser = replies.get(hasSupportWon ? "on-call" : "support").get();
+      assertThat(loser.body()).contains("its rollback has already been decided");
+      assertThat(loser.status()).isEqualTo(409);
+    }
+  }
+
+  @Test
+  void a_coordinator_without_the_definition_reports_the_result_of_its_cancellation()
+      throws Exception {
+    startDormant(Setup.REPLICAS);
+    var refund = SagaDefinition.named("refund", 1, String.class).then(pay).build();
+
+    try (var other = SagaCoordinator.share((JoinableLog) ownersLog(), Replicas.CONFIG, refund)) {
+      assertThat(cancel(other, "support").status()).isEqualTo(200);
+      assertThat(awaitOutcome(ID))
+          .isEqualTo(new Outcome.Undone<>(ID, "cancelled: T-1 (by support)"));
+      assertThat(cancel(other, "on-call").body()).contains("its rollback has already been decided");
+    }
   }
 
   @ParameterizedTest

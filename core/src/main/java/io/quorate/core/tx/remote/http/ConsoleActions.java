@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Authorizes and parses the actions that operators request in the console. */
-record ConsoleActions(ConsoleAccess access) {
+record ConsoleActions(ConsoleAccess access, ConsoleQueries queries) {
   private static final Logger LOG = LoggerFactory.getLogger(TxConsole.class);
 
   // A cancellation stores the reason and then the user name in one string of limited length, so
@@ -44,7 +44,7 @@ record ConsoleActions(ConsoleAccess access) {
             by,
             why);
     LOG.info("console action requested coordinator={} {}", name, command);
-    command.runStrictly(operator.get());
+    new ConsoleAudit(command, () -> queries.timeline(source, command.tx())).run(operator.get());
   }
 
   int retrySearch(ConsoleRequest request, RequestQuery query, ConsoleSource source)
