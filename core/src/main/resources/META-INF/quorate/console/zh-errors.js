@@ -15,7 +15,7 @@ export const errors = {
   'at most 3650 days ahead': '到期时间最多只能设在 3650 天之后。',
 
   'it was already sent with a different value': '该信号已经发送过。以先发送的值为准，本次填写的值没有保存。',
-  'an earlier request has done the same': '此前已有相同的操作生效，本次操作没有记录。',
+  'already has this value or time': '该步骤已有相同的值或到期时间，本次操作没有记录。',
   'the value cannot be decoded': '该步骤的 codec 无法解码填写的值，信号没有发送。',
   'result that cannot be read': '该步骤的 codec 无法解码填写的结果，操作没有执行。',
   'the wait has timed out': '等待已经超时，信号没有发送。',

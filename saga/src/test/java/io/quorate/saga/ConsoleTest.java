@@ -138,10 +138,10 @@ final class ConsoleTest {
     assertThat(client.act(fields, OPERATOR).status()).isEqualTo(200);
     ConsoleClient.Reply second = client.act(fields, Map.of("User", "support"));
 
-    assertThat(second.body()).contains("an earlier request has done the same");
+    assertThat(second.body()).contains("already has this value or time");
     assertThat(second.status()).isEqualTo(409);
     assertThat(client.show("a")).contains("'by':'on-call'").doesNotContain("support");
-    assertThat(client.act(fields, OPERATOR).status()).as("its own repetition").isEqualTo(200);
+    assertThat(client.act(fields, OPERATOR).status()).as("its own repetition").isEqualTo(409);
   }
 
   @Test

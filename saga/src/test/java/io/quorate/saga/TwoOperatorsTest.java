@@ -6,6 +6,7 @@ import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.log.JoinableLog;
 import io.quorate.core.tx.remote.http.TxConsole;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
@@ -109,6 +110,28 @@ final class TwoOperatorsTest extends LongRunning {
           .isEqualTo(new Outcome.Undone<>(ID, "cancelled: T-1 (by support)"));
       assertThat(cancel(other, "on-call").body()).contains("its rollback has already been decided");
     }
+  }
+
+  @Test
+  void actions_are_reported_correctly_when_they_rename_their_step() throws Exception {
+    Step<String, Void> pause = steps.sleep("pause", FORTNIGHT);
+    String move = "'id':'%s','action':'MOVE_TIMER','step':'pause','why':'T-1','until':'%s'";
+    start(Setup.H2, saga(1, pause, approval));
+    Instant until = awaitWaiting(ID);
+    console(owner()).act(move.formatted(ID, until.plusSeconds(60)), Map.of("User", "on-call"));
+    restart(
+        SagaDefinition.named("order", 2, String.class)
+            .then(pause.at("delay"))
+            .then(approval.at("consent"))
+            .migrate(
+                Migration.<String>from(1).rename("pause", "delay").rename("approval", "consent"))
+            .build());
+
+    String later = move.formatted(ID, until.plusSeconds(120));
+    assertThat(console(owner()).act(later, Map.of("User", "support")).status()).isEqualTo(200);
+    assertThat(console(owner()).act(later, Map.of("User", "on-call")).status()).isEqualTo(409);
+    assertThat(signal(owner(), "support").status()).isEqualTo(200);
+    assertThat(signal(owner(), "support").status()).isEqualTo(409);
   }
 
   @ParameterizedTest

@@ -5,13 +5,14 @@ import io.quorate.core.internal.tx.admin.Command;
 import io.quorate.core.internal.tx.console.Timeline;
 import io.quorate.core.internal.tx.console.Timeline.Action;
 import io.quorate.core.internal.tx.console.Timeline.State;
-import io.quorate.core.internal.tx.console.TimelineEvent;
-import io.quorate.core.internal.tx.console.TimelineEvent.EventType;
 import io.quorate.core.internal.tx.protocol.AuditText;
 import io.quorate.core.tx.Outcome;
+import io.quorate.core.tx.log.IndeterminateException;
 import io.quorate.core.tx.runtime.Operator;
-import java.util.List;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
@@ -22,19 +23,22 @@ import java.util.function.Supplier;
  * @param timeline reads the transaction; empty if it is unknown, or has ended and been purged
  */
 record ConsoleAudit(Command command, Supplier<Optional<Timeline>> timeline) {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  private static final int POLLS_MAX = 100;
+
   void run(Operator operator) {
-    if (command.action() == Action.CANCEL) {
-      cancel(operator);
-      return;
-    }
-    command.run(operator);
-    if (command.action() == Action.SIGNAL || command.action() == Action.MOVE_TIMER) {
-      requireOwnEvent(EventType.valueOf(command.action().name()));
+    switch (command.action()) {
+      case CANCEL -> cancel(operator, current());
+      case SIGNAL, MOVE_TIMER -> addEvent(operator, current());
+      default -> command.run(operator);
     }
   }
 
-  private void cancel(Operator operator) {
-    Timeline before = timeline.get().orElseThrow(() -> AdminException.unknown(command.tx()));
+  private Timeline current() {
+    return timeline.get().orElseThrow(() -> AdminException.unknown(command.tx()));
+  }
+
+  private void cancel(Operator operator, Timeline before) {
     if (before.course() == State.UNREADABLE) {
       throw refusal(" cannot be read: " + before.reason());
     }
@@ -45,28 +49,53 @@ record ConsoleAudit(Command command, Supplier<Optional<Timeline>> timeline) {
 
     // The reason is compared, because a replica of preview 11 stores the name nowhere else.
     String own = command.why() + AuditText.signature(command.by());
-    String reason = timeline.get().map(Timeline::reason).orElse(isRollingBack ? own : "");
+    String reason =
+        isRollingBack ? awaitReason().orElse(own) : timeline.get().map(Timeline::reason).orElse("");
     if (!reason.endsWith(own)) {
-      throw tooLate(isRollingBack || !reason.isEmpty());
+      throw tooLate(!reason.isEmpty());
     }
   }
 
-  private void requireOwnEvent(EventType type) {
-    List<TimelineEvent> events =
-        timeline.get().map(Timeline::events).orElse(List.of()).stream()
-            .filter(
-                event ->
-                    event.type() == type && command.branch().orElseThrow().equals(event.step()))
-            .toList();
+  /**
+   * Waits for the record of a rollback. TCC and two-phase commit write it in the background, so
+   * that they can release their branches while the log is down.
+   */
+  private Optional<String> awaitReason() {
+    for (int poll = 0; poll < POLLS_MAX; poll++) {
+      Optional<String> reason = timeline.get().map(Timeline::reason);
+      if (reason.filter(String::isEmpty).isEmpty()) {
+        return reason;
+      }
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+    }
+    throw new IndeterminateException(
+        "transaction " + command.tx() + " is rolling back, but the log has not recorded it yet",
+        new TimeoutException());
+  }
 
-    // Without any event, the signal is stored, and its saga has yet to receive it.
-    if (!events.isEmpty() && events.stream().noneMatch(this::isOwn)) {
-      throw refusal(": an earlier request has done the same, so this one was not recorded");
+  /** Counts events instead of looking one up, because a migration may rename its step. */
+  private void addEvent(Operator operator, Timeline before) {
+    command.run(operator);
+    Optional<Timeline> after = timeline.get();
+    if (after.isPresent()
+        && countOwnEvents(after.get()) == countOwnEvents(before)
+        && !awaitsStoredSignal(after.get())) {
+      throw refusal(": the step already has this value or time, so the action was not recorded");
     }
   }
 
-  private boolean isOwn(TimelineEvent event) {
-    return event.by().equals(command.by()) && event.detail().equals(command.why());
+  private long countOwnEvents(Timeline of) {
+    return of.events().stream()
+        .filter(event -> event.by().equals(command.by()) && event.detail().equals(command.why()))
+        .count();
+  }
+
+  /** Returns whether the signal is still on its way from the database to its saga. */
+  private boolean awaitsStoredSignal(Timeline after) {
+    return command.action() == Action.SIGNAL
+        && after.nodes().stream()
+            .filter(node -> command.branch().orElseThrow().equals(node.name()))
+            .anyMatch(node -> node.actions().contains(Action.SIGNAL));
   }
 
   private AdminException tooLate(boolean isRollingBack) {
