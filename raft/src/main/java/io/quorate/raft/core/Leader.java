@@ -326,7 +326,8 @@ final class Leader {
     if (isAppendingSteadily() || sendCommit) {
       commitSentAt = state.now;
     }
-    if (reconfiguration.isSelfRemoved()) {
+    // A non-voter is elected for entries that the voters lack, so it stays until they have them.
+    if (reconfiguration.isSelfRemoved() && isReady()) {
       handover.leave();
       return false;
     }

@@ -387,7 +387,8 @@ class ElectionTest {
     learner.receive(2, new Message.PreVoteReply(5, true));
     learner.receive(3, new Message.PreVoteReply(5, true)).persistAll();
     learner.receive(2, new Message.VoteReply(5, true)).receive(3, new Message.VoteReply(5, true));
-    assertThat(learner.core.isLeader()).isTrue();
+    learner.endTurn();
+    assertThat(learner.core.isLeader()).as("the learner stays to send its entries").isTrue();
     learner.receive(2, new Message.AppendAck(5, 2, 0, 0)).persistAll();
     learner.receive(3, new Message.AppendAck(5, 2, 0, 0)).endTurn();
     assertThat(learner.core.isLeader()).as("the learner steps down after the commit").isFalse();
