@@ -78,6 +78,11 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
     long index() {
       return attempts.getFirst().mark().index();
     }
+
+    /** Returns false if the follower has caught up from a log, as through a delayed message. */
+    boolean isAwaited() {
+      return follower.status().lastIndex() < index();
+    }
   }
 
   private void duringTransfer(SimNode leader, Consumer<Transfer> fault) {
@@ -112,6 +117,7 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
 
   private void compact(Transfer transfer) {
     if (within(WAIT_TIMEOUTS, () -> compactsBeyond(transfer.leader, transfer.index()))
+        && transfer.isAwaited()
         && transfer.leadsTermOf(transfer.attempts.getFirst())) {
       world.violate(
           "snapshot-is-followed",
@@ -123,6 +129,9 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
   /** Restarts the follower while the leader keeps taking snapshots. */
   private void interrupt(Transfer transfer) {
     compact(transfer);
+    if (!transfer.isAwaited()) {
+      return;
+    }
     transfer.follower.crash();
     world.runUntil(transfer.heldUntil);
     within(3, () -> compactsBeyond(transfer.leader, transfer.index()));
@@ -150,9 +159,7 @@ record SingleFaults(World world, SimNetwork network, List<SimNode> nodes, long e
     Message.InstallSnapshot latest = transfer.attempts.getLast();
     int attempts = transfer.attempts.size();
     world.runUntil(transfer.heldUntil + 3 * electionNanos);
-    // A follower that has caught up from a log meanwhile can need a snapshot again.
-    boolean isStillWaiting = transfer.follower.status().lastIndex() < transfer.index();
-    if (isStillWaiting
+    if (transfer.isAwaited()
         && attempts > 1
         && transfer.leadsTermOf(latest)
         && transfer.attempts.size() > attempts) {

@@ -49,6 +49,16 @@ final class SimulationTest {
     }
   }
 
+  @Test
+  void a_learner_that_is_elected_repairs_the_logs_of_the_voters() {
+    mixed(28_514_342_799_495L).run().requireSound();
+  }
+
+  @Test
+  void a_follower_may_catch_up_while_its_snapshot_is_delayed() {
+    mixed(28_514_342_796_377L).run().requireSound();
+  }
+
   @Tag("integration")
   @Test
   void a_group_recovers_from_a_minute_of_faults() {
