@@ -59,8 +59,9 @@ export const PHONE = { viewport: { width: 390, height: 844 }, isMobile: true, ha
 
 /** Returns the controls and links of a page that are too small for a finger. */
 export function smallTargets(page: Page) {
-  return page.locator('a, button, input, select').evaluateAll((targets) =>
-    targets.flatMap((target) => {
+  // Finds and measures them in one step, because the page replaces its lists every second.
+  return page.evaluate(() =>
+    [...document.querySelectorAll('a, button, input, select')].flatMap((target) => {
       const { width, height } = target.getBoundingClientRect();
       return Math.round(Math.min(width, height)) < 44 ? `${target.textContent || target.id}: ${width} × ${height}` : [];
     }),
