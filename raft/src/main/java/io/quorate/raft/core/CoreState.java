@@ -144,10 +144,11 @@ final class CoreState {
    * entries that the remaining voters lack, and be the only node that can win (thesis §4.2.2). It
    * also includes a non-voter that received a pre-vote request from a candidate with a less
    * up-to-date log. That candidate counts this node as a voter but can never get its vote, so the
-   * group could otherwise stay leaderless.
+   * group could otherwise stay leaderless. A node that knows no voters never campaigns, because it
+   * would win without a vote.
    */
   private boolean isEligible() {
-    return isAskedByStaleCandidate
+    return (isAskedByStaleCandidate && !log.membership().voters().isEmpty())
         || log.membership().quorum().voters().contains(self)
         || (log.membershipIndex() > commitIndex
             && log.membershipAt(commitIndex).quorum().voters().contains(self));

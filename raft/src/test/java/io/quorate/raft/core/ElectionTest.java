@@ -395,6 +395,18 @@ class ElectionTest {
   }
 
   @Test
+  void a_node_that_knows_no_voters_does_not_elect_itself() {
+    OneCore node = OneCore.of(Membership.NONE);
+    node.receive(3, new Message.Append(4, 0, 0, List.of(OneCore.batch(4, 1, 1)), 0, 0));
+    node.persistAll().tick(Duration.ofSeconds(5));
+
+    node.receive(2, new Message.PreVote(5, 9, 3)).tick(Duration.ofSeconds(5)).persistAll();
+
+    assertThat(node.status().role()).isEqualTo(Role.FOLLOWER);
+    assertThat(node.status().hardState().term()).isEqualTo(4);
+  }
+
+  @Test
   void a_removed_node_cannot_disrupt_the_group() {
     CoreCluster group = CoreCluster.of(3).elect(1);
     group.change(1, new MembershipChange.Remove(3)).settle();
