@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.core.retry.Retry;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.remote.http.TxConsole;
+import io.quorate.core.tx.runtime.Operator;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -142,6 +145,24 @@ final class ConsoleTest {
     assertThat(second.status()).isEqualTo(409);
     assertThat(client.show("a")).contains("'by':'on-call'").doesNotContain("support");
     assertThat(client.act(fields, OPERATOR).status()).as("its own repetition").isEqualTo(409);
+  }
+
+  @Test
+  void an_outage_after_an_action_leaves_its_result_open() throws IOException {
+    Supplier<Operator> failing =
+        () -> {
+          if (sagas.outcome(ID) instanceof Outcome.Undone) {
+            throw new LogUnavailableException("no connection", new IOException());
+          }
+          return sagas.coordinator().operator();
+        };
+    var console =
+        TxConsole.builder().coordinator("shop", failing).authorizer(user -> user.header("User"));
+
+    ConsoleClient.Reply reply = new ConsoleClient(console.build()).act(CANCEL, OPERATOR);
+
+    assertThat(reply.body()).contains("check the timeline before you repeat the action");
+    assertThat(reply.status()).isEqualTo(503);
   }
 
   @Test

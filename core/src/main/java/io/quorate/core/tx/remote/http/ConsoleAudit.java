@@ -8,6 +8,7 @@ import io.quorate.core.internal.tx.console.Timeline.State;
 import io.quorate.core.internal.tx.protocol.AuditText;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.log.IndeterminateException;
+import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.tx.runtime.Operator;
 import java.time.Duration;
 import java.util.Optional;
@@ -24,18 +25,29 @@ import java.util.function.Supplier;
  */
 record ConsoleAudit(Command command, Supplier<Optional<Timeline>> timeline) {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-  private static final int POLLS_MAX = 100;
+
+  /** Outlasts the longest {@code lazyFlushAfter}, which is a minute. */
+  private static final int POLLS_MAX = 1_300;
 
   void run(Operator operator) {
     switch (command.action()) {
-      case CANCEL -> cancel(operator, current());
-      case SIGNAL, MOVE_TIMER -> addEvent(operator, current());
+      case CANCEL -> cancel(operator, before());
+      case SIGNAL, MOVE_TIMER -> addEvent(operator, before());
       default -> command.run(operator);
     }
   }
 
-  private Timeline current() {
+  private Timeline before() {
     return timeline.get().orElseThrow(() -> AdminException.unknown(command.tx()));
+  }
+
+  private Optional<Timeline> after() {
+    try {
+      return timeline.get();
+    } catch (LogUnavailableException unavailable) {
+      throw new IndeterminateException(
+          "its result cannot be read: " + unavailable.getMessage(), unavailable);
+    }
   }
 
   private void cancel(Operator operator, Timeline before) {
@@ -50,7 +62,7 @@ record ConsoleAudit(Command command, Supplier<Optional<Timeline>> timeline) {
     // The reason is compared, because a replica of preview 11 stores the name nowhere else.
     String own = command.why() + AuditText.signature(command.by());
     String reason =
-        isRollingBack ? awaitReason().orElse(own) : timeline.get().map(Timeline::reason).orElse("");
+        isRollingBack ? awaitReason().orElse(own) : after().map(Timeline::reason).orElse("");
     if (!reason.endsWith(own)) {
       throw tooLate(!reason.isEmpty());
     }
@@ -62,7 +74,7 @@ record ConsoleAudit(Command command, Supplier<Optional<Timeline>> timeline) {
    */
   private Optional<String> awaitReason() {
     for (int poll = 0; poll < POLLS_MAX; poll++) {
-      Optional<String> reason = timeline.get().map(Timeline::reason);
+      Optional<String> reason = after().map(Timeline::reason);
       if (reason.filter(String::isEmpty).isEmpty()) {
         return reason;
       }
@@ -76,7 +88,7 @@ record ConsoleAudit(Command command, Supplier<Optional<Timeline>> timeline) {
   /** Counts events instead of looking one up, because a migration may rename its step. */
   private void addEvent(Operator operator, Timeline before) {
     command.run(operator);
-    Optional<Timeline> after = timeline.get();
+    Optional<Timeline> after = after();
     if (after.isPresent()
         && countOwnEvents(after.get()) == countOwnEvents(before)
         && !awaitsStoredSignal(after.get())) {
