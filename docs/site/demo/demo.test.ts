@@ -12,10 +12,10 @@ const press = (name: string) => page.getByRole('button', { name, exact: true }).
 const event = (hasText: string | RegExp) => page.locator('#events li').filter({ hasText }).first();
 const node = (name: string, hasText: string | RegExp) => page.locator(`#node-${name}`).filter({ hasText });
 
-/** Slows the stock service down until order-1 has sagas to take over. */
+/** Slows the stock service down until order-1 has so many sagas that it is never idle. */
 async function keepSagasInFlight() {
-  await page.getByLabel('Delay of the stock service').fill('500');
-  await page.getByRole('row', { name: /order-1 → stock .* [1-9]\d* \/ \d+$/ }).waitFor();
+  await page.getByLabel('Delay of the stock service').fill('1500');
+  await page.getByRole('row', { name: /order-1 → stock .* ([3-9]|\d\d+) \/ \d+$/ }).waitFor();
 }
 
 test('a visitor kills an order replica, sees the takeover, and opens one of its sagas', async () => {
