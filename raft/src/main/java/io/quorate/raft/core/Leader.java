@@ -160,6 +160,11 @@ final class Leader {
     if (isReady() && handshake.awaitsEntry(from)) {
       reconfiguration.appendNoOpFor(from);
     }
+    // A node with intact data announces itself after a heartbeat only as a non-voter.
+    boolean claimsNoVote = !started.lost() && started.round() > 0;
+    if (claimsNoVote && isReady() && !handover.isInProgress()) {
+      reconfiguration.appendMembersFor(from);
+    }
     if (!started.lost() || progress == null || isStaleLossReport(started, progress)) {
       return;
     }
