@@ -160,7 +160,7 @@ final class Leader {
     if (isReady() && handshake.awaitsEntry(from)) {
       reconfiguration.appendNoOpFor(from);
     }
-    // A node with intact data announces itself after a heartbeat only as a non-voter.
+    // A node that reports no loss announces itself after a heartbeat only if it knows of no vote.
     boolean claimsNoVote = !started.lost() && started.round() > 0;
     if (claimsNoVote && isReady() && !handover.isInProgress()) {
       reconfiguration.appendMembersFor(from);
