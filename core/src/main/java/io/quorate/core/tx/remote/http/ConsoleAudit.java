@@ -59,7 +59,6 @@ record ConsoleAudit(Command command, Supplier<Optional<Timeline>> timeline) {
     }
     boolean isRollingBack = command.run(operator).direction() == Outcome.Direction.BACKWARD;
 
-    // The reason is compared, because a replica of preview 11 stores the name nowhere else.
     String own = command.why() + AuditText.signature(command.by());
     String reason =
         isRollingBack ? awaitReason().orElse(own) : after().map(Timeline::reason).orElse("");
