@@ -25,6 +25,7 @@ final class Application {
           String library = featureAndLibrary[1].replace('_', ' ');
           String message = rejection(() -> use(featureAndLibrary[0], echo, etcd, directory));
           expect(message.matches(library + ": \\d.* \\(expected: \\d.*"), message);
+          expect(message.contains("netty-bom") == library.equals("Netty"), message);
           System.out.println(featureAndLibrary[0] + ": " + message);
         }
         echo.callDirectly();

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 
 /**
  * A stock service that takes part in Quorate's sagas and TCC transactions over HTTP. It needs only
- * JDK 17 or newer: {@code java Participant.java PORT STOCK}.
+ * a JDK: {@code java Participant.java PORT STOCK}.
  */
 @SuppressWarnings("DefaultPackage") // A single-file program.
 public final class Participant {

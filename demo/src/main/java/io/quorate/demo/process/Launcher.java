@@ -41,8 +41,8 @@ public final class Launcher implements AutoCloseable {
           .toList();
 
   /**
-   * Allows Netty to use {@code Unsafe}. Since Java 24, Netty otherwise generates classes for its
-   * memory access at each start.
+   * Allows Netty to use {@code Unsafe}. It otherwise generates classes for its memory access at
+   * each start.
    */
   private static final String UNSAFE = "-Dsun.misc.unsafe.memory.access=allow";
 

@@ -5,8 +5,8 @@ import io.netty.util.NetUtil;
 import io.netty.util.UncheckedBooleanSupplier;
 
 /**
- * Decides how many connections a listener accepts in each turn of its event loop. Netty 4.2 with
- * epoll accepts one, so new clients of a busy gateway would wait for seconds.
+ * Decides how many connections a listener accepts in each turn of its event loop. Netty with epoll
+ * accepts one, so new clients of a busy gateway would wait for seconds.
  *
  * <p>A plain listener accepts its whole backlog. A TLS listener accepts a few, because handshakes
  * occupy the event loops, and their timeouts begin at the accept.

@@ -76,7 +76,7 @@ final class Endpoint {
     }
     SSLEngine engine = tls.newEngine(allocator, tlsName, address.getPort());
     SSLParameters parameters = engine.getSSLParameters();
-    parameters.setEndpointIdentificationAlgorithm("HTTPS"); // Off by default in Netty 4.1.
+    parameters.setEndpointIdentificationAlgorithm("HTTPS"); // A property can change the default.
     engine.setSSLParameters(parameters);
     SslHandler handler = new SslHandler(engine);
     handler.setHandshakeTimeout(HANDSHAKE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
