@@ -21,8 +21,7 @@ import { field, select } from './widgets.js';
 export function valueEditor(action, step, valueless) {
   const names = step.options?.signals ?? [];
   const option = names.length > 0 && select({ id: 'option' }, Object.fromEntries(names.map((name) => [name, name])));
-  const { none, ...formats } = text().encodings;
-  const encoding = select({ id: 'encoding' }, option || action === 'SIGNAL' ? formats : { ...formats, none });
+  const encoding = select({ id: 'encoding' }, text().encodings);
   const input = element('textarea', { id: 'value', rows: 3, spellcheck: false, autofocus: !option });
   input.required = Boolean(option); // JSON is never empty.
   const entry = [
@@ -34,16 +33,13 @@ export function valueEditor(action, step, valueless) {
   const warning = element('div', 'slot');
   const accepted = element('input', { id: 'accept-empty', type: 'checkbox' });
   const hasValue = () => !valueless.includes(option ? `${step.name}/${option.value}` : step.name);
-  const isEmpty = () => input.disabled || input.value.trim() === (option ? '""' : '');
+  const isEmpty = () => input.value.trim() === (option ? '""' : '');
 
   const fields = element('div', 'stack', option && field(text().option, option), value, warning);
   fields.oninput = ({ target }) => {
     if (target === accepted) return;
     accepted.checked = false;
     replace(warning);
-  };
-  encoding.onchange = () => {
-    input.disabled = encoding.value === 'none';
   };
   const showEntry = () => replace(value, ...(hasValue() ? entry : []));
   if (option) option.onchange = showEntry;
@@ -59,7 +55,7 @@ export function valueEditor(action, step, valueless) {
 
   function read() {
     if (!hasValue()) return { text: option ? `{"${option.value}":null}` : '' };
-    if (!option) return input.disabled ? {} : { [encoding.value]: input.value };
+    if (!option) return { [encoding.value]: input.value };
     if (encoding.value === 'base64') return { base64: btoa(`{"${option.value}":${fromBase64(input.value)}}`) };
     return { text: `{"${option.value}":${input.value.trim()}}` };
   }

@@ -45,9 +45,9 @@ final class SagaLists<I> {
     try {
       items = new SagaFact.Items(name, list.evaluate(state.contextOf(name), state.requireInput()));
       long bytes = items.items().stream().mapToLong(item -> item.length).sum();
-      if (bytes > SagaProtocol.RESULT_BYTES_MAX) {
+      if (bytes > StepCalls.RESULT_BYTES_MAX) {
         throw new IllegalArgumentException(
-            "items of %d bytes (expected: <= %d)".formatted(bytes, SagaProtocol.RESULT_BYTES_MAX));
+            "items of %d bytes (expected: <= %d)".formatted(bytes, StepCalls.RESULT_BYTES_MAX));
       }
       expanded = state.definition().expanded(state.ledger().apply(items)::flow);
     } catch (RuntimeException failed) {

@@ -64,7 +64,7 @@ record SagaSimulation<I>(TransactionProtocol<SagaState<I>> protocol)
   @Override
   public boolean canDecode(SagaState<I> state, String branch, byte[] value) {
     return !state.definition().shape().has(branch)
-        || SagaProtocol.checked(state.definitionOf(branch), new Verdict.Ok(value))
+        || StepCalls.checked(state.definitionOf(branch), new Verdict.Ok(value))
             instanceof Verdict.Ok;
   }
 

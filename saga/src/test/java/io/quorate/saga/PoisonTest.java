@@ -145,8 +145,7 @@ class PoisonTest extends Running {
               throw new IOException("no decoder");
             });
     return Stream.of(
-        steps.pivot(
-            "large", byte[].class, (c, order) -> new byte[SagaProtocol.RESULT_BYTES_MAX + 1]),
+        steps.pivot("large", byte[].class, (c, order) -> new byte[StepCalls.RESULT_BYTES_MAX + 1]),
         steps.retriable("huge", byte[].class, (c, order) -> new byte[Codec.BYTES_MAX + 1]),
         steps
             .compensatable("surrogate", String.class, (c, order) -> "\ud800", (c, order, was) -> {})

@@ -118,6 +118,13 @@ enum Invariant {
   DUPLICATE_REPLY,
 
   /**
+   * A retriable step that reports its barrier's refusal is not retried.
+   *
+   * <p>After lost records: holds.
+   */
+  STORED_REFUSAL,
+
+  /**
    * No participant rejects the token of a saga's current owner.
    *
    * <p>After lost records: holds once a replica has repaired the log; this also applies to a saga

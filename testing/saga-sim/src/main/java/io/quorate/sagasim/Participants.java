@@ -23,6 +23,8 @@ final class Participants {
    */
   static final String BUSY = "busy ";
 
+  static final String INVOICE_REFUSED = "the books are closed";
+
   private final EventLoop events;
   private final Scenario scenario;
   private final Cluster cluster;
@@ -30,6 +32,7 @@ final class Participants {
   private final Map<TxId, Long> tokens = new HashMap<>();
   private final SimBarrier barrier;
   private final CarelessCode code;
+  private final WrongRefusals refusals;
 
   private int messages;
   private Instant outageEnd = Instant.MIN;
@@ -40,6 +43,7 @@ final class Participants {
     cluster = sim.cluster;
     barrier = sim.barrier;
     code = new CarelessCode(events, scenario);
+    refusals = new WrongRefusals(sim);
     this.checkers = checkers;
   }
 
@@ -63,15 +67,21 @@ final class Participants {
   /** Makes a synchronous call, whose result has the caller's format. */
   Verdict call(BranchRef ref, int format) {
     checkers.apply(ref.tx()).onCall(ref);
+    if (refusals.findsOwnWork(ref)) {
+      return new Verdict.No("already shipped");
+    }
     if (scenario.isGuarded() && events.fails(0.005)) {
       events.note("client", Occurrence.FALLBACK, describe(ref));
       return new Verdict.Ok(new Payload(format, "fallback").encode());
     }
     if (fails(Occurrence.LATE_CALL, ref)) {
       events.after(events.millis(100, 8_000), () -> execute(ref, format));
-      return new Verdict.Unknown("timeout");
+      return refusals.onTimeout(ref, new Verdict.Unknown("timeout"));
     }
     Verdict verdict = execute(ref, format);
+    if (refusals.failsAfterWork(ref, verdict)) {
+      return new Verdict.Unknown("the notification has failed");
+    }
     return fails(Occurrence.RESPONSE_LOST, ref) ? new Verdict.Unknown("timeout") : verdict;
   }
 
@@ -163,6 +173,10 @@ final class Participants {
     }
     if (isClosed || (events.random.chance(0.02) && !ref.branch().equals("invoice"))) {
       throw new Refusal("declined");
+    }
+    if (ref.branch().equals("invoice") && refusals.refusesInvoice()) {
+      checker.effects.onStoredRefusal(ref);
+      throw new Refusal(INVOICE_REFUSED);
     }
     checker.effects.perform(ref.branch());
     return new Payload(format, ref.branch()).encode();

@@ -22,6 +22,9 @@ final class SagaEffects {
   /** The calls that a barrier has rejected as too old, by base name and phase. */
   private final Map<String, String> tooOld = new HashMap<>();
 
+  /** The retriable steps whose refusal a barrier has stored. */
+  private final Set<String> refusedSteps = new TreeSet<>();
+
   /**
    * The base names of the steps that an operator has undone by hand, and closed for later calls.
    */
@@ -77,13 +80,18 @@ final class SagaEffects {
     tooOld.put(Release.baseName(ref.branch()) + ref.phase(), ref.branch());
   }
 
+  void onStoredRefusal(BranchRef ref) {
+    refusedSteps.add(ref.branch());
+  }
+
   /**
-   * Simulates an operator who manually performs a call that the barrier has rejected as too old,
-   * unless it has already taken effect. Returns whether the call is now complete.
+   * Simulates an operator who manually performs a call that the barrier has refused for good, or
+   * rejected as too old, unless it has already taken effect. Returns whether the call is now
+   * complete.
    */
   boolean repairManually(String step, Phase phase) {
     String base = Release.baseName(step);
-    String branch = tooOld.get(base + phase);
+    String branch = refusedSteps.contains(step) ? step : tooOld.get(base + phase);
     if (phase == Phase.CANCEL && (branch != null || compensatedSteps.contains(base))) {
       present.removeIf(each -> each.equals(branch));
       compensatedSteps.add(base);

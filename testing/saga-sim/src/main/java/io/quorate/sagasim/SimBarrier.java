@@ -2,6 +2,8 @@ package io.quorate.sagasim;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.core.internal.jdbc.query.BarrierLookup;
+import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.barrier.Barrier;
 import io.quorate.core.tx.barrier.BarrierGc;
 import java.lang.reflect.InvocationTargetException;
@@ -41,6 +43,15 @@ final class SimBarrier {
 
   DataSource source() {
     return source;
+  }
+
+  /** Returns whether the barrier holds the work of an action, by the production query. */
+  boolean hasWork(BranchRef action) {
+    try {
+      return BarrierLookup.hasWork(connection(), action);
+    } catch (SQLException unexpected) {
+      throw new IllegalStateException(unexpected);
+    }
   }
 
   /** Returns the latest time before which rows may have been deleted. */

@@ -18,6 +18,8 @@ import io.quorate.testkit.seed.SeededRandom;
  * @param usesDefaultRetries whether steps set no retry policies
  * @param hasBatches whether lists are wide and commits slow, so that results arrive together
  * @param hasLocks whether the sagas contend for two semantic locks
+ * @param refusesWrongly whether steps make the mistakes of {@link WrongRefusals}
+ * @param sharesDatabase whether the barrier of those steps is in the log's database
  */
 record Variations(
     boolean dropsVerdicts,
@@ -26,8 +28,11 @@ record Variations(
     boolean prefersStartDurable,
     boolean usesDefaultRetries,
     boolean hasBatches,
-    boolean hasLocks) {
-  static final Variations NONE = new Variations(false, false, false, false, false, false, false);
+    boolean hasLocks,
+    boolean refusesWrongly,
+    boolean sharesDatabase) {
+  static final Variations NONE =
+      new Variations(false, false, false, false, false, false, false, false, false);
 
   /** Chosen so that the regression seeds of the tests have no variations. */
   private static final long SALT = 153;
@@ -44,6 +49,8 @@ record Variations(
         random.chance(0.25),
         random.chance(0.4),
         random.chance(0.5),
+        random.chance(0.5),
+        random.chance(0.4),
         random.chance(0.5));
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.sagasim.log;
 
 import io.quorate.core.internal.tx.log.RewindDetector;
+import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.TxHead;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,7 @@ public final class SimDatabase {
   final InstantSource clock;
   final List<LocalTransaction> uncommitted = new ArrayList<>();
   Tables tables = new Tables();
+  Predicate<BranchRef> barrierHasWork = _ -> false;
 
   private final Consumer<TxId> onCommit;
   private @Nullable Tables standby;
@@ -53,6 +56,11 @@ public final class SimDatabase {
   public SimDatabase(InstantSource clock, Consumer<TxId> onCommit) {
     this.clock = clock;
     this.onCommit = onCommit;
+  }
+
+  /** Adds a barrier's table, given the test of whether it holds the work of an action. */
+  public void addBarrier(Predicate<BranchRef> hasWork) {
+    barrierHasWork = hasWork;
   }
 
   /** Begins a local transaction, on a connection that can only commit, roll back and close. */

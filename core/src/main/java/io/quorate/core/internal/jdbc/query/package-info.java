@@ -1,5 +1,5 @@
 /**
- * Reads histories, due transactions, search results and the inventory.
+ * Reads histories, due transactions, search results, the inventory and a barrier's rows.
  *
  * <p>For terminology, see {@link io.quorate.core.tx.log.jdbc}.
  */
