@@ -1,5 +1,6 @@
 package io.quorate.saga;
 
+import io.quorate.core.internal.tx.call.Causes;
 import io.quorate.core.internal.tx.call.Causes.Mark;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Verdict;
@@ -47,7 +48,7 @@ final class Lookups {
         Thread.currentThread().interrupt();
       }
       failed.accept(thrown);
-      String cause = Mark.LOOKUP_FAILED.with(thrown.toString());
+      String cause = Mark.LOOKUP_FAILED.with(Causes.of(thrown));
       // Without keys, a recorded attempt would keep the action from ever being sent.
       boolean isUnsent = !state.check(step).hasKeys() && !context.isRepeat();
       return isUnsent ? Verdict.Unknown.notSent(cause) : new Verdict.Unknown(cause);

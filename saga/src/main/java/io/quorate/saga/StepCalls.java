@@ -137,7 +137,7 @@ record StepCalls<I>(InputChanges<I> inputChanges, @Nullable SignalPort signals, 
           .toVerdict();
     }
     try {
-      step.codec().decode(result);
+      step.decode(result);
       return verdict;
     } catch (PayloadException unreadable) {
       String cause =

@@ -14,6 +14,8 @@ import java.lang.annotation.Target;
  * class, the annotation applies to the methods that have none of their own.
  *
  * <p>The saga's caller can read the reason, so name only exceptions whose message is meant for it.
+ * If the message quotes the exception's cause, such as a database's error, callers get only the
+ * class.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

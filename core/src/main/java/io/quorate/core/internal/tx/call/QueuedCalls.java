@@ -26,8 +26,8 @@ public interface QueuedCalls<S> extends TransactionProtocol<S> {
   boolean isAction(S state, Call call);
 
   /**
-   * Returns whether a compensation or settling call can afford to miss its turn, because it has
-   * attempts left, and more than half of its key's lifetime.
+   * Returns whether a repeated call can afford to miss its turn, because it has attempts left, and
+   * more than half of its key's lifetime.
    */
   boolean mayMissTurn(S state, Call call, Instant now);
 

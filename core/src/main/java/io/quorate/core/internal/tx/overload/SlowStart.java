@@ -35,15 +35,17 @@ package io.quorate.core.internal.tx.overload;
  * in a row were slow, or a known verdict took at most 5 ms during the last timeout. Otherwise such
  * calls would keep timing out, and prolong the overload.
  *
- * <p><b>Repeated compensations and settling calls</b> have a separate limit. It counts a loss even
- * without evidence of a queue, because their many attempts pile up at a participant that hangs, and
- * keep it overloaded when it resumes. Its {@code loss} is always the step's timeout. Such a call
- * waits for at most one timeout. It is then sent if the participant is <i>responsive</i>, and
- * otherwise misses its turn. Responsive means that the latest known verdict of these calls came
- * during the last timeout, and took at most half of it. Verdicts of actions do not count, because
- * one healthy destination would let all calls flood an overloaded one. Three kinds of call skip
- * this queue: the last attempt, one whose key is past half of its lifetime, and the first three
- * attempts if an action of the step had a known verdict during the last timeout.
+ * <p><b>Repeats</b> have a separate limit. They are the repeated compensations and settling calls,
+ * and an action's fourth and later attempts while its step has had no known verdict for one
+ * timeout. That limit counts a loss even without evidence of a queue, because their many attempts
+ * pile up at a participant that hangs, and keep it overloaded when it resumes. Its {@code loss} is
+ * always the step's timeout. Such a call waits for at most one timeout. It is then sent if the
+ * participant is <i>responsive</i>, and otherwise misses its turn. Responsive means that the latest
+ * known verdict of these calls came during the last timeout, and took at most half of it. Verdicts
+ * of actions do not count, because one healthy destination would let all calls flood an overloaded
+ * one. Three kinds of call skip this queue: the last attempt, one whose key is past half of its
+ * lifetime, and the first three attempts if an action of the step had a known verdict during the
+ * last timeout.
  *
  * <p>Pure, and not thread-safe. Times are nanoseconds, and {@code now} must not be negative or
  * decrease.
@@ -172,8 +174,8 @@ final class SlowStart {
     return new SlowStart(shared, timeout, /* needsEvidence= */ true);
   }
 
-  /** Returns the slow start of a step's repeated compensations and settling calls. */
-  static SlowStart forCompensations(long timeout) {
+  /** Returns the slow start of a step's repeats. */
+  static SlowStart forRepeats(long timeout) {
     return new SlowStart(new Evidence(), timeout, /* needsEvidence= */ false);
   }
 

@@ -298,7 +298,7 @@ class SlowStartTest {
   @ParameterizedTest
   @CsvSource({"31, 30, false", "32, 30, true", "500, 0.9, false"})
   void compensations_fall_back_without_evidence_of_a_queue(int lost, double after, boolean falls) {
-    var compensations = SlowStart.forCompensations(nanos(30));
+    var compensations = SlowStart.forRepeats(nanos(30));
 
     IntStream.range(0, lost).forEach(call -> compensations.onUnknown(nanos(after), nanos(30)));
 
