@@ -1,0 +1,4 @@
+<!-- Only what the test itself prints. -->
+<configuration>
+  <root level="off"/>
+</configuration>
