@@ -1,6 +1,7 @@
 package shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.ArgumentMatchers.any;
 
 import io.quorate.core.tx.Refusal;
@@ -25,6 +26,7 @@ import org.springframework.http.HttpStatus;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.context.bean.override.mockito.MockitoBean;
 import org.springframework.web.client.HttpServerErrorException;
+import org.springframework.web.server.ResponseStatusException;
 
 /** Runs the shop's sagas with a payment service that fails, and with a rejected approval. */
 @SpringBootTest(
@@ -97,6 +99,40 @@ class OrderSagasTest {
     approvals.approve(signal, signal);
 
     assertThat(shop.show(signal)).contains("status=" + status + ", reserved=" + reserved);
+  }
+
+  @Test
+  void the_second_approver_gets_409_and_the_first_can_repeat_the_approval() {
+    place("orderV4", new Order("contested", 200));
+    approvals.approve("contested", "sales");
+
+    expectConflict("contested", "finance");
+    approvals.approve("contested", "sales");
+
+    assertThat(shop.show("contested")).contains("status=done, reserved=1");
+  }
+
+  @Test
+  void an_approval_after_a_cancellation_gets_409() {
+    place("orderV4", new Order("cancelled", 200));
+    sagas.cancel("cancelled", "rejected");
+
+    expectConflict("cancelled", "sales");
+  }
+
+  @Test
+  void an_approval_after_the_timeout_gets_409() {
+    place("orderV4", new Order("expired", 200));
+    clock.advance(Duration.ofDays(4));
+
+    expectConflict("expired", "sales");
+  }
+
+  private void expectConflict(String id, String manager) {
+    assertThatThrownBy(() -> approvals.approve(id, manager))
+        .isInstanceOfSatisfying(
+            ResponseStatusException.class,
+            refused -> assertThat(refused.getStatusCode()).isEqualTo(HttpStatus.CONFLICT));
   }
 
   private void place(String bean, Order order) {
