@@ -30,6 +30,7 @@ navigation:
       - { page: docs/spring/retention.md, title: { en: Retention, zh: 保留期 } }
       - { page: docs/spring/monitoring.md, title: { en: Monitoring, zh: 监控 } }
       - { page: docs/spring/repair.md, title: { en: Repair, zh: 修复 } }
+      - { page: docs/spring/paying-out.md, title: { en: Paying out, zh: 打款 } }
       - { page: docs/spring/charging-a-card.md, title: { en: Charging a card, zh: 银行卡扣款 } }
       - { page: docs/spring/going-live.md, title: { en: Going live, zh: 上线 } }
       - { page: docs/spring/batches.md, title: { en: Batches, zh: 批量任务 } }
@@ -231,6 +232,7 @@ bundles:
     - docs/spring/retention.md
     - docs/spring/monitoring.md
     - docs/spring/repair.md
+    - docs/spring/paying-out.md
     - docs/spring/charging-a-card.md
     - docs/spring/going-live.md
     - docs/spring/batches.md
@@ -964,6 +966,8 @@ tasks:
   docs/spring/retention.md#prevent-an-old-id-from-running-twice: [order resubmitted after cleanup, block reused order number, 清理后重复执行, 旧订单号再次提交]
   docs/spring/monitoring.md#set-up-prometheus-alerts-and-a-grafana-dashboard: [get notified of failed sagas, chart saga health, 事务失败报警, 配置监控大盘]
   docs/spring/repair.md#retry-a-parked-step: [rerun failed step manually, resume stuck order, 手动重跑失败步骤, 恢复卡住的订单]
+  docs/spring/repair.md#choose-an-action: [record manual refund, supply result of step done by hand, 人工退款后继续回滚, 补填步骤结果]
+  docs/spring/paying-out.md: [send bank transfer exactly once, poll pending payout, 给卖家打款, 转账超时后查单]
   docs/spring/charging-a-card.md: [integrate payment provider, call third-party API from step, 对接支付渠道, 步骤调用第三方接口]
   docs/spring/going-live.md#test-the-failure-paths: [verify rollback works, unit test compensation, 验证回滚逻辑, 补偿单元测试]
   docs/spring/going-live.md#production-checklist: [prepare for launch, review before first release, 上线前检查, 投产注意事项]
