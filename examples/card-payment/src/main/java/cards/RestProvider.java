@@ -39,7 +39,7 @@ class RestProvider implements Provider {
         Map.of(
             "amount", Long.toString(order.cents()),
             "currency", "eur",
-            "payment_method_types[0]", "card",
+            "allowed_payment_method_types[0]", "card",
             "payment_method", order.card(),
             "capture_method", "manual",
             "confirm", "true",

@@ -42,7 +42,7 @@ class SdkProvider implements Provider {
         PaymentIntentCreateParams.builder()
             .setAmount(order.cents())
             .setCurrency("eur")
-            .addPaymentMethodType("card")
+            .addAllowedPaymentMethodType(PaymentIntentCreateParams.AllowedPaymentMethodType.CARD)
             .setPaymentMethod(order.card())
             .setCaptureMethod(PaymentIntentCreateParams.CaptureMethod.MANUAL)
             .setConfirm(true)
