@@ -48,3 +48,21 @@ data class Shipped(val order: String) : Event() {
 open class Suspending {
   @Branch(Phase.TRY) open suspend fun hold() {}
 }
+
+open class Charging {
+  @Branch(Phase.TRY) open fun charge(order: String) {}
+}
+
+open class ByReference : Charging() {
+  open fun step() = java.util.function.Consumer(::charge)
+}
+
+open class ByLambda : Charging() {
+  open fun step() = java.util.function.Consumer<String> { charge(it) }
+}
+
+open class ByObject : Charging() {
+  open fun step(): Runnable = object : Runnable {
+    override fun run() = charge("lamp")
+  }
+}

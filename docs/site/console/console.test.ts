@@ -277,6 +277,7 @@ for (const [id, action, label, recorded] of [
     const sent = sentActions(page);
     const question = page.getByLabel('Continue with an empty value');
     await button(page, action).click();
+    assert.deepEqual(await page.locator('#encoding option').allTextContents(), ['Text or JSON', 'Base64']);
     await enter(page, 'Reason', 'left empty');
     await question.waitFor();
     await question.check();

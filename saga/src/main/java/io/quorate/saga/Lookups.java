@@ -2,6 +2,7 @@ package io.quorate.saga;
 
 import io.quorate.core.internal.tx.call.Causes;
 import io.quorate.core.internal.tx.call.Causes.Mark;
+import io.quorate.core.internal.tx.call.Failure;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.Verdict;
 import java.util.Optional;
@@ -57,16 +58,25 @@ final class Lookups {
       return notFound("the action cannot be sent again without a valid idempotency key");
     }
     Verdict sent = send.get();
+    return context.isRepeat() ? ofRepeat(sent) : sent;
+  }
+
+  /** Keeps the lookups going after a repeat that was refused, and explains its failure. */
+  private static Verdict ofRepeat(Verdict sent) {
     return switch (sent) {
-      case Verdict.No(String reason) when context.isRepeat() -> refusedRepeat(reason);
-      case Verdict.Conflict(String fact) when context.isRepeat() -> refusedRepeat(fact);
+      case Verdict.No(String reason) -> failedRepeat(reason);
+      case Verdict.Conflict(String fact) -> failedRepeat(fact);
+      case Verdict.Unknown(String cause)
+          when Failure.of(cause) == Failure.ORDINARY
+              || Failure.of(cause) == Failure.PARTLY_REFUSED ->
+          failedRepeat(Failure.detail(cause));
       default -> sent;
     };
   }
 
-  private static Verdict refusedRepeat(String reason) {
+  private static Verdict failedRepeat(String cause) {
     return notFound(
-        "a repeat was refused, which proves nothing about an earlier request: " + reason);
+        "a repeat was refused or failed, but an earlier request may have arrived: " + cause);
   }
 
   private static Verdict notFound(String detail) {

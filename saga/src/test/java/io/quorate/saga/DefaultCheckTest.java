@@ -135,6 +135,14 @@ final class DefaultCheckTest extends Running {
   }
 
   @Test
+  void a_retriable_step_is_parked_immediately_if_its_barrier_has_stored_a_refusal() {
+    TestSagas sagas = run(saga(1, steps.retriable("charge", this::book)), "expired");
+
+    assertThat(sagas.outcome(ID).toString())
+        .contains("Parked", "the barrier has stored a refusal: declined", "TAKE_AS_DONE");
+  }
+
+  @Test
   void only_steps_with_an_action_and_no_check_are_listed_as_unchosen() {
     var nested = SagaDefinition.named("payment", 1, String.class).then(book).build();
     var saga =

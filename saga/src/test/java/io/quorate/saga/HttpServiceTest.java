@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.quorate.core.tx.ExternalApi;
 import io.quorate.core.tx.Outcome;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.codec.Codec;
@@ -32,6 +33,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -81,7 +83,8 @@ class HttpServiceTest extends Running {
   @ParameterizedTest
   @EnumSource(names = {"PIVOT", "COMPENSATABLE"})
   void a_409_after_an_unknown_outcome_is_retried(StepKind kind) throws Exception {
-    assertThat(run(pay(service(504, 409, 409, 409, 200), kind))).isInstanceOf(Outcome.Done.class);
+    assertThat(run(pay(service(504, 409, 409, 409, 200), kind).unchecked()))
+        .isInstanceOf(Outcome.Done.class);
     assertThat(keys).hasSize(5).containsOnly("\"order/1#pay/TRY\"");
   }
 
@@ -102,6 +105,37 @@ class HttpServiceTest extends Running {
     assertThat(sagas.run(saga, ID, "lamp")).isInstanceOf(Outcome.Parked.class);
     sagas.operator().resolve(ID, new Resolution("pay", Resolution.Action.RETRY, "ann", "T-1"));
     assertThat(sagas.run(saga, ID, "lamp")).isInstanceOf(Outcome.Parked.class);
+  }
+
+  @Test
+  void a_success_without_a_receipt_is_parked_with_each_remedy() throws Exception {
+    assertThat(run(pay(service(200), StepKind.PIVOT)).toString())
+        .contains("Parked", "without a receipt", "barrier", "external(api)", "attach", "unchecked");
+    assertThat(keys).hasSize(1);
+  }
+
+  @Test
+  void a_test_can_assume_the_receipt_of_a_mock_server() throws Exception {
+    var saga = saga(1, pay(service(200), StepKind.PIVOT));
+
+    assertThat(opened(TestSagas.openAssumingReceipts(saga)).run(saga, ID, "lamp"))
+        .isInstanceOf(Outcome.Done.class);
+  }
+
+  /** The last response declines a repeat, or reports that its key is in use. */
+  @ParameterizedTest
+  @CsvSource({"504, 422, Done", "425, 422, Done", "504, 409, Done", "504, 402, Undone"})
+  void an_external_pivot_believes_only_a_decline_that_ends_all_doubt(
+      int first, int second, String outcome) throws Exception {
+    var api =
+        ExternalApi.defaults().withKeyLifetime(Duration.ofDays(1)).withRefusals(402, 409, 422);
+    var saga = saga(1, pay(service(first, second, 200), StepKind.PIVOT).external(api));
+    TestSagas sagas = opened(TestSagas.open(saga));
+
+    sagas.run(saga, ID, "lamp");
+    sagas.advance(Duration.ofMinutes(1));
+
+    assertThat(sagas.outcome(ID).toString()).startsWith(outcome);
   }
 
   private void enlist(SagaCoordinator sagas, SagaDefinition<String> saga) throws SQLException {
@@ -133,7 +167,8 @@ class HttpServiceTest extends Running {
       }
       called.await();
     }
-    assertThat(run(pay(service(409, 200), StepKind.PIVOT))).isInstanceOf(Outcome.Done.class);
+    assertThat(run(pay(service(409, 200), StepKind.PIVOT).unchecked()))
+        .isInstanceOf(Outcome.Done.class);
   }
 
   @Test

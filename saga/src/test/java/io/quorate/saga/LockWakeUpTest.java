@@ -261,7 +261,7 @@ class LockWakeUpTest extends Running {
     engine.advance(Duration.ofSeconds(2));
     assertThat(engine.outcome("c"))
         .isInstanceOfSatisfying(
-            Outcome.Undone.class, undone -> assertThat(undone.toString()).contains("held by b"));
+            Outcome.Undone.class, undone -> assertThat(undone.why()).endsWith(" is held"));
   }
 
   @Test

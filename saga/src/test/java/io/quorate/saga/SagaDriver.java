@@ -127,6 +127,11 @@ final class SagaDriver<I> {
     return process(new Input.Resolve(new Resolution(step, action, "ann", "ticket 88"), now));
   }
 
+  SagaDriver<I> takeAsDone(String step, byte[] result) {
+    var done = new Resolution(step, Resolution.Action.TAKE_AS_DONE, "ann", "ticket 88");
+    return process(protocol.withResult(done, result, now));
+  }
+
   /** Advances the clock, and fires the saga's timer if it is due. */
   SagaDriver<I> advanceTime(Duration duration) {
     now = now.plus(duration);

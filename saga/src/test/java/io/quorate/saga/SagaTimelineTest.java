@@ -136,7 +136,8 @@ final class SagaTimelineTest {
                   : step.actions().contains(action);
           String fields =
               "'id':'a','why':'x','action':'%s','step':'%s'".formatted(action, step.name())
-                  + (action == Action.MOVE_TIMER ? ",'until':'2026-02-01T00:00:00Z'" : "");
+                  + (action == Action.MOVE_TIMER ? ",'until':'2026-02-01T00:00:00Z'" : "")
+                  + (action == Action.TAKE_AS_DONE ? ",'text':''" : "");
           assertThat(client(sagas).act(fields, Map.of()).status())
               .as("%s of %s", action, step)
               .isEqualTo(isOffered ? 200 : 409);

@@ -12,11 +12,15 @@ import io.quorate.saga.SagaDefinition;
 import io.quorate.saga.Step;
 import io.quorate.saga.TestSagas;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A step that changes a mutable input is parked. */
@@ -106,6 +110,79 @@ class ChangedInputTest {
     var clocks = JacksonCodecs.of(new JsonMapper(), Ticking.class);
 
     assertDone(run(trip().forEach("clocks", booking -> List.of(new Ticking()), clocks, read), 1));
+  }
+
+  /** Has no {@code hashCode}, so a decoded set of these has a new order. */
+  public static class Seat {
+    public int row;
+  }
+
+  private static Set<Seat> seats() {
+    Set<Seat> seats = new HashSet<>();
+    for (int row = 0; row < 3; row++) {
+      var seat = new Seat();
+      seat.row = row;
+      seats.add(seat);
+    }
+    return seats;
+  }
+
+  /** Advances with every third reading, so that two encodings in a row often agree. */
+  private static final AtomicInteger READINGS = new AtomicInteger();
+
+  public static class Countdown {
+    public Set<Seat> seats = seats();
+
+    public int getSecondsLeft() {
+      return READINGS.incrementAndGet() / 3;
+    }
+  }
+
+  public static class Derived {
+    public Set<Seat> getSeats() {
+      return seats();
+    }
+
+    public void setSeats(Set<Seat> ignored) {}
+  }
+
+  public static class Dated {
+    public long getNow() {
+      return READINGS.incrementAndGet() / 3;
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {Countdown.class, Derived.class, Dated.class})
+  <T> void steps_that_only_read_an_unstable_input_are_never_parked(Class<T> type) throws Exception {
+    Step.Work<T> read = (call, input) -> {};
+    var saga =
+        SagaDefinition.named("trip", 1, JacksonCodecs.of(new JsonMapper(), type))
+            .then(Step.on(type).compensatable("hold", read, read))
+            .then(Step.on(type).pivot("pay", read))
+            .then(Step.on(type).retriable("mail", read))
+            .build();
+    try (var sagas = TestSagas.open(saga)) {
+      for (int n = 0; n < 200; n++) {
+        assertDone(sagas.run(saga, new TxId("trip-" + n), type.getConstructor().newInstance()));
+      }
+    }
+  }
+
+  @Test
+  void a_change_in_a_failed_attempt_parks_its_step_with_the_failure() {
+    var insert =
+        step(
+            "insert",
+            booking -> {
+              booking.key = 7;
+              throw new IllegalStateException("the provider is down");
+            });
+
+    Outcome<?> outcome = run(trip().then(insert), 1);
+
+    assertParked(outcome, "insert");
+    assertThat(outcome.toString()).contains("has also failed", "the provider is down");
   }
 
   /** Has a property whose getter, like an encrypting serializer, could send a request. */

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.sql.DataSource;
 import org.awaitility.core.ConditionFactory;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -38,20 +39,25 @@ import org.postgresql.ds.PGSimpleDataSource;
  * continues them, then runs TCC transactions, and prints all outcomes.
  *
  * <p>A transaction's ID is {@code ROLLOUT/CHECK/ORDER}, where the order determines what happens.
+ * The late orders are approved after two hours, so that their reservations have a due time. All
+ * calls of the phase {@code finish} have one too, if they are the first of their step.
  */
 final class MixedCoordinator {
   /** The steps of the first have no check of receipts, which is the default. */
   private static final List<String> CHECKS = List.of("default", "guarded");
 
   static final List<String> ORDERS =
-      List.of("fine", "declined", "flaky", "sold-out", "interrupted");
+      List.of("fine", "declined", "flaky", "sold-out", "interrupted", "late", "late-sold-out");
 
   private static final Duration LONG = Duration.ofMinutes(2);
   private static final Steps<String> STEPS = Step.on(String.class);
   private static final Step<String, String> APPROVAL =
       STEPS.await("approval", String.class, Duration.ofDays(1));
   private static final RuntimeConfig RUNTIME =
-      RuntimeConfig.defaults().withOwner("shop").withLease(LONG);
+      RuntimeConfig.defaults().withOwner("shop").withLease(Duration.ofDays(1));
+
+  /** How far the log's clock is ahead. */
+  private static final AtomicLong AHEAD_NANOS = new AtomicLong();
 
   private final boolean begins;
   private final String rollout;
@@ -66,7 +72,10 @@ final class MixedCoordinator {
 
   /** Takes the phase, the name of the rollout, a JDBC URL, and the participant's URL. */
   public static void main(String[] arguments) throws Exception {
-    var config = JdbcLogConfig.builder(dataSource(arguments[2])).shard(arguments[1]);
+    var config =
+        JdbcLogConfig.builder(dataSource(arguments[2]))
+            .shard(arguments[1])
+            .ticker(() -> System.nanoTime() + AHEAD_NANOS.get());
     var client = HttpParticipant.builder(URI.create(arguments[3]));
     try (var log = JdbcTransactionLog.open(config.createTables(true).build());
         var bank = client.connectTimeout(LONG).timeout(LONG).build()) {
@@ -105,10 +114,11 @@ final class MixedCoordinator {
     return check.equals("guarded") ? step.guarded() : step;
   }
 
-  /** The first coordinator never records the result of the order {@code interrupted}. */
+  /** The first coordinator never records an interrupted charge, or a late reservation. */
   private Verdict call(StepContext context, String order) {
     Verdict verdict = bank.call(context.branch(), new byte[0]);
-    if (begins && order.equals("interrupted")) {
+    boolean isLate = order.startsWith("late") && context.branch().branch().equals("reserve");
+    if (begins && (order.equals("interrupted") || isLate)) {
       stalled.add(context.tx());
       new Semaphore(0).acquireUninterruptibly();
     }
@@ -116,7 +126,7 @@ final class MixedCoordinator {
   }
 
   private static void ship(String order) {
-    if (order.equals("sold-out")) {
+    if (order.endsWith("sold-out")) {
       throw new Refusal("sold out");
     }
   }
@@ -124,13 +134,14 @@ final class MixedCoordinator {
   private void runSagas(JdbcTransactionLog log) throws Exception {
     var definitions = CHECKS.stream().map(this::saga).toList();
     try (var sagas = SagaCoordinator.open(log, RUNTIME, definitions.get(0), definitions.get(1))) {
+      AHEAD_NANOS.set(begins ? 0 : Duration.ofHours(3).toNanos());
       for (int i = 0; i < CHECKS.size(); i++) {
         for (String order : ORDERS) {
           TxId id = new TxId(rollout + "/" + CHECKS.get(i) + "/" + order);
           sagas.start(definitions.get(i), id, order); // The second coordinator repeats the start.
           poll().until(() -> stalled.contains(id) || isWaiting(log, id) || !isPending(sagas, id));
           if (!begins) {
-            if (isPending(sagas, id)) {
+            if (isPending(sagas, id) && !order.startsWith("late")) {
               sagas.signal(id, APPROVAL, "approved");
             }
             poll().until(() -> !isPending(sagas, id));
@@ -139,7 +150,19 @@ final class MixedCoordinator {
         }
       }
       if (begins) {
+        approveLateOrders(sagas);
         Runtime.getRuntime().halt(0);
+      }
+    }
+  }
+
+  private void approveLateOrders(SagaCoordinator sagas) {
+    AHEAD_NANOS.set(Duration.ofHours(2).toNanos());
+    for (String check : CHECKS) {
+      for (String order : List.of("late", "late-sold-out")) {
+        TxId id = new TxId(rollout + "/" + check + "/" + order);
+        sagas.signal(id, APPROVAL, "approved");
+        poll().until(() -> stalled.contains(id));
       }
     }
   }

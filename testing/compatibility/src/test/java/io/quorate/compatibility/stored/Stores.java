@@ -27,6 +27,7 @@ import io.quorate.compatibility.stored.transactions.Cancellations;
 import io.quorate.compatibility.stored.transactions.Choices;
 import io.quorate.compatibility.stored.transactions.ChoosingSagaStore;
 import io.quorate.compatibility.stored.transactions.Endings;
+import io.quorate.compatibility.stored.transactions.FailedPivots;
 import io.quorate.compatibility.stored.transactions.FirstLogs;
 import io.quorate.compatibility.stored.transactions.Indexed;
 import io.quorate.compatibility.stored.transactions.LogIdentityStore;
@@ -108,6 +109,7 @@ final class Stores {
       case "choosing-sagas" -> new ChoosingSagaStore(backend);
       case "due-times" -> new AgedSagaStore(backend);
       case "endings" -> new Endings(backend);
+      case "failed-pivots" -> new FailedPivots(backend);
       case "indexes" -> new Indexed(backend);
       case "log-identity" -> new LogIdentityStore(backend);
       case "orders" -> new FirstLogs(backend);

@@ -17,7 +17,11 @@ import io.quorate.core.tx.barrier.SqlWork;
 import io.quorate.core.tx.log.file.FileTransactionLog;
 import io.quorate.core.tx.log.jdbc.JdbcLogConfig;
 import io.quorate.core.tx.log.jdbc.JdbcTransactionLog;
+import io.quorate.core.tx.runtime.RuntimeConfig;
 import io.quorate.harness.Postgres;
+import io.quorate.saga.SagaCoordinator;
+import io.quorate.saga.SagaDefinition;
+import io.quorate.saga.Step;
 import io.quorate.twopc.Participant;
 import io.quorate.twopc.TwoPhaseCoordinator;
 import java.nio.file.Path;
@@ -199,6 +203,45 @@ final class StalledStandbyTest {
       resume();
       assertThat(barrier.execute(pool, ref(Phase.TRY), WORK)).isInstanceOf(Verdict.Ok.class);
       assertThat(number("select count(*) from effect")).isOne();
+    }
+  }
+
+  @Test
+  void a_signal_on_a_standby_coordinator_waits_again_after_a_cancelled_wait() throws Exception {
+    var approval = Step.on(String.class).await("approval", String.class, Duration.ofDays(1));
+    var saga = SagaDefinition.named("order", 1, String.class).then(approval).build();
+    // The log is held by a coordinator that never runs, so the signal is the only commit.
+    var config =
+        JdbcLogConfig.builder(database)
+            .createTables(true)
+            .ticker(() -> 0)
+            .purgeEvery(Duration.ZERO)
+            .unavailableAfter(LONG)
+            .build();
+    try (var active = JdbcTransactionLog.open(config);
+        var log = JdbcTransactionLog.open(config)) {
+      active.acquire("active", LONG);
+      try (var standby =
+          SagaCoordinator.join(log, RuntimeConfig.defaults().withLease(LONG), saga)) {
+        standby.start(saga, tx("order"), "lamp");
+        stall();
+        Future<?> signal =
+            start(
+                () -> {
+                  standby.signal(tx("order"), approval, "yes");
+                  return true;
+                });
+
+        for (int i = 0; i < 3; i++) {
+          assertThat(endWait(signal, CANCEL)).as("commit %d waits", i).isTrue();
+        }
+
+        resume();
+        signal.get();
+        assertThat(number("select count(*) from tx_signal")).isOne();
+      } finally {
+        resume();
+      }
     }
   }
 

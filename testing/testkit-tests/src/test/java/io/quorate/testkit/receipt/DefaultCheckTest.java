@@ -84,10 +84,23 @@ final class DefaultCheckTest {
   }
 
   @Test
-  void a_healthy_order_is_done_with_or_without_a_barrier() throws Exception {
+  void a_healthy_order_is_done() throws Exception {
     assertThat(run(false, bank::call)).isInstanceOf(Outcome.Done.class);
-    assertThat(run(false, ref -> OK)).isInstanceOf(Outcome.Done.class);
     assertThat(bank.charged()).isOne();
+  }
+
+  /** A proxy's success looks the same to the coordinator. */
+  @Test
+  void only_local_code_may_succeed_without_a_receipt() throws Exception {
+    Outcome<?> outcome = run(false, ref -> OK);
+
+    if (transport == Transport.LOCAL) {
+      assertThat(outcome).isInstanceOf(Outcome.Done.class);
+    } else {
+      assertParked(outcome, "without a receipt");
+    }
+    assertThat(run(new Check.Unchecked(), false, ref -> OK, Function.identity()))
+        .isInstanceOf(Outcome.Done.class);
   }
 
   @Test

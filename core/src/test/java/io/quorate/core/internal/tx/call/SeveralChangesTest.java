@@ -26,15 +26,15 @@ final class SeveralChangesTest {
       /stock/try:Aa:200:applied | /stock/try:BB:200:applied | a second change was skipped
       Stock/Hold:a:200:applied  | Stock/Hold:b:200:applied  | a second change was skipped
       Stock/Hold:a:200:applied  | Stock/Pack:a:200:applied  | a second change was skipped
+      /stock/try:a:200:applied  | /pay/try:b:200:applied    | a second change was skipped
+      Stock/Hold:a:200:applied  | Pay/Charge:b:200:applied  | a second change was skipped
       /stock/try:a:500          | /stock/try:b:200          | a failed change was ignored
       /stock/try:a:0            | /stock/try:b:200:applied  | a failed change was ignored
       /stock/try:a:-1           | /stock/try:b:200          | a failed change was ignored
-      /stock/try:a:200          | /stock/try:b:200          |
-      /stock/try:a:500          | /stock/try:a:200          |
+      /stock/try:a:200          | /stock/try:b:200          | /stock/try at shop:80 returned HTTP 200 without a receipt
+      /stock/try:a:500          | /stock/try:a:200:applied  |
       /stock/try:a:-1           | /stock/try:a:200:applied  |
       /stock/try:a:200:applied  | /stock/try:a:200:applied  |
-      /stock/try:a:200:applied  | /pay/try:b:200:applied    |
-      Stock/Hold:a:200:applied  | Pay/Charge:b:200:applied  |
       """;
 
   @ParameterizedTest
@@ -46,7 +46,7 @@ final class SeveralChangesTest {
       assertThat(verdict).isEqualTo(OK);
     } else {
       assertThat(((Verdict.Unknown) verdict).cause())
-          .startsWith("success was not confirmed: " + why + ": ");
+          .startsWith("success was not confirmed: " + why);
     }
     assertThat(decide(new Check.Unchecked(), first, second)).isEqualTo(OK);
   }
