@@ -1,5 +1,6 @@
 package io.quorate.saga;
 
+import io.quorate.core.internal.tx.call.CallRules;
 import io.quorate.core.internal.tx.call.Causes;
 import io.quorate.core.internal.tx.call.Causes.Mark;
 import io.quorate.core.internal.tx.call.Failure;
@@ -45,9 +46,7 @@ final class Lookups {
         return StepCalls.checked(step, found.get());
       }
     } catch (Throwable thrown) {
-      if (thrown instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
-      }
+      CallRules.keepInterrupt(thrown);
       failed.accept(thrown);
       String cause = Mark.LOOKUP_FAILED.with(Causes.of(thrown));
       // Without keys, a recorded attempt would keep the action from ever being sent.
@@ -59,6 +58,11 @@ final class Lookups {
     }
     Verdict sent = send.get();
     return context.isRepeat() ? ofRepeat(sent) : sent;
+  }
+
+  /** Returns whether a cause is a failed lookup of an action that has never been sent. */
+  static boolean isUnsent(String cause) {
+    return Failure.of(cause) == Failure.NOT_SENT && Mark.LOOKUP_FAILED.isOn(Failure.detail(cause));
   }
 
   /** Keeps the lookups going after a repeat that was refused, and explains its failure. */

@@ -1,6 +1,7 @@
 package io.quorate.saga;
 
 import io.quorate.core.internal.tx.call.Attempt;
+import io.quorate.core.internal.tx.call.BarrierResponse;
 import io.quorate.core.internal.tx.call.Check;
 import io.quorate.core.internal.tx.call.Failure;
 import io.quorate.core.internal.tx.call.RefTable;
@@ -12,7 +13,8 @@ import java.util.function.Predicate;
 /**
  * Tracks whether a barrier may hold the work of a pivot, because then only that barrier can refuse
  * it. A pivot that has spent a voucher, and fails afterwards, finds the voucher spent when it is
- * retried. If it then refuses without calling the barrier, it is parked instead of undone.
+ * retried. If it then refuses without calling the barrier, it is parked instead of undone. If it
+ * refuses because that call has failed, it is retried.
  *
  * <p>A failed attempt records its work as the fact {@link SagaFact.Applied}. An attempt that a
  * crash has ended records nothing, so its work is found only if the barrier shares the log's
@@ -24,37 +26,60 @@ record PivotWork(Predicate<BranchRef> barrierHasWork) {
   /** For a protocol that has no log, or one outside a database. */
   static final PivotWork WITHOUT_DATABASE = new PivotWork(_ -> false);
 
-  /** For each call that has reached a barrier, whether that may have committed its work. */
-  private static final RefTable<Boolean> BARRIER_CALLS = new RefTable<>();
+  private static final RefTable<BarrierResponse> BARRIER_CALLS = new RefTable<>();
 
   /** Observes the barriers that an attempt of a pivot calls. */
   static void watch(Call call, Attempt attempt) {
-    attempt.onBarrierCall(mayHaveApplied -> BARRIER_CALLS.put(call.ref(), mayHaveApplied));
+    attempt.onBarrierCall(response -> BARRIER_CALLS.put(call.ref(), response));
   }
 
   /** Notes the work of a failed attempt, if it may have committed any. */
   static void onFailure(SagaTransitionBuilder<?> builder, Call call) {
-    if (Boolean.TRUE.equals(BARRIER_CALLS.get(call.ref())) && !isRecorded(builder.state(), call)) {
+    if (BARRIER_CALLS.get(call.ref()) == BarrierResponse.MAY_HAVE_APPLIED
+        && !isRecorded(builder.state(), call)) {
       builder.note(new SagaFact.Applied(call.ref().branch()));
     }
   }
 
   /**
-   * Returns the verdict of a pivot's call, or the reason to park it if its refusal cannot count.
+   * Returns whether a poll is the first since a pivot's work was committed. It must be recorded,
+   * because it shows that the step knows of that work, and may refuse if its job fails.
+   */
+  static <I> boolean startsJob(SagaState<I> state, Call call) {
+    Step<I, ?> step = state.definitionOf(call.ref().branch());
+    return step.kind() == StepKind.PIVOT
+        && state.check(step) instanceof Check.Default
+        && SagaDueTimes.APPLIED.get(call.ref()) != null
+        && evidence(state, call) != StepEvidence.Action.JOB_STARTED;
+  }
+
+  /**
+   * Returns the verdict of a pivot's call, or a failure if its refusal cannot count.
    *
    * @param sent the reference that the participant has received
    */
   <I> Verdict check(SagaState<I> state, Call call, BranchRef sent, Verdict verdict) {
-    return verdict instanceof Verdict.No(String reason)
-            && BARRIER_CALLS.get(call.ref()) == null
-            && (isRecorded(state, call) || (mayBeHidden(state, call) && barrierHasWork.test(sent)))
-        ? new Verdict.Unknown(Failure.PARTLY_REFUSED.with(reason))
-        : verdict;
+    if (!(verdict instanceof Verdict.No(String reason))) {
+      return verdict;
+    }
+    BarrierResponse response = BARRIER_CALLS.get(call.ref());
+    boolean isOverruled =
+        (response == null || response == BarrierResponse.TURNED_AWAY)
+            && (isRecorded(state, call) || (mayBeHidden(state, call) && barrierHasWork.test(sent)));
+    if (!isOverruled) {
+      return verdict;
+    }
+    String overruled = Failure.PARTLY_REFUSED.with(reason);
+    return new Verdict.Unknown(
+        response == null ? overruled : "the call failed, and was " + overruled);
   }
 
   private static boolean isRecorded(SagaState<?> state, Call call) {
-    return state.ledger().flow(call.ref().branch()).evidence().action()
-        == StepEvidence.Action.APPLIED;
+    return evidence(state, call) == StepEvidence.Action.APPLIED;
+  }
+
+  private static StepEvidence.Action evidence(SagaState<?> state, Call call) {
+    return state.ledger().flow(call.ref().branch()).evidence().action();
   }
 
   /**
@@ -66,6 +91,7 @@ record PivotWork(Predicate<BranchRef> barrierHasWork) {
     Step<I, ?> pivot = state.definitionOf(call.ref().branch());
     return state.check(pivot) instanceof Check.Default
         && state.mayHaveBeenSent(pivot.name())
-        && !state.step(pivot.name()).isPolled();
+        && !state.step(pivot.name()).isPolled()
+        && evidence(state, call) != StepEvidence.Action.JOB_STARTED;
   }
 }

@@ -93,7 +93,7 @@ record StepCalls<I>(InputChanges<I> inputChanges, @Nullable SignalPort signals, 
           }
           Verdict verdict = run(state, ref, step);
           if (ref.phase() == Phase.TRY
-              && step.kind() == StepKind.COMPENSATABLE
+              && (step.kind() == StepKind.COMPENSATABLE || verdict instanceof Verdict.Ongoing)
               && attempt.isApplied()) {
             SagaDueTimes.APPLIED.put(call.ref(), true);
           }

@@ -193,6 +193,26 @@ final class ExternalPivotTest extends Running {
     assertThat(sagas.outcome(ID)).isInstanceOf(Outcome.Done.class);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void without_keys_a_long_outage_of_the_lookup_parks_and_a_retry_pays_once(boolean wasPaid) {
+    record =
+        () -> {
+          throw new IOException("unavailable");
+        };
+    TestSagas sagas = run(pay(BANK.withKeyLifetime(Duration.ZERO)));
+    sagas.advance(ofMinutes(5));
+    assertThat(sagas.outcome(ID).toString()).contains("Parked", "the lookup failed");
+
+    record = () -> Optional.of(PAID).filter(_ -> wasPaid);
+    response = () -> SagaDriver.LOST;
+    resolve(sagas, RETRY);
+    sagas.advance(ofHours(2));
+
+    assertThat(sagas.outcome(ID).toString()).contains(wasPaid ? "Done" : "found no record");
+    assertThat(sent()).isEqualTo(wasPaid ? 0 : 1);
+  }
+
   @Test
   void each_poll_gives_fresh_attempts() {
     TestSagas sagas = startPending();

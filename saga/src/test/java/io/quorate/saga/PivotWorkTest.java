@@ -2,6 +2,7 @@ package io.quorate.saga;
 
 import static io.quorate.core.tx.machine.Resolution.Action.RETRY;
 import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -13,6 +14,7 @@ import io.quorate.core.tx.Refusal;
 import io.quorate.core.tx.Verdict;
 import io.quorate.core.tx.barrier.Barrier;
 import io.quorate.core.tx.codec.Codec;
+import io.quorate.core.tx.machine.Call;
 import io.quorate.core.tx.machine.Resolution;
 import io.quorate.core.tx.remote.MalformedHeaderException;
 import io.quorate.core.tx.remote.TxHeaders;
@@ -25,8 +27,11 @@ import java.net.URI;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Only its barrier can refuse a step whose work that barrier may have committed. */
 final class PivotWorkTest extends Running {
@@ -118,19 +123,22 @@ final class PivotWorkTest extends Running {
         .isEqualTo(new Outcome.Undone<>(ID, "pay refused: expired"));
   }
 
-  @Test
-  void a_step_that_refuses_after_a_lost_response_is_retried() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {504, 429, 401, 400, 404, 425})
+  void a_step_that_refuses_after_a_lost_response_is_retried(int secondStatus) throws Exception {
     var participant = TxHttp.participant((ref, body) -> wallets.handle(ref, 40));
     var bank =
         serve(
             exchange -> {
               BranchRef ref = ref(exchange);
-              if (ref.attempt() > 1) {
+              if (ref.attempt() > 2) {
                 participant.handle(exchange);
                 return;
               }
-              wallets.handle(ref, 40);
-              exchange.sendResponseHeaders(504, -1);
+              if (ref.attempt() == 1) {
+                wallets.handle(ref, 40);
+              }
+              exchange.sendResponseHeaders(ref.attempt() == 1 ? 504 : secondStatus, -1);
               exchange.close();
             });
     Step.Work<String> pay =
@@ -142,6 +150,30 @@ final class PivotWorkTest extends Running {
 
     assertThat(run(steps.pivot("pay", pay)).outcome(ID)).isInstanceOf(Outcome.Done.class);
     assertThat(wallets.bookings(ID.value())).containsExactly(40);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 60})
+  void a_pivot_that_polls_its_job_may_refuse_even_after_a_failure_and_a_crash(int pollSeconds) {
+    var calls = new AtomicInteger();
+    Step.Call<String> provision =
+        (call, order) ->
+            switch (calls.incrementAndGet()) {
+              case 1 -> {
+                wallets.handle(call.branch(), 40);
+                yield new Verdict.Ongoing(ofSeconds(pollSeconds));
+              }
+              case 2 -> throw new IOException("the status cannot be read");
+              default -> new Verdict.No("the job has failed");
+            };
+    var definition = saga(1, steps.pivotCall("pay", Codec.nothing(), provision));
+    var saga = SagaDriver.begin(definition, "lamp").perform("pay");
+    saga.wait("the poll").perform("pay").crash(true).wait("the backoff");
+
+    Call call = saga.call("pay");
+    var refusal = new Verdict.No("the job has failed");
+    assertThat(new PivotWork(_ -> true).check(saga.state(), call, call.ref(), refusal))
+        .isEqualTo(refusal);
   }
 
   /** The engine reports a timeout while the step is still waiting for its response. */

@@ -2,7 +2,7 @@ package io.quorate.sagasim;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.core.internal.jdbc.query.BarrierLookup;
+import io.quorate.core.internal.tx.database.BarrierLookup;
 import io.quorate.core.tx.BranchRef;
 import io.quorate.core.tx.barrier.Barrier;
 import io.quorate.core.tx.barrier.BarrierGc;

@@ -1,6 +1,7 @@
 package io.quorate.spring.internal.client;
 
 import io.quorate.core.internal.tx.call.Attempt;
+import io.quorate.spring.internal.InsideBranch;
 import java.lang.reflect.Modifier;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -37,7 +38,7 @@ final class CircuitBreakers {
         call -> {
           if (call.getMethod().getName().equals("run")
               && call.getArguments()[0] instanceof Supplier<?> code) {
-            call.getArguments()[0] = Attempt.propagate(code);
+            call.getArguments()[0] = InsideBranch.propagate(Attempt.propagate(code));
           }
           return call.proceed();
         });

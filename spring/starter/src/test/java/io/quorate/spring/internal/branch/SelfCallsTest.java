@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.core.tx.Phase;
 import io.quorate.spring.Branch;
 import io.quorate.spring.internal.SetupException;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
@@ -54,6 +56,28 @@ final class SelfCallsTest {
     void charge(String order, int times) {
       charge(order);
     }
+  }
+
+  static class HalfInjected extends Payments {
+    HalfInjected self;
+
+    List<Consumer<String>> steps() {
+      return List.of(self::charge, this::charge);
+    }
+  }
+
+  abstract static class Template<T> {
+    abstract void charge(T order);
+
+    Consumer<T> step() {
+      return this::charge;
+    }
+  }
+
+  static class Generic extends Template<String> {
+    @Override
+    @Branch(Phase.TRY)
+    void charge(String order) {}
   }
 
   static class SelfInjected extends Payments {
@@ -106,12 +130,25 @@ final class SelfCallsTest {
 
   @ParameterizedTest
   @ValueSource(
-      classes = {Reference.class, Lambda.class, Anonymous.class, Outer.class, Overload.class})
+      classes = {
+        Reference.class,
+        Lambda.class,
+        Anonymous.class,
+        Outer.class,
+        Overload.class,
+        HalfInjected.class
+      })
   void a_call_that_misses_the_proxy_is_rejected(Class<?> bean) {
     assertThatThrownBy(() -> inspect(bean))
         .isInstanceOf(SetupException.class)
         .hasMessageStartingWith(bean.getName())
         .hasMessageContaining("calls its own @Branch method charge");
+  }
+
+  @Test
+  void so_is_a_call_from_a_generic_superclass() {
+    assertThatThrownBy(() -> inspect(Generic.class))
+        .hasMessageStartingWith(Template.class.getName() + ".step calls its own @Branch method");
   }
 
   @ParameterizedTest

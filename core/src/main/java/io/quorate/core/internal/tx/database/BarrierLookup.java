@@ -1,4 +1,4 @@
-package io.quorate.core.internal.jdbc.query;
+package io.quorate.core.internal.tx.database;
 
 import io.quorate.core.internal.jdbc.sql.Statements;
 import io.quorate.core.tx.BranchRef;
