@@ -33,10 +33,12 @@ record PivotWork(Predicate<BranchRef> barrierHasWork) {
     attempt.onBarrierCall(response -> BARRIER_CALLS.put(call.ref(), response));
   }
 
-  /** Notes the work of a failed attempt, if it may have committed any. */
+  /** Notes the work of a failed attempt, if it may have committed any that is not yet known. */
   static void onFailure(SagaTransitionBuilder<?> builder, Call call) {
+    StepEvidence.Action known = evidence(builder.state(), call);
     if (BARRIER_CALLS.get(call.ref()) == BarrierResponse.MAY_HAVE_APPLIED
-        && !isRecorded(builder.state(), call)) {
+        && known != StepEvidence.Action.APPLIED
+        && known != StepEvidence.Action.JOB_STARTED) {
       builder.note(new SagaFact.Applied(call.ref().branch()));
     }
   }
@@ -63,19 +65,21 @@ record PivotWork(Predicate<BranchRef> barrierHasWork) {
       return verdict;
     }
     BarrierResponse response = BARRIER_CALLS.get(call.ref());
+    if (response != null && response != BarrierResponse.TURNED_AWAY) {
+      return verdict;
+    }
     boolean isOverruled =
-        (response == null || response == BarrierResponse.TURNED_AWAY)
-            && (isRecorded(state, call) || (mayBeHidden(state, call) && barrierHasWork.test(sent)));
+        switch (evidence(state, call)) {
+          case APPLIED -> true;
+          case JOB_STARTED -> response != null;
+          default -> mayBeHidden(state, call) && barrierHasWork.test(sent);
+        };
     if (!isOverruled) {
       return verdict;
     }
     String overruled = Failure.PARTLY_REFUSED.with(reason);
     return new Verdict.Unknown(
         response == null ? overruled : "the call failed, and was " + overruled);
-  }
-
-  private static boolean isRecorded(SagaState<?> state, Call call) {
-    return evidence(state, call) == StepEvidence.Action.APPLIED;
   }
 
   private static StepEvidence.Action evidence(SagaState<?> state, Call call) {
@@ -91,7 +95,6 @@ record PivotWork(Predicate<BranchRef> barrierHasWork) {
     Step<I, ?> pivot = state.definitionOf(call.ref().branch());
     return state.check(pivot) instanceof Check.Default
         && state.mayHaveBeenSent(pivot.name())
-        && !state.step(pivot.name()).isPolled()
-        && evidence(state, call) != StepEvidence.Action.JOB_STARTED;
+        && !state.step(pivot.name()).isPolled();
   }
 }

@@ -163,7 +163,10 @@ final class PivotWorkTest extends Running {
                 wallets.handle(call.branch(), 40);
                 yield new Verdict.Ongoing(ofSeconds(pollSeconds));
               }
-              case 2 -> throw new IOException("the status cannot be read");
+              case 2 -> {
+                wallets.handle(call.branch(), 40);
+                throw new IOException("the status cannot be read");
+              }
               default -> new Verdict.No("the job has failed");
             };
     var definition = saga(1, steps.pivotCall("pay", Codec.nothing(), provision));
@@ -174,6 +177,34 @@ final class PivotWorkTest extends Running {
     var refusal = new Verdict.No("the job has failed");
     assertThat(new PivotWork(_ -> true).check(saga.state(), call, call.ref(), refusal))
         .isEqualTo(refusal);
+  }
+
+  @Test
+  void a_poll_that_is_turned_away_refuses_nothing() throws Exception {
+    var calls = new AtomicInteger();
+    var participant = TxHttp.participant((ref, body) -> wallets.handle(ref, 40));
+    var bank =
+        serve(
+            exchange -> {
+              if (calls.incrementAndGet() == 2) {
+                exchange.sendResponseHeaders(429, -1);
+                exchange.close();
+              } else {
+                participant.handle(exchange);
+              }
+            });
+    Step.Call<String> pay =
+        (call, order) -> {
+          Verdict paid = bank.call(call.branch(), new byte[0]);
+          if (!(paid instanceof Verdict.Ok)) {
+            throw new Refusal("the payment has failed");
+          }
+          return call.isRepeat() ? paid : new Verdict.Ongoing(ofSeconds(1));
+        };
+
+    assertThat(run(steps.pivotCall("pay", Codec.nothing(), pay)).outcome(ID))
+        .isInstanceOf(Outcome.Done.class);
+    assertThat(calls).hasValue(3);
   }
 
   /** The engine reports a timeout while the step is still waiting for its response. */

@@ -66,9 +66,11 @@ final class SelfCallsTest {
     }
   }
 
-  abstract static class Template<T> {
-    abstract void charge(T order);
+  interface Payable<T> {
+    void charge(T order);
+  }
 
+  abstract static class Template<T> implements Payable<T> {
     Consumer<T> step() {
       return this::charge;
     }
@@ -77,7 +79,7 @@ final class SelfCallsTest {
   static class Generic extends Template<String> {
     @Override
     @Branch(Phase.TRY)
-    void charge(String order) {}
+    public void charge(String order) {}
   }
 
   static class SelfInjected extends Payments {
