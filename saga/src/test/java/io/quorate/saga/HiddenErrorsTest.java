@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** No exception's message reaches a saga's callers, except that of a {@link Refusal}. */
 @Tag("scaled")
+@SuppressWarnings("UnicodeInCode") // Applications may name their exceptions in any script.
 final class HiddenErrorsTest {
   private static final String SECRET = "4242";
   private static final List<String> PIECES =
