@@ -26,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
  * transfer: the bank accepts a reference twice, and keeps no record of a request that it declines.
  */
 final class MockBank implements AutoCloseable {
-  /** What goes wrong with one POST. */
+  /** The fault of one POST. */
   enum Fault {
     /** A proxy responds with 502, and does not forward the request. */
     NOT_FORWARDED,

@@ -45,7 +45,7 @@ record PivotWork(Predicate<BranchRef> barrierHasWork) {
 
   /**
    * Returns whether a poll is the first since a pivot's work was committed. It must be recorded,
-   * because it shows that the step knows of that work, and may refuse if its job fails.
+   * because the step has then seen that work succeed, and may refuse if its job fails.
    */
   static <I> boolean startsJob(SagaState<I> state, Call call) {
     Step<I, ?> step = state.definitionOf(call.ref().branch());

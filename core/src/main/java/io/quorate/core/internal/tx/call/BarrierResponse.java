@@ -5,7 +5,7 @@ import io.quorate.core.tx.Verdict;
 import java.util.List;
 import java.util.Optional;
 
-/** What an attempt has learned from the barriers that it called. */
+/** The combined response of the barriers that an attempt has called. */
 public enum BarrierResponse {
   /** A barrier has committed the work, or may have. */
   MAY_HAVE_APPLIED,
