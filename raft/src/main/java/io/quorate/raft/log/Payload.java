@@ -35,7 +35,7 @@ public sealed interface Payload {
 
   /**
    * The empty entry with which a leader begins its term, so that it can commit the entries of
-   * earlier terms.
+   * earlier terms. If its log has no {@link Configuration} yet, it appends its members instead.
    */
   record NewTerm() implements Payload {
     @Override

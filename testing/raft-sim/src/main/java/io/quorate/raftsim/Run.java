@@ -154,6 +154,7 @@ final class Run {
       case 0 -> new TwoGroups(scenario, counts).run();
       case 1 -> new DisasterRecovery(scenario, counts).run();
       case 2, 3 -> new RecoveryMistakes(scenario, counts).run();
+      case 4 -> new Founders(scenario, counts).run();
       default -> {}
     }
     world.note("scenario", scenario.trace().hash(), 0, 0);

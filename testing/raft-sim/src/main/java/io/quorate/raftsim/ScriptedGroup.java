@@ -113,6 +113,27 @@ final class ScriptedGroup {
     return write();
   }
 
+  /** Returns the node's cluster ID, which is empty if it has none or is down. */
+  static String identity(SimNode node) {
+    return node.isUp() ? node.health().identity() : "";
+  }
+
+  /**
+   * Proposes on every node a word that contains its cluster ID, so that a write which leaks into
+   * another group can be detected.
+   */
+  void writeEverywhere(int timeouts) {
+    for (int i = 0; i < timeouts; i++) {
+      for (SimNode node : nodes) {
+        if (!identity(node).isEmpty()) {
+          String word = "#" + identity(node) + "." + random.nextInt(1_000) + " ";
+          node.propose(word.getBytes(UTF_8), (_, _) -> {});
+        }
+      }
+      advance(1);
+    }
+  }
+
   /** Returns the text in a node's state machine, read locally without consensus. */
   String text(SimNode node) {
     return requireNonNull(machines.get(node.id())).text;

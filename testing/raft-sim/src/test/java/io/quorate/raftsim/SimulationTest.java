@@ -141,7 +141,8 @@ final class SimulationTest {
         .doesNotContain("doubts 0\n")
         .contains("absent", "compact", "remove", "restore", "reuse", "swap", "wipe")
         .contains("kill", "recovery-crash", "damaged-backup", "foreign-early")
-        .contains("fork-copy", "fork-recover", "fork-restore", "slip-corrupt-survivor");
+        .contains("fork-copy", "fork-recover", "fork-restore", "slip-corrupt-survivor")
+        .contains("slip-founders");
   }
 
   @Test
@@ -164,6 +165,16 @@ final class SimulationTest {
     for (long seed = 1; seed <= Scaled.count(60, 2_000); seed++) {
       World world = new World(seed, null);
       new RecoveryMistakes(world, new Counts()).run();
+      assertThat(world.found()).as("seed " + seed).isEmpty();
+    }
+  }
+
+  @Tag("scaled")
+  @Test
+  void founders_with_different_member_lists_agree_on_one_and_lose_no_write() {
+    for (long seed = 1; seed <= Scaled.count(60, 2_000); seed++) {
+      World world = new World(seed, null);
+      new Founders(world, new Counts()).run();
       assertThat(world.found()).as("seed " + seed).isEmpty();
     }
   }

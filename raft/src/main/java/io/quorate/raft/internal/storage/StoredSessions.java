@@ -45,7 +45,7 @@ final class StoredSessions {
                 + " restore', and start them with the new limit";
     return new IllegalStateException(
         ("%s/%s: this node has run the group with %s, so it cannot replay the log with %s. Start"
-                + " it as before. %s")
+                + " it as before. %s. If this node has no data that you need, delete its directory")
             .formatted(file.disk().describe(), FILE, describe(stored), describe(given), remedy));
   }
 

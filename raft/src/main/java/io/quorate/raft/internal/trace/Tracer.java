@@ -131,7 +131,9 @@ public final class Tracer {
     public void append(long write, EntryBatch batch) {
       emitStateChanges();
       if (role == Role.LEADER) {
-        if (batch.payload() instanceof Payload.Configuration configuration) {
+        // A configuration that begins a term only records the initial members.
+        if (batch.payload() instanceof Payload.Configuration configuration
+            && core.termAt(batch.firstIndex() - 1) == batch.term()) {
           emit(Name.CHANGE_CONF, null, configuration.membership().voters());
         } else {
           for (int i = 0; i < batch.payload().count(); i++) {
