@@ -49,8 +49,10 @@ final class Founders {
     }
     group.nodes.forEach(SimNode::start);
     group.writeEverywhere(12);
+    requireOneHistory(group.node(random.nextLong(1, 4)));
+    group.nodes.forEach(SimNode::start);
+    group.writeEverywhere(12);
     List<SimNode> joined = group.nodes.stream().filter(Founders::hasJoined).toList();
-    joined.forEach(node -> joined.forEach(other -> requireSameWrites(node, other)));
     joined.forEach(node -> joined.forEach(other -> requireSameMembers(node, other)));
   }
 
@@ -67,16 +69,24 @@ final class Founders {
     return !identity(node).isEmpty() && node.status().lastIndex() > 0;
   }
 
-  private void requireSameWrites(SimNode node, SimNode other) {
-    String text = group.text(node);
-    String theirs = group.text(other);
-    group.require(
-        !identity(node).equals(identity(other))
-            || text.startsWith(theirs)
-            || theirs.startsWith(text),
-        "founders-keep-writes",
-        "nodes %d and %d of one group have each applied a write that the other has lost"
-            .formatted(node.id(), other.id()));
+  /** Lets one node run alone, and then the others without it. */
+  private void requireOneHistory(SimNode lone) {
+    List<SimNode> others = group.nodes.stream().filter(node -> node != lone).toList();
+    others.forEach(SimNode::crash);
+    group.writeEverywhere(4);
+    String identity = identity(lone);
+    String text = group.text(lone);
+    lone.crash();
+    others.forEach(SimNode::start);
+    group.writeEverywhere(6);
+    for (SimNode other : others) {
+      String theirs = group.text(other);
+      group.require(
+          !identity(other).equals(identity) || text.startsWith(theirs) || theirs.startsWith(text),
+          "founders-keep-writes",
+          "node %d has acknowledged writes that node %d of the same group has lost"
+              .formatted(lone.id(), other.id()));
+    }
   }
 
   private void requireSameMembers(SimNode node, SimNode other) {
