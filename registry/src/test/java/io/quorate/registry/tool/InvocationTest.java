@@ -59,7 +59,7 @@ class InvocationTest {
             List.of("list", "--etcd", ""), "url: ",
             List.of("list", "--user", "root"), "--user: no password (expected: ",
             List.of("list", "--cert", "a.pem"), "--cert and --key must be given together",
-            List.of("list", "--cacert", "/no/such/file"), "certificates: /no/such/file");
+            List.of("list", "--cacert", "/no/such/file"), "--cacert: /no/such/file cannot be read");
     wrong.forEach(
         (arguments, message) ->
             assertThatThrownBy(() -> parse(Map.of(), arguments.toArray(String[]::new)))

@@ -5,6 +5,7 @@ import io.quorate.core.internal.Require;
 import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.Instance;
 import io.quorate.registry.RegistryConfig;
+import io.quorate.registry.internal.PemCredentials;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +21,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param etcd URLs of etcd's members, such as http://10.0.0.1:2379.
  * @param user Name of an etcd user.
  * @param password Password of the user.
+ * @param cacert PEM file with the authorities of etcd's certificates, for TLS.
+ * @param cert PEM file with this application's certificate, for mutual TLS.
+ * @param key PEM file with the certificate's private key, in PKCS #8.
  * @param namespace Prefix of all keys in etcd.
  * @param ttl Time to live of the lease, for which a killed instance stays visible; 2s to 1h.
  * @param zone Availability zone of this process.
@@ -38,6 +42,9 @@ record RegistryProperties(
     @DefaultValue List<String> etcd,
     @Nullable String user,
     @Nullable String password,
+    @Nullable Path cacert,
+    @Nullable Path cert,
+    @Nullable Path key,
     @DefaultValue("quorate") String namespace,
     @DefaultValue("10s") Duration ttl,
     @Nullable String zone,
@@ -73,6 +80,9 @@ record RegistryProperties(
           "quorate.registry.etcd: none (expected: URLs such as http://10.0.0.1:2379)");
     }
     EtcdAddress members = EtcdAddress.of(etcd.toArray(String[]::new));
+    if (cacert != null || cert != null || key != null) {
+      members = members.credentials(PemCredentials.of("quorate.registry.", cacert, cert, key));
+    }
     return user == null || password == null ? members : members.user(user, password);
   }
 

@@ -52,6 +52,26 @@ class PropertiesTest {
             "quorate.registry.etcd: none (expected: URLs such as http://10.0.0.1:2379)");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          cert=pom.xml                | quorate.registry.cert and quorate.registry.key must be given together
+          cacert=absent.pem           | absent.pem cannot be read (expected: certificates in PEM)
+          cacert=pom.xml              | pom.xml (expected: certificates in PEM)
+          """)
+  void an_unusable_certificate_fails_the_startup(String property, String message) {
+    assertThatThrownBy(
+            () ->
+                applications.startAlone(
+                    new SpringApplicationBuilder(Applications.Client.class)
+                        .web(WebApplicationType.NONE),
+                    "quorate.registry.etcd=https://127.0.0.1:1",
+                    "quorate.registry." + property))
+        .hasMessageContaining(message);
+  }
+
   @Test
   void a_server_needs_a_name() {
     assertThatThrownBy(() -> applications.server("spring.application.name="))

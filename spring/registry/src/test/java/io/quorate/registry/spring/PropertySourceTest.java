@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.etcd.EtcdFake;
+import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.HeldLock;
 import io.quorate.registry.Registry;
 import java.util.Map;
@@ -14,10 +16,18 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.PropertySource;
+import org.springframework.context.support.GenericApplicationContext;
 
 /** A configuration of the registry as a source of properties. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -35,6 +45,29 @@ class PropertySourceTest {
 
   @EnableConfigurationProperties(Shop.class)
   static class Settings {}
+
+  static class Billing {
+    @Bean
+    @ConditionalOnBooleanProperty(name = "billing.enabled", matchIfMissing = true)
+    Runnable billingJob() {
+      return () -> {};
+    }
+  }
+
+  static class LateAddress {
+    @Bean
+    EtcdAddress lateAddress() {
+      return EtcdAddress.of("http://127.0.0.1:1");
+    }
+  }
+
+  @PropertySource("classpath:late-config.properties")
+  static class LateName {}
+
+  private static SpringApplicationBuilder with(Class<?> beans) {
+    return new SpringApplicationBuilder(Applications.Client.class, beans)
+        .web(WebApplicationType.NONE);
+  }
 
   @AfterEach
   void close() {
@@ -69,6 +102,64 @@ class PropertySourceTest {
     assertThat(context.getEnvironment().getProperty("shop.old")).isNull();
     // Spring Cloud rebinds the bean next.
     await().until(() -> context.getBean(Shop.class).greeting.equals("welcome"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void conditions_see_the_entries(boolean isEnabled) {
+    configure(Map.of("billing.enabled", String.valueOf(isEnabled)));
+    EtcdFake etcd = applications.etcd;
+    ApplicationContextInitializer<GenericApplicationContext> address =
+        context -> context.registerBean(EtcdAddress.class, () -> EtcdAddress.of(etcd.channel()));
+
+    var started =
+        applications.startAlone(
+            with(Billing.class).initializers(address), "quorate.registry.config=orders");
+
+    assertThat(started.containsBean("billingJob")).isEqualTo(isEnabled);
+  }
+
+  @Test
+  void an_address_from_a_bean_method_fails_the_start_with_the_remedy() {
+    assertThatThrownBy(
+            () ->
+                applications.startAlone(with(LateAddress.class), "quorate.registry.config=orders"))
+        .hasMessageContainingAll("quorate.registry.cacert", "ApplicationContextInitializer");
+  }
+
+  @Test
+  void an_application_without_a_configuration_keeps_its_address_bean() {
+    var context = applications.startAlone(with(LateAddress.class));
+
+    assertThat(context.getBeansOfType(Registry.class)).hasSize(1);
+  }
+
+  @Test
+  void a_name_from_a_property_source_annotation_fails_the_start() {
+    assertThatThrownBy(() -> applications.start(with(LateName.class)))
+        .hasMessageContaining("application.yaml");
+  }
+
+  @Test
+  void a_context_that_ran_no_initializer_fails_to_start() {
+    try (var context = new AnnotationConfigApplicationContext()) {
+      context.registerBean(EtcdAddress.class, () -> EtcdAddress.of(applications.etcd.channel()));
+      context.register(LateName.class, RegistryAutoConfiguration.class);
+
+      assertThatThrownBy(context::refresh).hasMessageContaining("SpringApplication");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"spring.boot.enableautoconfiguration=false", "quorate.registry.enabled=false"})
+  void a_test_slice_and_a_disabled_registry_read_nothing(String property) {
+    configure(Map.of("billing.enabled", "false"));
+
+    var context =
+        applications.start(with(Billing.class), "quorate.registry.config=orders", property);
+
+    assertThat(context.getEnvironment().getProperty("billing.enabled")).isNull();
   }
 
   @Test
