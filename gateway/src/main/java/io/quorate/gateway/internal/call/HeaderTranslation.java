@@ -3,10 +3,12 @@ package io.quorate.gateway.internal.call;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.util.AsciiString;
 import io.quorate.gateway.internal.guard.TransactionHeaders;
 import io.quorate.gateway.internal.http.Exchange;
 import io.quorate.gateway.internal.http.Head;
 import io.quorate.gateway.internal.http.Http1Headers;
+import io.quorate.gateway.internal.http.ProxyHeaders;
 import io.quorate.gateway.internal.status.PercentText;
 import java.util.Base64;
 import java.util.List;
@@ -42,6 +44,15 @@ final class HeaderTranslation {
    */
   private static final List<String> RESERVED_PREFIXES =
       List.of(":", "grpc-", "quorate-", "tx-", "x-forwarded-");
+
+  /** The forwarding headers whose place {@link ClientMetadata} takes. */
+  private static final Set<String> REPLACED =
+      Set.of(
+          "x-forwarded-for",
+          "x-forwarded-host",
+          "x-forwarded-port",
+          "x-forwarded-proto",
+          "x-forwarded-user-agent");
 
   private static final Metadata.Key<String> COOKIE = key("cookie");
 
@@ -97,8 +108,13 @@ final class HeaderTranslation {
         continue;
       }
       String name = header.getKey().toString();
-      boolean isAdmitted = admitsTransactions && TransactionHeaders.REQUEST.contains(name);
-      if (!isAdmitted && isReserved(name)) {
+      // From a trusted proxy, only the forwarding headers that it is trusted for are left.
+      boolean isForwarded =
+          ProxyHeaders.includes(AsciiString.of(header.getKey()))
+              ? exchange.trustedProxy() != null && !REPLACED.contains(name)
+              : !isReserved(name)
+                  || (admitsTransactions && TransactionHeaders.REQUEST.contains(name));
+      if (!isForwarded) {
         continue;
       }
       String value = header.getValue().toString();

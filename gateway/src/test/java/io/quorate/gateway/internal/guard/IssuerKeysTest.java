@@ -160,6 +160,31 @@ class IssuerKeysTest {
     assertThat(inFile(file).find(new JWKMatcher.Builder().keyID("clé").build())).hasSize(1);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'kty': 'EC', 'crv': 'P-9000', 'x': 'AA', 'y': 'AA'}",
+        "{'kty': 'OKP', 'crv': 'Ed9000', 'x': 'AA'}",
+        "{'kty': 'RSA', 'e': 'AQAB'}",
+        "{'kty': 'oct', 'k': 'AA', 'use': 'sig', 'key_ops': ['encrypt']}",
+        "{'kty': 'AKP'}",
+        "null",
+        "'retired'"
+      })
+  void an_unreadable_key_is_skipped(String entry, @TempDir Path directory) throws IOException {
+    String keys = KEY_SET.replace("[", "[" + entry.replace('\'', '"') + ", ");
+    Path file = Files.writeString(directory.resolve("keys"), keys);
+    assertThat(inFile(file).find(new JWKMatcher.Builder().build()))
+        .extracting(JWK::getKeyID)
+        .containsExactly("clé");
+  }
+
+  @Test
+  void a_file_with_only_unreadable_keys_is_rejected(@TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("keys"), "{\"keys\": [{\"kty\": \"RSA\"}]}");
+    assertThatThrownBy(() -> inFile(file)).hasMessageContaining("not a JSON Web Key Set");
+  }
+
   @Test
   void unreadable_key_file_is_rejected_with_the_cause(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("keys");
