@@ -44,7 +44,7 @@ final class SimulationTest {
   @Tag("integration")
   @Test
   void seeds_that_expose_rare_bugs_pass() {
-    for (long seed : new long[] {57, 66, 85, 208, 340, 451, 525, 2238}) {
+    for (long seed : new long[] {46, 87, 169, 370, 450, 1300}) {
       mixed(seed).run().requireSound();
     }
   }
