@@ -24,8 +24,10 @@ export function valueEditor(action, step, valueless) {
   const encoding = select({ id: 'encoding' }, text().encodings);
   const input = element('textarea', { id: 'value', rows: 3, spellcheck: false, autofocus: !option });
   input.required = Boolean(option); // JSON is never empty.
+  const lineBreak = element('div', { className: 'slot', role: 'status' });
   const entry = [
     field(action === 'SIGNAL' ? text().value : text().result, input),
+    lineBreak,
     element('small', 'muted', option ? text().optionHint : text().valueHint),
     field(text().encoding, encoding),
   ];
@@ -40,6 +42,9 @@ export function valueEditor(action, step, valueless) {
     if (target === accepted) return;
     accepted.checked = false;
     replace(warning);
+    // A value that is copied from a terminal or a table often ends in one, which the field does not show.
+    const isSent = !option && encoding.value !== 'base64' && input.value.includes('\n');
+    replace(lineBreak, isSent && element('p', 'notice is-PARKED', text().lineBreak));
   };
   const showEntry = () => replace(value, ...(hasValue() ? entry : []));
   if (option) option.onchange = showEntry;

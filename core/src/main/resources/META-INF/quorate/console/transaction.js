@@ -2,7 +2,7 @@
 /** @import { Action, Detail, Options, Query, Source, Step } from './api.js' */
 import { actionQuestion, ask, resultSlot } from './action.js';
 import { get } from './api.js';
-import { element, replace } from './dom.js';
+import { element, replace, replaceKeepingSelection } from './dom.js';
 import { graph, listOf, reveal } from './graph.js';
 import { format, text } from './language.js';
 import { forgetCounts } from './search.js';
@@ -36,7 +36,13 @@ export function transactionPage(source, id, filter, signal) {
   let latest = 0;
 
   /** @type {View['show']} */
-  const show = async (step, end) => {
+  const show = (step, end) => {
+    getSelection()?.removeAllRanges(); // A selection may hold back only a refresh, not what the reader asks for.
+    return refresh(step, end);
+  };
+
+  /** @type {View['show']} */
+  const refresh = async (step, end) => {
     const turn = ++latest;
     const isCurrent = () => turn === latest && !signal.aborted;
     const start = performance.now();
@@ -46,11 +52,12 @@ export function transactionPage(source, id, filter, signal) {
       /** @type {View['act']} */
       const act = (action, target) => ask(source, actionQuestion(source, detail, action, target), result, onRecorded);
       const state = JSON.stringify([step, detail]);
-      if (state !== shown) replace(content, ...sections(detail, { source, step, show, act }));
+      const isShown =
+        state === shown || replaceKeepingSelection(content, ...sections(detail, { source, step, show, act }));
       if (!shown) reveal(detail.row.step);
-      shown = state;
+      if (isShown) shown = state;
       replace(errors);
-      if (['DONE', 'UNDONE', 'ABANDONED'].includes(detail.row.state)) return;
+      if (isShown && ['DONE', 'UNDONE', 'ABANDONED'].includes(detail.row.state)) return;
     } catch (error) {
       if (!isCurrent()) return;
       replace(errors, failure(error));
@@ -65,7 +72,7 @@ export function transactionPage(source, id, filter, signal) {
         );
     }
     // Animation frames do not run in a hidden tab, which pauses the polling.
-    const poll = () => requestAnimationFrame(() => isCurrent() && show(step, end));
+    const poll = () => requestAnimationFrame(() => isCurrent() && refresh(step, end));
     setTimeout(poll, Math.max(POLL_MILLIS, POLL_BACKOFF * (performance.now() - start)));
   };
 
