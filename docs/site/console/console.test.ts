@@ -400,7 +400,7 @@ for (const moment of ['before', 'after']) {
 
     await button(page, 'account Waiting signal').click();
     await button(page, 'Show all').waitFor();
-    await page.locator('main').getByRole('alert').getByText('expected: Base64').waitFor();
+    await page.locator('main').getByRole('alert').getByText('The value is not valid Base64.').waitFor();
     await page.close();
   });
 }
@@ -426,4 +426,59 @@ test('on a phone, a graph fits its frame, or says that it scrolls and lets every
   assert.deepEqual(cutOff, []);
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), PHONE.width);
   await finish(page, problems);
+});
+
+test("a coordinator's tab shows only its own kind, and the log's tab shows all", async () => {
+  const { page } = await shop.open('/mixed/#source=sagas');
+  await page.getByRole('table').waitFor();
+  assert.deepEqual(await page.locator('.id').allInnerTexts(), ['payout/9']);
+  await page.getByRole('link', { name: 'Parked 1' }).waitFor();
+  await enter(page, 'Transaction ID', 'transfer/9');
+  await page.getByRole('alert').filter({ hasText: 'each coordinator knows only its own' }).waitFor();
+
+  await page.getByRole('link', { name: 'tcc', exact: true }).click();
+  await page.getByRole('link', { name: 'transfer/9' }).waitFor();
+  assert.deepEqual(await page.locator('.id').allInnerTexts(), ['transfer/9']);
+  await page.getByRole('link', { name: 'log', exact: true }).click();
+  await page.getByRole('link', { name: 'Parked 2' }).waitFor();
+  await page.close();
+});
+
+test('a selected error stays selected while the page refreshes', async () => {
+  const { page } = await shop.open('/mixed/#source=sagas&id=payout/9');
+  const error = page.locator('.callout .message');
+  await error.selectText();
+  const selected = await error.innerText();
+  let detail = selected;
+  let attempts = 7;
+  await page.route('**/api/transaction?*', async (route) => {
+    const json = await (await route.fetch()).json();
+    Object.assign(json.nodes[0], { attempts, detail });
+    await route.fulfill({ json });
+  });
+  await page.getByText('Attempts: 7').waitFor();
+  assert.equal(await page.evaluate(() => getSelection()?.toString()), selected);
+
+  // A refresh that would replace the selected text waits for the selection to end.
+  [detail, attempts] = ['another error', 8];
+  for (let poll = 0; poll < 3; poll++) await page.waitForResponse('**/api/transaction?*');
+  assert.equal(await page.evaluate(() => getSelection()?.toString()), selected);
+  await page.evaluate(() => getSelection()?.removeAllRanges());
+  await page.getByText('Attempts: 8').waitFor();
+  await page.unrouteAll({ behavior: 'ignoreErrors' });
+  await page.close();
+});
+
+test('a pasted line break is pointed out and sent, and a blank reason is rejected in plain words', async () => {
+  const { page } = await shop.open('/desk/#id=refund/6');
+  const sent = sentActions(page);
+  await button(page, 'Send signal').click();
+  await page.getByLabel('Value').fill('DE89 3704\n');
+  await page.getByRole('status').filter({ hasText: 'contains a line break' }).waitFor();
+  await enter(page, 'Reason', ' ');
+  await page.getByRole('alert').filter({ hasText: /^The text is blank or too long/ }).waitFor();
+  assert.equal(sent[0]?.text, 'DE89 3704\n');
+  await page.getByLabel('Value').fill('DE89 3704');
+  await page.getByText('contains a line break').waitFor({ state: 'detached' });
+  await page.close();
 });

@@ -15,7 +15,7 @@ test('every phrase that the console translates is part of a message of the serve
     .filter((file) => file.endsWith('.java'))
     .flatMap((file) => readFileSync(file, 'utf8').match(/"(?:[^"\\\n]|\\.)*"/g) ?? []);
 
-  const phrases = [en.hidden, ...Object.keys(errors)];
+  const phrases = [en.hidden, ...Object.keys(errors), ...Object.keys(en.errors)];
   const missing = phrases.filter((phrase) => !literals.some((text) => text.includes(phrase)));
   assert.deepEqual(missing, []);
 });

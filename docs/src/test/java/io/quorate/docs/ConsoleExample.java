@@ -59,7 +59,13 @@ final class ConsoleExample {
         var contractLog = FileTransactionLog.open(Path.of(arguments[0], "contracts"));
         SagaCoordinator contracts = shop.openContracts(contractLog);
         var log = FileTransactionLog.open(Path.of(arguments[0], "payments"));
-        TccCoordinator tcc = TccCoordinator.open(log, debit, credit)) {
+        TccCoordinator tcc = TccCoordinator.open(log, debit, credit);
+        var mixedLog = FileTransactionLog.open(Path.of(arguments[0], "mixed"));
+        SagaCoordinator mixedSagas = SagaCoordinator.open(mixedLog, PAYOUT);
+        TccCoordinator mixedTcc = TccCoordinator.open(mixedLog, debit, credit)) {
+      mixedSagas.run(PAYOUT, new TxId("payout/9"), "east");
+      mixedTcc.run(
+          new TxId("transfer/9"), Duration.ofMinutes(5), debit.with(50L), credit.with(50L));
       for (int number = 4708; number <= 4715; number++) {
         orders.run(
             order,
@@ -72,7 +78,16 @@ final class ConsoleExample {
       HttpServer server =
           HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
       mount(server, orders.coordinator(), tcc, login(), Set.of("on-call"));
-      server.createContext("/ops/", TxHttp.operator(orders.coordinator().operator(), Set.of()));
+      mountApis(server, orders.coordinator(), tcc);
+      server.createContext(
+          "/mixed/",
+          TxHttp.console(
+              TxConsole.builder()
+                  .coordinator("sagas", mixedSagas::operator)
+                  .coordinator("tcc", mixedTcc::operator)
+                  .log("log", mixedLog)
+                  .authorizer(_ -> Optional.of("on-call"))
+                  .build()));
       mountImports(server, imports);
       mountDesk(server, desk);
       server.createContext(
@@ -88,6 +103,11 @@ final class ConsoleExample {
       System.in.transferTo(OutputStream.nullOutputStream());
       server.stop(0);
     }
+  }
+
+  private static void mountApis(HttpServer server, SagaCoordinator sagas, TccCoordinator tcc) {
+    server.createContext("/ops/", TxHttp.operator(sagas.operator(), Set.of()));
+    server.createContext("/tcc-ops/", TxHttp.operator(tcc.operator(), Set.of()));
   }
 
   private static void mount(

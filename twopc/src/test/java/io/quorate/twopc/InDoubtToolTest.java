@@ -3,13 +3,18 @@ package io.quorate.twopc;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.core.tx.TxId;
+import io.quorate.core.tx.log.LogRecord;
 import io.quorate.core.tx.log.file.FileTransactionLog;
+import io.quorate.core.tx.machine.ProtocolId;
 import io.quorate.harness.Postgres;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -68,6 +73,28 @@ class InDoubtToolTest {
         .startsWith("a quorate:shop.1.8:a since=")
         .endsWith(" rolls back\nnothing is in doubt\n");
     assertThat(Sql.number(bank, "select count(*) from entry")).isZero();
+  }
+
+  @Test
+  void a_waiting_saga_in_the_same_log_is_not_in_doubt(@TempDir Path directory) throws Exception {
+    try (var log = FileTransactionLog.open(directory)) {
+      byte[] saga = new ProtocolId("saga", "order", 1).encode();
+      var begin =
+          new LogRecord(
+              new TxId("order/7"),
+              0,
+              LogRecord.Kind.BEGIN,
+              LogRecord.Force.FORCED,
+              null,
+              Set.of(),
+              saga);
+      log.append(log.acquire("shop", Duration.ofMinutes(1)), List.of(begin));
+    }
+    String url = Postgres.shared().newDatabase().getURL();
+    String at = "a=" + url + (url.contains("?") ? "&" : "?") + "user=postgres";
+
+    assertThat(run("finish", directory.toString(), "shop", at)).isEqualTo(InDoubtTool.CLEAR);
+    assertThat(output.toString(UTF_8)).isEqualTo("nothing is in doubt\n");
   }
 
   @Test

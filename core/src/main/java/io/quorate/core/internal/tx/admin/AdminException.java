@@ -1,5 +1,6 @@
 package io.quorate.core.internal.tx.admin;
 
+import io.quorate.core.internal.tx.protocol.Protocols;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.IndeterminateException;
 import io.quorate.core.tx.log.LogUnavailableException;
@@ -21,9 +22,9 @@ public final class AdminException extends RuntimeException {
     this.status = status;
   }
 
-  /** Returns the failure for a transaction that is not in the log. */
+  /** Returns the failure for a transaction that is not in the log, or is of another kind. */
   public static AdminException unknown(TxId tx) {
-    return new AdminException(404, "transaction " + tx + " is not known to this log");
+    return new AdminException(404, String.valueOf(Protocols.unknown(tx).getMessage()));
   }
 
   /** Classifies anything that the parsing or execution of a request has thrown. */

@@ -1,6 +1,7 @@
 package io.quorate.core.internal.tx.engine;
 
 import io.quorate.core.internal.tx.engine.TransactionEntry.Job;
+import io.quorate.core.internal.tx.protocol.Protocols;
 import io.quorate.core.tx.TxId;
 import io.quorate.core.tx.log.FencedException;
 import io.quorate.core.tx.log.IndeterminateException;
@@ -72,14 +73,9 @@ public final class RequestDispatcher {
     // An unknown ID gets no entry, behind which its start would lose the caller's thread.
     TxHead head = log.head(tx).orElse(null);
     if (head == null) {
-      result.completeExceptionally(Loader.unknown(tx));
+      result.completeExceptionally(Protocols.unknown(tx));
     } else if (!ownership.forward(head, input, result)) {
-      loader.loadFor(
-          tx,
-          head,
-          job(tx, input, result),
-          other -> other.requests().redeliver(tx, input, result),
-          result::completeExceptionally);
+      loader.loadFor(tx, head, job(tx, input, result), result::completeExceptionally);
     }
   }
 
