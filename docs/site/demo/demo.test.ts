@@ -102,8 +102,11 @@ test('a killed service opens the circuit breakers, which close when it has resta
   await page.getByRole('row', { name: /→ payment .* open/ }).first().waitFor({ state: 'detached' });
 });
 
-test("every invariant holds after the visitor's faults, and orders continue", async () => {
+test("every invariant holds after the visitor's faults, although a visitor orders once a second", async () => {
+  const shop = (await demo.open({}, demo.shopUrl)).page;
+  await shop.evaluate(() => setInterval(() => document.getElementById('order')?.click(), 1000));
   const [verdict, count] = await demo.awaitLine(/(\d+) invariants (hold|are broken)/);
+  await shop.close();
   assert.match(verdict, /invariants hold/);
   await page.locator('#audit', { hasText: verdict }).waitFor();
   assert.equal(await page.locator('#invariants .tone-HOLDS').count(), Number(count));

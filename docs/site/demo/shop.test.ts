@@ -17,7 +17,33 @@ const lastLine = (hasText: RegExp) => shop.locator('#progress li:last-child', { 
 test('a visitor places an order on a phone', async () => {
   assert.deepEqual(await smallTargets(shop), []);
   await order();
-  await lastLine(/^DONE$/);
+  await lastLine(/^The order is paid and shipped\.$/);
+});
+
+test("the order's ID opens its timeline in the console", async () => {
+  const link = shop.getByRole('link', { name: /^page-/ });
+  assert.deepEqual([...(await smallTargets(shop)), ...(await accessibilityFindings(shop))], []);
+  const [timeline] = await Promise.all([shop.context().waitForEvent('page'), link.click()]);
+  await timeline.getByRole('heading', { name: await link.innerText() }).waitFor();
+  await timeline.close();
+});
+
+test('a declined order is explained in Chinese', async () => {
+  const { page } = await demo.open({ locale: 'zh-CN' }, demo.shopUrl);
+  await page.getByLabel('银行卡').selectOption('declined');
+  await page.getByRole('button', { name: '下单' }).click();
+  await page.locator('#progress li:last-child', { hasText: /^银行卡被拒付。\s*订单已取消，没有扣款。$/ }).waitFor();
+  assert.doesNotMatch(await page.locator('#progress').innerText(), /[a-z]/i);
+  await page.close();
+});
+
+test('the live page resumes after the browser was offline', async () => {
+  await live.context().setOffline(true);
+  const notice = live.getByRole('alert').filter({ hasText: 'The demo does not respond' });
+  await notice.waitFor();
+  await live.context().setOffline(false);
+  await notice.waitFor({ state: 'detached' });
+  assert.ok(await live.getByRole('button', { name: 'Kill gateway' }).isEnabled());
 });
 
 test('the shop reports that the gateway is down, and places the order once it has restarted', async () => {
@@ -25,7 +51,7 @@ test('the shop reports that the gateway is down, and places the order once it ha
   await demo.awaitLine(/killed gateway/);
   await order();
   await lastLine(/^The shop is unavailable/);
-  await lastLine(/^DONE$/);
+  await lastLine(/^The order is paid and shipped\.$/);
 });
 
 test("the summary counts the visitor's kills, and keeps the takeovers of a replica that was killed later", async () => {

@@ -60,19 +60,19 @@ final class Shop implements AutoCloseable {
   /**
    * Prepares the shop, and starts nothing yet.
    *
-   * @param tracing the environment variables that make a process export its spans
+   * @param variables further environment variables for each process
    */
   Shop(
       Launcher launcher,
       Databases databases,
       RunFolder folder,
       Etcd etcd,
-      Map<String, String> tracing)
+      Map<String, String> variables)
       throws IOException, SQLException {
     this.databases = databases;
     this.settles = databases.server().canPrepare();
     this.etcd = etcd;
-    Map<String, String> shared = new HashMap<>(tracing);
+    Map<String, String> shared = new HashMap<>(variables);
     shared.put("SHOP_DATABASE_URL", databases.serverUrl());
     shared.put("SHOP_DATABASE_SUFFIX", databases.suffix());
     shared.put("SHOP_ETCD", String.join(",", etcd.urls()));
@@ -84,7 +84,7 @@ final class Shop implements AutoCloseable {
       services.put(service, List.of(nodes.of(service.lowerName(), service, "1")));
     }
     canaryStock = nodes.of("stock-2", Victim.STOCK, "2");
-    gateway = new ShopGateway(launcher, folder.gateway(), etcd, tracing);
+    gateway = new ShopGateway(launcher, folder.gateway(), etcd, variables);
     registry = Registry.connect(EtcdAddress.of(etcd.urls().toArray(String[]::new)));
     settings = Settings.follow(registry);
     directory = new ServiceDirectory(registry);

@@ -2,12 +2,19 @@ package io.quorate.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A small run with all kinds of scripted faults. Its audit must fail when one of the demo's mutants
@@ -38,6 +45,31 @@ final class KillsTest {
           .doesNotContain("✗", "\u001b");
       assertThat(demo.processes(root)).isEmpty();
       assertThat(root.resolve("demo/target/runs")).isEmptyDirectory();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"stock", "payment", "order-1"})
+  void every_invariant_holds_if_a_visitor_kills_a_process_while_etcd_is_down(
+      String node, @TempDir Path root) throws Exception {
+    try (DemoProcess demo =
+            DemoProcess.demo(root, "--orders", "600", "--seed", "1", "--kill", "shipping");
+        HttpClient browser = HttpClient.newHttpClient()) {
+      String page = demo.awaitLine("break the shop: ").replaceFirst(".* ", "");
+      demo.awaitLine("etcd (pid ");
+
+      HttpRequest kill =
+          HttpRequest.newBuilder(URI.create(page + "api/action"))
+              .header("Content-Type", "application/json")
+              .POST(
+                  BodyPublishers.ofString("{\"action\":\"kill\",\"node\":\"%s\"}".formatted(node)))
+              .build();
+      assertThat(browser.send(kill, BodyHandlers.discarding()).statusCode()).isEqualTo(200);
+
+      assertThat(demo.awaitExit()).as(demo.output()).isZero();
+      assertThat(demo.output())
+          .contains("restarts, because a visitor took control", "all 600 orders", "invariants hold")
+          .doesNotContain("✗");
     }
   }
 }

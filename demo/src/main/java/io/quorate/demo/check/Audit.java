@@ -7,6 +7,7 @@ import io.quorate.demo.wire.StandingReply;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** Checks the databases against the invariants and the outcomes that the clients received. */
@@ -36,6 +37,13 @@ public final class Audit {
       findings.addAll(InDoubtAudit.of(snapshots, outcomes, coordinator));
     }
     return findings;
+  }
+
+  /** Returns the number of unfinished transactions as text, or "unknown" without a response. */
+  public static String unfinished(StandingReply status) {
+    return status.hasUnfinished()
+        ? String.format(Locale.ROOT, "%,d", status.getUnfinished())
+        : "unknown";
   }
 
   /** Returns the number of prepared transactions. */

@@ -82,10 +82,13 @@ final class InDoubtAudit {
         "no transaction is left in doubt",
         String.format(
             Locale.ROOT,
-            "%,d unfinished, %,d parked, %,d prepared",
-            coordinator.getUnfinished(),
+            "%s unfinished, %,d parked, %,d prepared",
+            Audit.unfinished(coordinator),
             coordinator.getParked(),
             prepared),
-        coordinator.getUnfinished() == 0 && coordinator.getParked() == 0 && prepared == 0);
+        coordinator.hasUnfinished()
+            && coordinator.getUnfinished() == 0
+            && coordinator.getParked() == 0
+            && prepared == 0);
   }
 }

@@ -60,7 +60,12 @@ public final class LivePage implements AutoCloseable {
    * @param zipkinUrl the URL of Zipkin, or an empty string if tracing is disabled
    */
   public LivePage(
-      Controls shop, Databases databases, Answers answers, String shopUrl, String zipkinUrl)
+      int port,
+      Controls shop,
+      Databases databases,
+      Answers answers,
+      String shopUrl,
+      String zipkinUrl)
       throws IOException, InterruptedException {
     this.shop = shop;
     this.answers = answers;
@@ -71,7 +76,7 @@ public final class LivePage implements AutoCloseable {
     PGSimpleDataSource orders = new PGSimpleDataSource();
     orders.setUrl(databases.url(Department.ORDERS));
     log = JdbcTransactionLog.openForDisplay(JdbcLogConfig.builder(orders).build());
-    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
     server.setExecutor(threads);
     server.createContext("/", this::handle);
     server.createContext("/console", TxHttp.console(TxConsole.builder().log("shop", log).build()));
@@ -105,6 +110,11 @@ public final class LivePage implements AutoCloseable {
 
   public String url() {
     return String.format(Locale.ROOT, "http://127.0.0.1:%d/", server.getAddress().getPort());
+  }
+
+  /** Returns the URL of the console that a page on this port serves. */
+  public static String consoleUrl(int port) {
+    return String.format(Locale.ROOT, "http://127.0.0.1:%d/console/", port);
   }
 
   /** Shows the results of the final audit. */

@@ -122,7 +122,13 @@ public final class OrderReplica {
   /** Starts taking orders. */
   public NamedServer serve() throws IOException {
     runtime.mountOnLoopback("/ops/", TxHttp.operator(sagas.operator(), Set.of()));
-    OrderService service = new OrderService(sagas, placeOrder, runtime::settings, this::standing);
+    OrderService service =
+        new OrderService(
+            sagas,
+            placeOrder,
+            runtime::settings,
+            this::standing,
+            runtime.environment().consoleUrl());
     // Create no server span: a kill would lose it, leaving a resumed saga without a parent span.
     ServerInterceptor traced = runtime.telemetry().interceptor(false);
     return runtime.serve(builder -> builder.addService(service).intercept(traced), this::close);

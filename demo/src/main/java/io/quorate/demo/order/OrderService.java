@@ -1,5 +1,6 @@
 package io.quorate.demo.order;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import com.google.api.HttpBody;
@@ -48,11 +49,15 @@ final class OrderService extends OrdersGrpc.OrdersImplBase {
   /** Supplies this replica's status report, which the gRPC API calls its "standing". */
   private final Supplier<StandingReply> standing;
 
+  private final String consoleUrl;
+
   OrderService(
       SagaCoordinator coordinator,
       SagaDefinition<Order> placeOrder,
       Supplier<Settings> settings,
-      Supplier<StandingReply> standing) {
+      Supplier<StandingReply> standing,
+      String consoleUrl) {
+    this.consoleUrl = consoleUrl;
     this.coordinator = coordinator;
     this.placeOrder = placeOrder;
     this.settings = settings;
@@ -152,10 +157,11 @@ final class OrderService extends OrdersGrpc.OrdersImplBase {
     try (InputStream page =
         requireNonNull(
             OrderService.class.getResourceAsStream("/io/quorate/demo/shop.html"), "page")) {
+      String html = new String(page.readAllBytes(), UTF_8).replace("CONSOLE_URL", consoleUrl);
       client.onNext(
           HttpBody.newBuilder()
               .setContentType("text/html; charset=utf-8")
-              .setData(ByteString.readFrom(page))
+              .setData(ByteString.copyFromUtf8(html))
               .build());
       client.onCompleted();
     } catch (IOException e) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class AuditTest {
 
   /** The status of an idle order service, which has no unfinished transactions. */
-  private static final StandingReply AT_REST = StandingReply.getDefaultInstance();
+  private static final StandingReply AT_REST = StandingReply.newBuilder().setUnfinished(0).build();
 
   private ShopFixture shop;
 
@@ -50,6 +50,16 @@ final class AuditTest {
         .filter(finding -> !finding.holds())
         .map(Finding::promise)
         .toList();
+  }
+
+  @Test
+  void without_a_replica_that_responds_nothing_shows_that_all_transactions_have_ended()
+      throws SQLException {
+    assertThat(audit(StandingReply.getDefaultInstance()))
+        .filteredOn(finding -> !finding.holds())
+        .singleElement()
+        .asString()
+        .contains("unknown unfinished");
   }
 
   @Test

@@ -92,7 +92,7 @@ final class LivePageTest {
   void start() throws Exception {
     databases = new Databases(Postgres.shared().url(Postgres.USER), "_live");
     databases.create();
-    page = new LivePage(shop, databases, new Answers(), "", "");
+    page = new LivePage(0, shop, databases, new Answers(), "", "");
     host = URI.create(page.url()).getAuthority();
   }
 
@@ -163,7 +163,7 @@ final class LivePageTest {
 
   @Test
   void an_open_tab_receives_the_whole_final_audit_before_the_page_closes() throws Exception {
-    LivePage ending = new LivePage(shop, databases, new Answers(), "", "");
+    LivePage ending = new LivePage(0, shop, databases, new Answers(), "", "");
     ending.showAudit(
         List.of(
             new Finding("no effect happened twice", "1 more than once", false),

@@ -27,13 +27,9 @@
 /** Identifies this tab, so that the demo does not exit before the tab has its last state. */
 const viewer = crypto.randomUUID();
 
-/** @returns {Promise<State | undefined>} nothing if the demo has exited */
+/** @returns {Promise<State>} */
 export async function fetchState() {
-  try {
-    return await (await checked(fetch(`api/state?viewer=${viewer}`))).json();
-  } catch (failure) {
-    if (!(failure instanceof TypeError)) throw failure; // A TypeError reports a lost connection.
-  }
+  return (await checked(fetch(`api/state?viewer=${viewer}`))).json();
 }
 
 /** @param {Action} action */
