@@ -156,6 +156,51 @@ test('the language switch keeps the run', async () => {
   await close();
 });
 
+test('the language switch and the copied link keep the stage of a story', async () => {
+  const { page, close } = await site.open('playground/raft#story=election');
+  await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+  await button(page, /^Stage 3 of 5/).click();
+  await heading(page, 'A majority elects S1');
+  await button(page, 'Copy link').click();
+  await button(page, 'Copied').waitFor();
+  const copy = await site.open((await page.evaluate(() => navigator.clipboard.readText())).slice(site.url.length));
+  await heading(copy.page, 'A majority elects S1');
+  await copy.close();
+
+  await page.locator('.VPNavBarTranslations button').hover();
+  await page.locator('.VPNavBarTranslations a').click();
+  await heading(page, storiesOfView(pages, 'raft', 'zh').election?.stages[2]?.[0] ?? '');
+  await close();
+});
+
+test('on a phone, a swipe that begins on a message scrolls, and a tap drops the message', async () => {
+  const { page, close } = await site.open('raft/', { phone: true, touch: true });
+  const player = page.locator('[data-story="election"]');
+  await player.scrollIntoViewIfNeeded();
+  await player.locator('[data-next="restart"]').waitFor();
+  const message = player.locator('.map .message').last();
+  await message.evaluate((mark) => mark.scrollIntoView({ block: 'center' }));
+  const box = await message.boundingBox();
+  assert.ok(box);
+  const before = await page.evaluate(() => scrollY);
+  const steps = await player.locator('.pg').getAttribute('data-position');
+  const touch = await page.context().newCDPSession(page);
+  const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
+  for (const [type, up] of [['touchStart', 0], ['touchMove', 40], ['touchMove', 80]] as const) {
+    await touch.send('Input.dispatchTouchEvent', { type, touchPoints: [{ x, y: y - up }] });
+  }
+  await page.waitForFunction((top) => scrollY > top, before);
+  await touch.send('Input.dispatchTouchEvent', { type: 'touchCancel', touchPoints: [] });
+  // The engine runs its commands in order, so a dropped message would show before this step.
+  await player.getByRole('button', { name: 'Step', exact: true }).press('Enter');
+  await player.locator(`.pg:not([data-position="${steps}"])`).waitFor();
+  assert.equal(await player.locator('[data-next="resume"]').count(), 0);
+
+  await message.tap();
+  await player.getByText('Your action has changed the run').waitFor();
+  await close();
+});
+
 test('a malformed link names the field, the value and the rule, as text', async () => {
   const { page, assertClean, close } = await site.open('playground/raft#seed=1&run=t5.<b>x</b>');
   const alert = (text: string) => page.getByRole('alert').filter({ hasText: text }).waitFor();
@@ -166,7 +211,8 @@ test('a malformed link names the field, the value and the rule, as text', async 
     ['#story=nine', 'story: "nine" (expected: one of election, figure-8, isolated-leader)'],
     ['#run=t9999', 'run: "t9999" (expected: at most 6000 steps)'],
     [`#run=${'t.'.repeat(50_000)}`, '…" (expected: at most 4000 characters)'],
-    ['#sead=1', 'field: "sead" (expected: one of story, seed, run)'],
+    ['#sead=1', 'field: "sead" (expected: one of story, at, seed, run)'],
+    ['#story=election&at=x', 'at: "x" (expected: an integer in 0..9999)'],
   ] as const) {
     await page.evaluate((next) => (location.hash = next), hash);
     await alert(message);

@@ -7,6 +7,7 @@ import { serve } from '../build/server.ts';
 export interface Visitor {
   theme?: 'light' | 'dark';
   phone?: boolean;
+  touch?: boolean;
 }
 
 export interface Tab {
@@ -31,9 +32,9 @@ export async function openSite(folder = DIST): Promise<Site> {
   const server = await serve(folder, 0);
   const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium' });
 
-  async function open(path: string, { theme = 'light', phone = false }: Visitor = {}): Promise<Tab> {
+  async function open(path: string, { theme = 'light', phone = false, touch = false }: Visitor = {}): Promise<Tab> {
     const viewport = phone ? { width: 390, height: 844 } : { width: 1440, height: 900 };
-    const context = await browser.newContext({ colorScheme: theme, viewport, reducedMotion: 'reduce' });
+    const context = await browser.newContext({ colorScheme: theme, viewport, hasTouch: touch, reducedMotion: 'reduce' });
     context.setDefaultTimeout(120_000);
     const problems: string[] = [];
     await context.route(

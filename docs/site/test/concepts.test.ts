@@ -133,6 +133,21 @@ test('the next step of a path follows the current one, even if the reader marks 
   await close();
 });
 
+test('the next step of a path survives the outline and the language switch', async () => {
+  const { page, close } = await site.open('paths');
+  await page.locator('.steps').getByRole('link', { name: 'Write-ahead log' }).click();
+  const next = page.locator('.read-next a').first();
+  await page.locator('.VPDocAsideOutline a').first().click();
+  await page.waitForURL((url) => url.hash !== '#write-ahead-log');
+  assert.match(await next.innerText(), /Next on your path/);
+  assert.match((await next.getAttribute('href')) ?? '', /\/saga\//);
+  await page.locator('.VPNavBarTranslations button').hover();
+  await page.locator('.VPNavBarTranslations a').click();
+  await page.locator('html:lang(zh)').waitFor();
+  assert.match((await next.getAttribute('href')) ?? '', /\/zh\/saga\//);
+  await close();
+});
+
 test('the checklist keeps its ticks across reloads and languages', async () => {
   const { page, close } = await site.open('checklist');
   const boxes = page.locator('.vp-doc input');

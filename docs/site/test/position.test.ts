@@ -104,3 +104,57 @@ test('the language switch keeps the selection and the position of a page without
   assert.equal(await page.evaluate(() => scrollY), 100);
   await close();
 });
+
+for (const [way, leave] of [
+  ['another page', (page: Page) => page.locator('.VPNavBarTitle a').click()],
+  ['another section', (page: Page) => follow(page, 'definition')],
+  ['a page outside the book', (page: Page) => page.goto(`${site.url}logo.svg`)],
+] as const) {
+  test(`the back button returns from ${way} to the same place below the players`, async () => {
+    const { page, close } = await site.open('resilience/');
+    for (const player of await page.locator('.story-player').all()) {
+      await player.scrollIntoViewIfNeeded();
+      await player.locator('[data-next="restart"]').waitFor();
+    }
+    await page.locator('#rate-limiting').evaluate((heading) => scrollBy(0, heading.getBoundingClientRect().top - 300));
+    await settle(page);
+    await leave(page);
+    await page.waitForFunction(() => Math.abs(document.getElementById('rate-limiting')?.getBoundingClientRect().top ?? 9999) > 2000);
+    await page.goBack();
+    await page.waitForFunction(() => {
+      const top = document.getElementById('rate-limiting')?.getBoundingClientRect().top;
+      return top !== undefined && Math.abs(top - 300) < 3;
+    });
+    await close();
+  });
+}
+
+test('on a phone, a typed anchor lands below the top bar, and the language switch keeps the section', async () => {
+  const { page, close } = await site.open('raft/#definition', { phone: true });
+  await settle(page);
+  await page.evaluate(async () => {
+    location.hash = '#leader-election';
+    await new Promise((changed) => addEventListener('hashchange', changed));
+  });
+  await assertAtTop(page, 'leader-election');
+  await page.locator('#log-replication').evaluate((heading) => heading.scrollIntoView());
+  await page.locator('.VPNavBarHamburger').click();
+  await page.locator('.VPNavScreenTranslations button').click();
+  await page.locator('.VPNavScreenTranslations a').click();
+  await page.locator('html:lang(zh)').waitFor();
+  await assertAtTop(page, '日志复制');
+  await close();
+});
+
+test('the language switch of a missing page has the base once', async () => {
+  const { page, close } = await site.open('no/such-page');
+  await page.getByRole('heading', { name: 'Page not found' }).waitFor();
+  await page.locator('.VPNavBarTranslations button').hover();
+  await page.locator('.VPNavBarTranslations a').click();
+  await page.getByRole('heading', { name: '页面不存在' }).waitFor();
+  assert.equal(page.url(), `${site.url}zh/no/such-page`);
+  await page.locator('.VPNavBarTranslations button').hover();
+  await page.locator('.VPNavBarTranslations a').click();
+  await page.waitForURL(`${site.url}no/such-page`);
+  await close();
+});

@@ -11,6 +11,7 @@ import ConceptGraph from './concepts/ConceptGraph.vue';
 import LearningPaths from './concepts/LearningPaths.vue';
 import TagBrowser from './concepts/TagBrowser.vue';
 import LandingPage from './landing/LandingPage.vue';
+import { useMissingPagePath } from './missing.ts';
 import { useReadingPosition } from './position.ts';
 import './styles/colors.css';
 import './styles/controls.css';
@@ -20,7 +21,10 @@ export default {
   extends: DefaultTheme,
   Layout: () =>
     h(DefaultTheme.Layout, null, { 'doc-before': () => h(PageTools), 'doc-footer-before': () => h(PageFooter) }),
-  setup: useReadingPosition,
+  setup() {
+    useReadingPosition();
+    useMissingPagePath();
+  },
   enhanceApp({ app }) {
     const components = {
       ChecklistBox,

@@ -28,3 +28,8 @@ export interface LinkError {
 }
 
 export type Reply<State> = Frame<State> | { error: LinkError };
+
+/** Returns the stage that the latest step belongs to; -1 before the first step. */
+export function stageOf({ position, stages }: Frame<unknown>): number {
+  return position === 0 ? -1 : stages.findIndex(({ end }) => end >= position);
+}

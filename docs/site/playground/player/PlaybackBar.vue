@@ -2,7 +2,7 @@
 import { ref } from 'vue';
 import type { Frame } from '../engine/frames.ts';
 import { useText } from './language.ts';
-import { runFragment, storyFragment } from './link.ts';
+import { fragmentOf } from './link.ts';
 import type { Player } from './player.ts';
 import PlayIcon from './PlayIcon.vue';
 import { playerText } from './text.ts';
@@ -15,8 +15,7 @@ const text = useText(playerText);
 const copyState = ref<'copy' | 'copied' | 'copyFailed'>('copy');
 
 async function copyLink() {
-  const { player, frame } = props;
-  const fragment = player.story && frame.position === 0 ? storyFragment(player.story) : runFragment(frame);
+  const fragment = fragmentOf(props.frame, props.player.story);
   try {
     await navigator.clipboard.writeText(new URL(fragment, location.href).href);
     copyState.value = 'copied';

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue';
-import type { Frame } from '../engine/frames.ts';
+import { stageOf, type Frame } from '../engine/frames.ts';
 import { useText, type Narration, type Passage } from './language.ts';
 import type { Player } from './player.ts';
 import PlayIcon from './PlayIcon.vue';
@@ -15,14 +15,11 @@ const props = defineProps<{
 const text = useText(playerText);
 
 const story = computed(() => (props.player.story && !props.frame.edited ? props.stories[props.player.story] : undefined));
-/** The stage that the latest step belongs to; -1 before the first step. */
-const stage = computed(() => {
-  const { position, stages } = props.frame;
-  return position === 0 ? -1 : stages.findIndex(({ end }) => end >= position);
-});
+const stage = computed(() => stageOf(props.frame));
 
 const passage = computed((): Passage => {
   if (story.value) return story.value.stages[stage.value] ?? story.value.intro;
+  if (props.player.embedded) return [text.value.tookOver, text.value.leftStory];
   return props.player.story ? [text.value.tookOver, props.freePlay[1]] : props.freePlay;
 });
 

@@ -1,9 +1,9 @@
 import { computed, inject, onBeforeUnmount, onMounted, reactive, ref, shallowRef } from 'vue';
 import { startEngine, type Engine } from '../engine/client.ts';
-import type { Command, Frame, LinkError, View } from '../engine/frames.ts';
+import { stageOf, type Command, type Frame, type LinkError, type View } from '../engine/frames.ts';
 import { EMBEDDED_STORY } from './embedding.ts';
 import { useStories } from './language.ts';
-import { decodable, readFragment, runFragment, storyFragment } from './link.ts';
+import { decodable, fragmentOf, readFragment } from './link.ts';
 
 export type Player<State> = ReturnType<typeof usePlayer<State>>;
 
@@ -49,7 +49,7 @@ export function usePlayer<State>(view: View, firstStory: string, tickMillis: num
   function updateAddress() {
     if (frame.value === undefined || engine === undefined || embedded) return;
     linkError.value = undefined;
-    replaceFragment(story.value && !frame.value.edited ? storyFragment(story.value) : runFragment(frame.value));
+    replaceFragment(fragmentOf(frame.value, story.value));
   }
 
   function replaceFragment(fragment: string) {
@@ -82,6 +82,7 @@ export function usePlayer<State>(view: View, firstStory: string, tickMillis: num
     playing.value = true;
     while (mine === playback) {
       const shown = new Promise((resolve) => setTimeout(resolve, shownMillis.value));
+      const before = frame.value;
       await execute(['advance']);
       const now = frame.value;
       if (mine !== playback || now === undefined) return;
@@ -90,6 +91,8 @@ export function usePlayer<State>(view: View, firstStory: string, tickMillis: num
         stoppedByIdleness = now.idle && (now.edited || story.value === undefined);
         return;
       }
+      // Not at every tick, because browsers limit how often the address can change.
+      if (before && stageOf(before) !== stageOf(now)) updateAddress();
       await shown;
     }
   }
@@ -125,7 +128,9 @@ export function usePlayer<State>(view: View, firstStory: string, tickMillis: num
       halt();
       replaceFragment(decodable(location.hash));
       linkError.value = Array.isArray(wanted) ? undefined : wanted;
-      if (Array.isArray(wanted)) await execute(wanted);
+      for (const command of Array.isArray(wanted) ? wanted : []) {
+        if (!(await execute(command))) break;
+      }
     }
   }
 

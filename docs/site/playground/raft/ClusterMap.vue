@@ -49,13 +49,15 @@ const summary = computed(() =>
         <path v-if="link.isCut" class="break" :d="`M${link.middle.x - 4} ${link.middle.y - 4}l8 8m0-8-8 8`" />
       </g>
       <MapNode v-for="node in cluster.nodes" :key="node.id" :node :selected="node.id === selected" @click="$emit('select', node.id)" />
+      <!-- A message moves away before a click ends. A finger acts when it lifts, because a swipe cancels the pointer. -->
       <g
         v-for="message in cluster.messages"
         :key="message.id"
         class="message"
         :class="{ blocked: message.blocked }"
         :style="{ transform: translate(placeMessage(message, cluster.messages)) }"
-        @pointerdown="$emit('act', `d${message.id}`)"
+        @pointerdown.left="$event.pointerType === 'mouse' && $emit('act', `d${message.id}`)"
+        @pointerup="$event.pointerType !== 'mouse' && $emit('act', `d${message.id}`)"
       >
         <title>{{ text.drop }}: {{ text.kinds[message.kind] }}</title>
         <circle class="target" r="15" />

@@ -1,12 +1,10 @@
 <script setup lang="ts">
-import { useData } from 'vitepress';
-import { computed } from 'vue';
+import { computed, ref, watch } from 'vue';
 import type { Concept } from '../../../common/catalog.ts';
 import { useBook, useIsHere } from '../book.ts';
 import ConceptCard from '../concepts/ConceptCard.vue';
 import { useProgress } from '../concepts/progress.ts';
 
-const { hash } = useData();
 const { catalog, words, href } = useBook();
 const { steps, isRead, toggle } = useProgress();
 const isHere = useIsHere();
@@ -17,10 +15,23 @@ const tags = computed(() =>
 );
 const isAhead = ({ id, link }: Concept) => !isRead(id) && !isHere(link);
 
-/** A path can visit a page twice. The reader is at the step that the address names, or else at the page's first. */
+/**
+ * A path can visit a page twice. The reader is at the step that the address named on arrival, or else at the page's
+ * first. The outline and the language switch change the address, but not the step.
+ */
+const onPage = computed(() => steps.value.filter(({ link }) => isHere(link)));
+const arrivedAt = ref<string>();
+watch(
+  () => onPage.value.map(({ id }) => id).join(),
+  () => {
+    const named = onPage.value.find(({ link }) => encodeURI(link).replace(/^[^#]*/, '') === globalThis.location?.hash);
+    arrivedAt.value = named?.id ?? arrivedAt.value;
+  },
+  { immediate: true },
+);
+
 const onPath = computed(() => {
-  const onPage = steps.value.filter(({ link }) => isHere(link));
-  const current = onPage.find(({ link }) => encodeURI(link).endsWith(hash.value)) ?? onPage[0];
+  const current = onPage.value.find(({ id }) => id === arrivedAt.value) ?? onPage.value[0];
   return steps.value.slice(current ? steps.value.indexOf(current) : 0).find(isAhead);
 });
 

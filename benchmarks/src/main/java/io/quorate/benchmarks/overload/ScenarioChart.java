@@ -12,6 +12,7 @@ final class ScenarioChart {
   private static final int HEIGHT = 300;
   private static final int PLOT_WIDTH = 360;
   private static final int PLOT_HEIGHT = 190;
+  private static final int HEADING = 24;
   private static final int TOP = 66;
   private static final int LEFT = 50;
   private static final int GAP = 65;
@@ -22,6 +23,7 @@ final class ScenarioChart {
       """
         <style>
           text { font: 12px system-ui, -apple-system, "Segoe UI", sans-serif; fill: #334155 }
+          .title { font-size: 14px; font-weight: 600 }
           .trouble { fill: #94a3b8; opacity: .2 }
           .axis { stroke: #94a3b8; fill: none }
           .curve { fill: none; stroke-width: 2; stroke-linejoin: round }
@@ -52,10 +54,13 @@ final class ScenarioChart {
 
   private String draw(Map<String, TimeLine> lines) {
     add(
-        "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" width=\"%d\" height=\"%d\""
-            + " role=\"img\" aria-label=\"%s\">",
-        WIDTH, HEIGHT, WIDTH, HEIGHT, scenario.title());
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 -%d %d %d\" width=\"%d\""
+            + " height=\"%d\" role=\"img\" aria-label=\"%s\">",
+        HEADING, WIDTH, HEIGHT + HEADING, WIDTH, HEIGHT + HEADING, scenario.title());
     out.append(STYLE);
+    add(
+        "<text class=\"title\" x=\"%d\" y=\"-6\">%s: %s</text>",
+        LEFT, scenario.label(), scenario.title());
     List<List<Double>> goodput = new ArrayList<>();
     List<List<Double>> latency = new ArrayList<>();
     int x = LEFT;
