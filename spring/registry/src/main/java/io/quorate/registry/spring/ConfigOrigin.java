@@ -10,21 +10,27 @@ import org.springframework.core.env.Environment;
  * configuration classes, so the start must fail if they change its origin.
  *
  * @param name the value of {@code quorate.registry.config}; empty if there is none
+ * @param settings the values of the {@link #CONNECTION} properties
  * @param addresses the names of the {@link EtcdAddress} beans
  */
-record ConfigOrigin(String name, String namespace, String etcd, List<String> addresses) {
-  /** The remedy for an address that is defined too late. */
-  static final String OWN_ADDRESS =
-      "An EtcdAddress from a @Bean method comes too late: for TLS set quorate.registry.cacert, cert"
-          + " and key, and register any other in an ApplicationContextInitializer";
+record ConfigOrigin(String name, List<String> settings, List<String> addresses) {
+  /** The remedy for settings that are defined too late. */
+  static final String TOO_LATE =
+      "A @PropertySource and an EtcdAddress from a @Bean method come too late: put"
+          + " quorate.registry.* into application.yaml, with cacert, cert and key for TLS, or"
+          + " register the address in an ApplicationContextInitializer";
+
+  private static final List<String> CONNECTION =
+      List.of("etcd", "user", "password", "cacert", "cert", "key", "namespace", "directory");
 
   private static final String BEAN = "quorateRegistryConfigOrigin";
 
   static ConfigOrigin of(Environment environment, ConfigurableListableBeanFactory beans) {
     return new ConfigOrigin(
         environment.getProperty("quorate.registry.config", ""),
-        environment.getProperty("quorate.registry.namespace", ""),
-        environment.getProperty("quorate.registry.etcd", ""),
+        CONNECTION.stream()
+            .map(key -> environment.getProperty("quorate.registry." + key, ""))
+            .toList(),
         List.of(beans.getBeanNamesForType(EtcdAddress.class, true, false)));
   }
 
@@ -37,10 +43,9 @@ record ConfigOrigin(String name, String namespace, String etcd, List<String> add
   void requireRead(ConfigurableListableBeanFactory beans) {
     if (!name.isEmpty() && !equals(beans.getSingleton(BEAN))) {
       throw new IllegalStateException(
-          ("quorate.registry.config: %s must be read before any @Bean method or @PropertySource."
-                  + " Start the context with SpringApplication, and set quorate.registry.config,"
-                  + " etcd and namespace in application.yaml. %s")
-              .formatted(name, OWN_ADDRESS));
+          ("quorate.registry.config: %s must be read before the configuration classes, in a context"
+                  + " that SpringApplication starts. %s")
+              .formatted(name, TOO_LATE));
     }
   }
 }

@@ -64,6 +64,9 @@ class PropertySourceTest {
   @PropertySource("classpath:late-config.properties")
   static class LateName {}
 
+  @PropertySource("classpath:late-directory.properties")
+  static class LateDirectory {}
+
   private static SpringApplicationBuilder with(Class<?> beans) {
     return new SpringApplicationBuilder(Applications.Client.class, beans)
         .web(WebApplicationType.NONE);
@@ -124,7 +127,7 @@ class PropertySourceTest {
     assertThatThrownBy(
             () ->
                 applications.startAlone(with(LateAddress.class), "quorate.registry.config=orders"))
-        .hasMessageContainingAll("quorate.registry.cacert", "ApplicationContextInitializer");
+        .hasMessageContainingAll("cacert", "ApplicationContextInitializer");
   }
 
   @Test
@@ -138,6 +141,13 @@ class PropertySourceTest {
   void a_name_from_a_property_source_annotation_fails_the_start() {
     assertThatThrownBy(() -> applications.start(with(LateName.class)))
         .hasMessageContaining("application.yaml");
+  }
+
+  @Test
+  void a_setting_of_the_connection_from_a_property_source_annotation_fails_the_start() {
+    assertThatThrownBy(
+            () -> applications.start(with(LateDirectory.class), "quorate.registry.config=orders"))
+        .hasMessageContaining("@PropertySource");
   }
 
   @Test
