@@ -181,17 +181,15 @@ public final class HttpParticipantBuilder {
     var config =
         new HttpParticipantConfig(
             targets, timeout, responseBytesMax, contentType, headers, trace, refusals, hasBareKeys);
-    return client != null
-        ? new HttpParticipant(config, client, false)
-        : new HttpParticipant(config, ownClient(), true);
+    return new HttpParticipant(
+        config, client != null ? new ClientSupply(client) : new ClientSupply(ownClient()));
   }
 
-  private HttpClient ownClient() {
+  private HttpClient.Builder ownClient() {
     return HttpClient.newBuilder()
         .connectTimeout(connectTimeout)
         .followRedirects(HttpClient.Redirect.NEVER)
         // Without TLS, HTTP/2 needs an upgrade request, whose body some servers drop.
-        .version(secure ? HttpClient.Version.HTTP_2 : HttpClient.Version.HTTP_1_1)
-        .build();
+        .version(secure ? HttpClient.Version.HTTP_2 : HttpClient.Version.HTTP_1_1);
   }
 }
