@@ -192,7 +192,7 @@ test('on a phone, a swipe that begins on a message scrolls, and a tap drops the 
   await page.waitForFunction((top) => scrollY > top, before);
   await touch.send('Input.dispatchTouchEvent', { type: 'touchCancel', touchPoints: [] });
   // The engine runs its commands in order, so a dropped message would show before this step.
-  await player.getByRole('button', { name: 'Step', exact: true }).press('Enter');
+  await player.getByRole('button', { name: 'Back', exact: true }).press('Enter');
   await player.locator(`.pg:not([data-position="${steps}"])`).waitFor();
   assert.equal(await player.locator('[data-next="resume"]').count(), 0);
 

@@ -15,6 +15,7 @@ import io.quorate.core.tx.log.TxHead;
 import io.quorate.core.tx.machine.Resolution;
 import io.quorate.core.tx.remote.http.TxConsole;
 import io.quorate.core.tx.runtime.Operator;
+import io.quorate.core.tx.runtime.ReusedIdException;
 import io.quorate.core.tx.search.TxQuery;
 import io.quorate.core.tx.search.TxSummary;
 import io.quorate.harness.MySql;
@@ -147,6 +148,10 @@ class OwnKindTest {
       assertThat(twoPhase.outcome(SAGA)).isEmpty();
       assertThatThrownBy(() -> tcc.cancel(SAGA, "mistyped").join())
           .hasMessageContaining("another kind");
+      var reused = sagas.runAsync(ORDER, TCC, "lamp");
+      assertThatThrownBy(() -> sagas.cancel(TCC, "reused").join())
+          .hasMessageContaining("another kind");
+      assertThatThrownBy(reused::join).hasCauseInstanceOf(ReusedIdException.class);
       requireOwnOverHttp();
 
       int resolved =

@@ -83,7 +83,7 @@ final class HeadRows {
     }
   }
 
-  private Optional<TxHead> validHead(ResultSet row) throws SQLException {
+  Optional<TxHead> validHead(ResultSet row) throws SQLException {
     try {
       return Optional.of(head(row));
     } catch (LogDamagedException damaged) {

@@ -30,6 +30,7 @@ public final class RequestDispatcher {
   private final Views views;
   private final Ownership ownership;
   private final Lifecycle lifecycle;
+  private final Protocols protocols;
 
   RequestDispatcher(
       TransactionLog log,
@@ -37,7 +38,9 @@ public final class RequestDispatcher {
       Loader loader,
       Views views,
       Ownership ownership,
-      Lifecycle lifecycle) {
+      Lifecycle lifecycle,
+      Protocols protocols) {
+    this.protocols = protocols;
     this.log = log;
     this.table = table;
     this.loader = loader;
@@ -123,6 +126,10 @@ public final class RequestDispatcher {
         result.complete(ended.get().standing());
       } else {
         lifecycle.requireRunning();
+        // The start that this input waited for may have found its ID used by another kind.
+        if (!table.isRunning(tx) && !protocols.isOwn(log.read(tx))) {
+          throw Protocols.unknown(tx);
+        }
         deliver(tx, input, result);
       }
     } catch (Throwable failed) {
