@@ -82,7 +82,7 @@ public final class OperatorCalls {
             method,
             CallOptions.DEFAULT
                 .withDeadlineAfter(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)
-                .withStreamTracerFactory(new Calls.SendTracer(sent)));
+                .withStreamTracerFactory(new SendTracer(sent)));
     call.start(
         new ClientCall.Listener<>() {
           @Override

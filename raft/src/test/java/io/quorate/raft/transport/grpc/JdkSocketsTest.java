@@ -1,28 +1,20 @@
 package io.quorate.raft.transport.grpc;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.quorate.raft.transport.Transport;
 import io.quorate.raft.transport.TransportContract;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 
+/** The transport on NIO, which it uses where epoll does not load. The other tests use epoll. */
 @Tag("integration")
-class NativeSocketsTest extends TransportContract {
+class JdkSocketsTest extends TransportContract {
   private final GrpcNodes nodes = new GrpcNodes();
-
-  @BeforeEach
-  void requireEpoll() {
-    assumeTrue(Epoll.isAvailable(), "needs Linux");
-  }
 
   @Override
   protected Transport create(long node) {
     return nodes.create(
         node,
         builder ->
-            builder.queueBytesMax(QUEUE_BYTES).messageBytesMax(QUEUE_BYTES).nativeSockets(true));
+            builder.queueBytesMax(QUEUE_BYTES).messageBytesMax(QUEUE_BYTES).nativeSockets(false));
   }
 
   @Override
