@@ -55,7 +55,7 @@ record Headline(String work, String peer, String result, String ratios) {
               "tx",
               "1 ms: PostgreSQL: Quorate, file log / best peer, throughput@(1|8)"),
           new Headline(
-              "Raft with `nativeSockets`; 1 or 64 entries in flight",
+              "Raft; 1 or 64 entries in flight",
               "tuned JRaft 1.4.1",
               "raft",
               "Quorate raft / best peer, throughput@(1|64)x.*"));
