@@ -22,6 +22,7 @@ final class ClientSupply implements AutoCloseable {
   private final List<HttpClient> replaced = new ArrayList<>();
   private volatile HttpClient current;
   private long replacedNanos = Ticker.system().nanos() - AGE_MIN_NANOS;
+  private volatile long respondedNanos = replacedNanos;
   private boolean isClosed;
 
   ClientSupply(HttpClient given) {
@@ -38,13 +39,21 @@ final class ClientSupply implements AutoCloseable {
     return current;
   }
 
-  /** Reports that a call on this client has been abandoned. */
-  synchronized void abandoned(HttpClient client) {
+  /** Reports a response, which shows that the client's connection works. */
+  void responded(HttpClient client) {
+    if (client.equals(current)) {
+      respondedNanos = Ticker.system().nanos();
+    }
+  }
+
+  /** Reports that a call has been abandoned. A client that has had a response since is kept. */
+  synchronized void abandoned(HttpClient client, long beganNanos) {
     long now = Ticker.system().nanos();
     if (own == null
         || isClosed
         || client.version() != HttpClient.Version.HTTP_2
         || !client.equals(current)
+        || respondedNanos - beganNanos > 0
         || now - replacedNanos < AGE_MIN_NANOS) {
       return;
     }
