@@ -2,7 +2,10 @@ package io.quorate.registry.spring;
 
 import io.quorate.registry.EtcdAddress;
 import java.util.List;
+import java.util.function.Supplier;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /**
@@ -13,7 +16,7 @@ import org.springframework.core.env.Environment;
  * @param settings the values of the {@link #CONNECTION} properties
  * @param addresses the names of the {@link EtcdAddress} beans
  */
-record ConfigOrigin(String name, List<String> settings, List<String> addresses) {
+record ConfigOrigin(String name, List<List<String>> settings, List<String> addresses) {
   /** The remedy for settings that are defined too late. */
   static final String TOO_LATE =
       "A @PropertySource and an EtcdAddress from a @Bean method come too late: put"
@@ -26,12 +29,21 @@ record ConfigOrigin(String name, List<String> settings, List<String> addresses) 
   private static final String BEAN = "quorateRegistryConfigOrigin";
 
   static ConfigOrigin of(Environment environment, ConfigurableListableBeanFactory beans) {
+    // Unlike the environment, a binder reads YAML lists, and leaves unresolved placeholders as they
+    // are.
+    Binder binder = Binder.get(environment);
     return new ConfigOrigin(
-        environment.getProperty("quorate.registry.config", ""),
-        CONNECTION.stream()
-            .map(key -> environment.getProperty("quorate.registry." + key, ""))
-            .toList(),
+        binder.bind("quorate.registry.config", String.class).orElse(""),
+        CONNECTION.stream().map(key -> setting(binder, "quorate.registry." + key)).toList(),
         List.of(beans.getBeanNamesForType(EtcdAddress.class, true, false)));
+  }
+
+  /** Leaves out a value that differs each time it is read, as one with ${random.uuid} does. */
+  private static List<String> setting(Binder binder, String property) {
+    Supplier<List<String>> value =
+        () -> binder.bind(property, Bindable.listOf(String.class)).orElse(List.of());
+    List<String> first = value.get();
+    return first.equals(value.get()) ? first : List.of();
   }
 
   /** Records that the configuration has been read from here. */

@@ -9,6 +9,7 @@ import io.quorate.etcd.EtcdFake;
 import io.quorate.registry.EtcdAddress;
 import io.quorate.registry.HeldLock;
 import io.quorate.registry.Registry;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -66,6 +67,9 @@ class PropertySourceTest {
 
   @PropertySource("classpath:late-directory.properties")
   static class LateDirectory {}
+
+  @PropertySource("classpath:late-member.properties")
+  static class LateMember {}
 
   private static SpringApplicationBuilder with(Class<?> beans) {
     return new SpringApplicationBuilder(Applications.Client.class, beans)
@@ -148,6 +152,29 @@ class PropertySourceTest {
     assertThatThrownBy(
             () -> applications.start(with(LateDirectory.class), "quorate.registry.config=orders"))
         .hasMessageContaining("@PropertySource");
+  }
+
+  @Test
+  void a_late_placeholder_in_a_list_of_members_fails_the_start() {
+    assertThatThrownBy(
+            () ->
+                applications.start(
+                    with(LateMember.class),
+                    "quorate.registry.config=orders",
+                    "quorate.registry.etcd[0]=${own.etcd:http://127.0.0.1:1}"))
+        .hasMessageContaining("@PropertySource");
+  }
+
+  @Test
+  void late_unresolved_and_random_placeholders_start_where_they_cannot_mislead() {
+    var late = applications.startAlone(with(LateMember.class), "quorate.registry.etcd=${own.etcd}");
+    var unresolved =
+        applications.client("quorate.registry.enabled=false", "quorate.registry.etcd=${UNSET_URL}");
+    var random =
+        applications.client(
+            "quorate.registry.config=orders", "quorate.registry.namespace=test-${random.uuid}");
+
+    assertThat(List.of(late, unresolved, random)).allMatch(context -> context.isRunning());
   }
 
   @Test
