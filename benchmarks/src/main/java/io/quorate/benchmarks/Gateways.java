@@ -6,12 +6,9 @@ import io.quorate.benchmarks.run.Benchmark.Comparison;
 import io.quorate.benchmarks.run.Benchmark.Figure;
 import io.quorate.benchmarks.run.Schedule;
 import io.quorate.benchmarks.run.SubjectSpec;
-import io.quorate.benchmarks.subjects.BearerTokens;
-import io.quorate.benchmarks.subjects.BearerTokens.Mix;
 import io.quorate.benchmarks.subjects.GatewayProcess;
 import io.quorate.benchmarks.subjects.GatewayRequests;
 import io.quorate.benchmarks.subjects.GatewayRequests.Protocol;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,18 +44,6 @@ final class Gateways {
       subject("HTTP: nginx, installed", GatewayProcess.NGINX_HTTP, Protocol.HTTP);
   private static final SubjectSpec HTTP_SPRING =
       subject("HTTP: Spring Cloud Gateway 4.3.5", GatewayProcess.SPRING, Protocol.HTTP);
-  private static final SubjectSpec RS256 =
-      jwt("RS256: Quorate gateway", GatewayProcess.QUORATE_HTTP, Mix.RS256);
-  private static final SubjectSpec RS256_HAPROXY =
-      jwt("RS256: HAProxy, installed", GatewayProcess.HAPROXY_JWT, Mix.RS256);
-  private static final SubjectSpec ES256 =
-      jwt("ES256: Quorate gateway", GatewayProcess.QUORATE_HTTP, Mix.ES256);
-  private static final SubjectSpec ES256_HAPROXY =
-      jwt("ES256: HAProxy, installed", GatewayProcess.HAPROXY_JWT, Mix.ES256);
-  private static final SubjectSpec MANY =
-      jwt("50,000 of 1 KB: Quorate gateway", GatewayProcess.QUORATE_HTTP, Mix.MANY);
-  private static final SubjectSpec NEW =
-      jwt("never repeated: Quorate gateway", GatewayProcess.QUORATE_HTTP, Mix.NEW);
 
   static final Benchmark BENCHMARK =
       new Benchmark(
@@ -79,13 +64,7 @@ final class Gateways {
               ORDER_ARMERIA.optional(),
               HTTP,
               HTTP_NGINX,
-              HTTP_SPRING,
-              RS256,
-              RS256_HAPROXY,
-              ES256,
-              ES256_HAPROXY,
-              MANY.optional(),
-              NEW.optional()),
+              HTTP_SPRING),
           List.of(
               new Comparison(GRPC.name(), BARE.name(), Figure.SERVER_CPU),
               new Comparison(GRPC.name(), NGINX.name(), Figure.SERVER_CPU),
@@ -97,13 +76,7 @@ final class Gateways {
               new Comparison(ORDER.name(), ORDER_VERTX.name(), Figure.SERVER_CPU),
               new Comparison(ORDER.name(), ORDER_ARMERIA.name(), Figure.SERVER_CPU),
               new Comparison(HTTP.name(), HTTP_NGINX.name(), Figure.SERVER_CPU),
-              new Comparison(HTTP.name(), HTTP_SPRING.name(), Figure.SERVER_CPU),
-              new Comparison(RS256.name(), HTTP.name(), Figure.SERVER_CPU),
-              new Comparison(RS256.name(), RS256_HAPROXY.name(), Figure.SERVER_CPU),
-              new Comparison(ES256.name(), HTTP.name(), Figure.SERVER_CPU),
-              new Comparison(ES256.name(), ES256_HAPROXY.name(), Figure.SERVER_CPU),
-              new Comparison(MANY.name(), HTTP.name(), Figure.SERVER_CPU),
-              new Comparison(NEW.name(), HTTP.name(), Figure.SERVER_CPU)),
+              new Comparison(HTTP.name(), HTTP_SPRING.name(), Figure.SERVER_CPU)),
           Schedule.of(Load.platform(1), Load.virtual(64)),
           List.of(
               "serverCpu is the gateway's CPU time; cpu also includes the client and the"
@@ -117,10 +90,6 @@ final class Gateways {
               "The 'HTTP' subjects forward the small JSON request to an HTTP/1.1 service"
                   + " over pooled connections. Quorate's route has metrics and an access log, but"
                   + " no policy; nginx's CPU time includes its master and worker processes.",
-              "The 'JWT' subjects add a bearer token to the 'HTTP' request, by default one of 1,000"
-                  + " short ones that have each been sent before. Both gateways check its issuer,"
-                  + " audience and expiry. HAProxy verifies every signature, and Quorate each"
-                  + " once.",
               "The 'cold' metrics measure a new process: 'start' is the time until its first"
                   + " response, and 'cpu' is its total CPU time after 1,000 further sequential"
                   + " calls.",
@@ -168,33 +137,10 @@ final class Gateways {
         List.of(
             subject(JSON.name(), GatewayProcess.QUORATE_CLASS_PATH, Protocol.JSON),
             subject(GRPC.name(), GatewayProcess.QUORATE_CLASS_PATH, Protocol.GRPC),
-            subject(HTTP.name(), GatewayProcess.QUORATE_HTTP_CLASS_PATH, Protocol.HTTP),
-            onClassPath(RS256),
-            onClassPath(ES256),
-            onClassPath(MANY),
-            onClassPath(NEW)),
+            subject(HTTP.name(), GatewayProcess.QUORATE_HTTP_CLASS_PATH, Protocol.HTTP)),
         List.of(),
         BENCHMARK.schedule(),
         List.of());
-  }
-
-  private static SubjectSpec onClassPath(SubjectSpec jwt) {
-    Map<String, String> options = new HashMap<>(jwt.options());
-    options.put(GatewayRequests.GATEWAY, GatewayProcess.QUORATE_HTTP_CLASS_PATH.name());
-    return SubjectSpec.ours(jwt.name(), GatewayRequests.class, options);
-  }
-
-  private static SubjectSpec jwt(String name, GatewayProcess gateway, Mix tokens) {
-    return SubjectSpec.ours(
-        "JWT, " + name,
-        GatewayRequests.class,
-        Map.of(
-            GatewayRequests.GATEWAY,
-            gateway.name(),
-            GatewayRequests.PROTOCOL,
-            Protocol.HTTP.name(),
-            BearerTokens.OPTION,
-            tokens.name()));
   }
 
   private static SubjectSpec subject(String name, GatewayProcess gateway, Protocol protocol) {
