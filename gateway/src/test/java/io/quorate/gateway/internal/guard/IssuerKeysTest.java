@@ -163,7 +163,7 @@ class IssuerKeysTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "{'kty': 'EC', 'crv': 'P-9000', 'x': 'AA', 'y': 'AA'}",
+        "{'kty': 'EC', 'crv': 'P-256', 'x': 'AA', 'y': 'AA'}",
         "{'kty': 'OKP', 'crv': 'Ed9000', 'x': 'AA'}",
         "{'kty': 'RSA', 'e': 'AQAB'}",
         "{'kty': 'oct', 'k': 'AA', 'use': 'sig', 'key_ops': ['encrypt']}",
