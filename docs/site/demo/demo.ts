@@ -62,6 +62,7 @@ export function smallTargets(page: Page) {
   // Finds and measures them in one step, because the page replaces its lists every second.
   return page.evaluate(() =>
     [...document.querySelectorAll('a, button, input, select')].flatMap((target) => {
+      if (target.closest('[hidden]')) return [];
       const { width, height } = target.getBoundingClientRect();
       return Math.round(Math.min(width, height)) < 44 ? `${target.textContent || target.id}: ${width} × ${height}` : [];
     }),
