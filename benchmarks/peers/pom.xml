@@ -40,10 +40,10 @@
     <narayana.version>7.3.4.Final</narayana.version>
     <jetcd.version>0.8.7</jetcd.version>
     <curator.version>5.9.0</curator.version>
-    <vertx.version>5.0.7</vertx.version>
-    <armeria.version>1.36.0</armeria.version>
-    <spring-gateway.version>4.3.5</spring-gateway.version>
-    <spring-gateway-boot.version>3.5.16</spring-gateway-boot.version>
+    <vertx.version>5.2.3</vertx.version>
+    <armeria.version>1.43.1</armeria.version>
+    <spring-gateway.version>5.1.0</spring-gateway.version>
+    <spring-gateway-boot.version>4.2.1</spring-gateway-boot.version>
   </properties>
 
   <!-- The peers, and what they want beside them in versions of their own. -->

@@ -13,7 +13,7 @@
   <properties>
     <module.name>io.quorate.benchmarks.peers.spring</module.name>
     <!-- The release that this Spring Boot manages. -->
-    <spring.version>6.2.19</spring.version>
+    <spring.version>7.1.1</spring.version>
   </properties>
 
   <dependencyManagement>

@@ -57,6 +57,7 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-grpc-transcoding</artifactId>
+      <version>5.2.5</version>
     </dependency>
   </dependencies>
 

@@ -6,9 +6,12 @@ import io.quorate.benchmarks.run.Benchmark.Comparison;
 import io.quorate.benchmarks.run.Benchmark.Figure;
 import io.quorate.benchmarks.run.Schedule;
 import io.quorate.benchmarks.run.SubjectSpec;
+import io.quorate.benchmarks.subjects.BearerTokens;
+import io.quorate.benchmarks.subjects.BearerTokens.Mix;
 import io.quorate.benchmarks.subjects.GatewayProcess;
 import io.quorate.benchmarks.subjects.GatewayRequests;
 import io.quorate.benchmarks.subjects.GatewayRequests.Protocol;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,21 +32,33 @@ final class Gateways {
   private static final SubjectSpec JSON_HTTP_2 =
       subject("JSON: Quorate gateway, HTTP/2", GatewayProcess.QUORATE, Protocol.JSON_HTTP_2);
   private static final SubjectSpec VERTX =
-      subject("JSON: Vert.x 5.0.7", GatewayProcess.VERTX, Protocol.JSON);
+      subject("JSON: Vert.x 5.2.3", GatewayProcess.VERTX, Protocol.JSON);
   private static final SubjectSpec ARMERIA =
-      subject("JSON: Armeria 1.36.0", GatewayProcess.ARMERIA, Protocol.JSON);
+      subject("JSON: Armeria 1.43.1", GatewayProcess.ARMERIA, Protocol.JSON);
   private static final SubjectSpec ORDER =
       subject("2 KB: Quorate gateway", GatewayProcess.QUORATE, Protocol.JSON_2_KB);
   private static final SubjectSpec ORDER_VERTX =
-      subject("2 KB: Vert.x 5.0.7", GatewayProcess.VERTX, Protocol.JSON_2_KB);
+      subject("2 KB: Vert.x 5.2.3", GatewayProcess.VERTX, Protocol.JSON_2_KB);
   private static final SubjectSpec ORDER_ARMERIA =
-      subject("2 KB: Armeria 1.36.0", GatewayProcess.ARMERIA, Protocol.JSON_2_KB);
+      subject("2 KB: Armeria 1.43.1", GatewayProcess.ARMERIA, Protocol.JSON_2_KB);
   private static final SubjectSpec HTTP =
       subject("HTTP: Quorate gateway", GatewayProcess.QUORATE_HTTP, Protocol.HTTP);
   private static final SubjectSpec HTTP_NGINX =
       subject("HTTP: nginx, installed", GatewayProcess.NGINX_HTTP, Protocol.HTTP);
   private static final SubjectSpec HTTP_SPRING =
-      subject("HTTP: Spring Cloud Gateway 4.3.5", GatewayProcess.SPRING, Protocol.HTTP);
+      subject("HTTP: Spring Cloud Gateway 5.1.0", GatewayProcess.SPRING, Protocol.HTTP);
+  private static final SubjectSpec RS256 =
+      jwt("RS256: Quorate gateway", GatewayProcess.QUORATE_HTTP, Mix.RS256);
+  private static final SubjectSpec RS256_HAPROXY =
+      jwt("RS256: HAProxy, installed", GatewayProcess.HAPROXY_JWT, Mix.RS256);
+  private static final SubjectSpec ES256 =
+      jwt("ES256: Quorate gateway", GatewayProcess.QUORATE_HTTP, Mix.ES256);
+  private static final SubjectSpec ES256_HAPROXY =
+      jwt("ES256: HAProxy, installed", GatewayProcess.HAPROXY_JWT, Mix.ES256);
+  private static final SubjectSpec MANY =
+      jwt("50,000 of 1 KB: Quorate gateway", GatewayProcess.QUORATE_HTTP, Mix.MANY);
+  private static final SubjectSpec NEW =
+      jwt("never repeated: Quorate gateway", GatewayProcess.QUORATE_HTTP, Mix.NEW);
 
   static final Benchmark BENCHMARK =
       new Benchmark(
@@ -64,7 +79,13 @@ final class Gateways {
               ORDER_ARMERIA.optional(),
               HTTP,
               HTTP_NGINX,
-              HTTP_SPRING),
+              HTTP_SPRING,
+              RS256,
+              RS256_HAPROXY,
+              ES256,
+              ES256_HAPROXY,
+              MANY.optional(),
+              NEW.optional()),
           List.of(
               new Comparison(GRPC.name(), BARE.name(), Figure.SERVER_CPU),
               new Comparison(GRPC.name(), NGINX.name(), Figure.SERVER_CPU),
@@ -76,7 +97,13 @@ final class Gateways {
               new Comparison(ORDER.name(), ORDER_VERTX.name(), Figure.SERVER_CPU),
               new Comparison(ORDER.name(), ORDER_ARMERIA.name(), Figure.SERVER_CPU),
               new Comparison(HTTP.name(), HTTP_NGINX.name(), Figure.SERVER_CPU),
-              new Comparison(HTTP.name(), HTTP_SPRING.name(), Figure.SERVER_CPU)),
+              new Comparison(HTTP.name(), HTTP_SPRING.name(), Figure.SERVER_CPU),
+              new Comparison(RS256.name(), HTTP.name(), Figure.SERVER_CPU),
+              new Comparison(RS256.name(), RS256_HAPROXY.name(), Figure.SERVER_CPU),
+              new Comparison(ES256.name(), HTTP.name(), Figure.SERVER_CPU),
+              new Comparison(ES256.name(), ES256_HAPROXY.name(), Figure.SERVER_CPU),
+              new Comparison(MANY.name(), HTTP.name(), Figure.SERVER_CPU),
+              new Comparison(NEW.name(), HTTP.name(), Figure.SERVER_CPU)),
           Schedule.of(Load.platform(1), Load.virtual(64)),
           List.of(
               "serverCpu is the gateway's CPU time; cpu also includes the client and the"
@@ -90,6 +117,10 @@ final class Gateways {
               "The 'HTTP' subjects forward the small JSON request to an HTTP/1.1 service"
                   + " over pooled connections. Quorate's route has metrics and an access log, but"
                   + " no policy; nginx's CPU time includes its master and worker processes.",
+              "The 'JWT' subjects add a bearer token to the 'HTTP' request, by default one of 1,000"
+                  + " short ones that have each been sent before. Both gateways check its issuer,"
+                  + " audience and expiry. HAProxy verifies every signature, and Quorate each"
+                  + " once.",
               "The 'cold' metrics measure a new process: 'start' is the time until its first"
                   + " response, and 'cpu' is its total CPU time after 1,000 further sequential"
                   + " calls.",
@@ -137,10 +168,33 @@ final class Gateways {
         List.of(
             subject(JSON.name(), GatewayProcess.QUORATE_CLASS_PATH, Protocol.JSON),
             subject(GRPC.name(), GatewayProcess.QUORATE_CLASS_PATH, Protocol.GRPC),
-            subject(HTTP.name(), GatewayProcess.QUORATE_HTTP_CLASS_PATH, Protocol.HTTP)),
+            subject(HTTP.name(), GatewayProcess.QUORATE_HTTP_CLASS_PATH, Protocol.HTTP),
+            onClassPath(RS256),
+            onClassPath(ES256),
+            onClassPath(MANY),
+            onClassPath(NEW)),
         List.of(),
         BENCHMARK.schedule(),
         List.of());
+  }
+
+  private static SubjectSpec onClassPath(SubjectSpec jwt) {
+    Map<String, String> options = new HashMap<>(jwt.options());
+    options.put(GatewayRequests.GATEWAY, GatewayProcess.QUORATE_HTTP_CLASS_PATH.name());
+    return SubjectSpec.ours(jwt.name(), GatewayRequests.class, options);
+  }
+
+  private static SubjectSpec jwt(String name, GatewayProcess gateway, Mix tokens) {
+    return SubjectSpec.ours(
+        "JWT, " + name,
+        GatewayRequests.class,
+        Map.of(
+            GatewayRequests.GATEWAY,
+            gateway.name(),
+            GatewayRequests.PROTOCOL,
+            Protocol.HTTP.name(),
+            BearerTokens.OPTION,
+            tokens.name()));
   }
 
   private static SubjectSpec subject(String name, GatewayProcess gateway, Protocol protocol) {

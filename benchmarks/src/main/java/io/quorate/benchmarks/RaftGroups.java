@@ -17,6 +17,9 @@ import java.util.stream.Stream;
 final class RaftGroups {
   private static final SubjectSpec OURS =
       SubjectSpec.ours("Quorate raft", QuorateRaft.class, Map.of());
+  private static final SubjectSpec FOLLOWER =
+      SubjectSpec.ours(
+          "on a follower: Quorate raft", QuorateRaft.class, Map.of(QuorateRaft.FORWARDS, "true"));
   private static final List<SubjectSpec> PEERS =
       List.of(
           jraft("", 32),
@@ -33,6 +36,8 @@ final class RaftGroups {
           "Quorate writes its log in its own format, with fsync and checksums, and sends"
               + " serialized messages over gRPC. It takes a snapshot of the counter every 64"
               + " MiB of entries, which is its default.",
+          "'on a follower' proposes on a node that forwards to the leader. The other subjects"
+              + " propose on the leader.",
           "JRaft writes its log synchronously through RocksDB. By default it does not"
               + " verify checksums of log entries; RocksDB has its own checksums for its"
               + " blocks and its log.",
@@ -48,8 +53,11 @@ final class RaftGroups {
           "raft",
           "proposals to the leader of three Raft nodes, each committed and counted",
           "commits",
-          Stream.concat(Stream.of(OURS), PEERS.stream()).toList(),
-          PEERS.stream().map(peer -> new Comparison(OURS.name(), peer.name())).toList(),
+          Stream.concat(Stream.of(OURS, FOLLOWER), PEERS.stream()).toList(),
+          Stream.concat(
+                  PEERS.stream().map(peer -> new Comparison(OURS.name(), peer.name())),
+                  Stream.of(new Comparison(FOLLOWER.name(), OURS.name())))
+              .toList(),
           Schedule.of(Load.window(1, 16), Load.window(64, 16), Load.window(64, 1024)),
           CAVEATS);
 

@@ -170,7 +170,11 @@ final class CatalogTest {
 
     assertThat(pairs.subjects())
         .extracting(SubjectSpec::name)
-        .containsExactly("Quorate raft", "Quorate raft, other jars");
+        .containsExactly(
+            "Quorate raft",
+            "Quorate raft, other jars",
+            "on a follower: Quorate raft",
+            "on a follower: Quorate raft, other jars");
     assertThat(full.loads()).extracting(Load::inFlight).containsExactly(1, 64, 64);
     assertThat(full.within(Duration.ofMinutes(4), 2).turns()).isEqualTo(full.turns());
   }

@@ -12,7 +12,11 @@ import java.util.stream.Stream;
 @SuppressWarnings("ImmutableEnumChecker") // The lists are unmodifiable.
 public enum JmhModule {
   CORE("forcedAppend1|lazyAppend1", WalBenchmark.class),
-  REGISTRY("pick|register|lock", RegistryBenchmark.class, RegistryEtcdBenchmark.class),
+  REGISTRY(
+      "pick|register|lock",
+      RegistryBenchmark.class,
+      LargeServiceBenchmark.class,
+      RegistryEtcdBenchmark.class),
   RAFT("commit1|commit64|propose|read", RaftBenchmark.class, RaftNodeBenchmark.class),
   SAGA("saga1|compensate1|withoutFsync1", SagaBenchmark.class),
   TCC("confirm1|cancel1", TccBenchmark.class),

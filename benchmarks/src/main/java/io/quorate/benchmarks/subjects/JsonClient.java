@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An HTTP client that posts JSON. It uses Netty, like the gRPC client, for a fair comparison: a
@@ -58,6 +59,12 @@ final class JsonClient implements AutoCloseable {
 
   /** Sends a POST request and returns the response body. */
   String post(String path, String json) throws IOException, InterruptedException {
+    return post(path, json, null);
+  }
+
+  /** Does the same with a bearer token. */
+  String post(String path, String json, @Nullable String token)
+      throws IOException, InterruptedException {
     FullHttpRequest request =
         new DefaultFullHttpRequest(
             HttpVersion.HTTP_1_1,
@@ -69,6 +76,9 @@ final class JsonClient implements AutoCloseable {
         .set(HttpHeaderNames.HOST, "localhost")
         .set(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON)
         .setInt(HttpHeaderNames.CONTENT_LENGTH, request.content().readableBytes());
+    if (token != null) {
+      request.headers().set(HttpHeaderNames.AUTHORIZATION, "Bearer " + token);
+    }
     Channel pooled = isHttp2 ? connections.peek() : connections.poll();
     Channel connection = pooled != null && pooled.isActive() ? pooled : connect();
     ResponseHandler handler = new ResponseHandler();

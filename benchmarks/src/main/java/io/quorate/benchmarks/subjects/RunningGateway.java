@@ -50,8 +50,16 @@ final class RunningGateway implements AutoCloseable {
    */
   private final @Nullable Orders orders;
 
+  private final @Nullable BearerTokens tokens;
+
   private RunningGateway(
-      Protocol protocol, Service service, @Nullable Orders orders, ChildProcess process, int port) {
+      Protocol protocol,
+      Service service,
+      @Nullable Orders orders,
+      @Nullable BearerTokens tokens,
+      ChildProcess process,
+      int port) {
+    this.tokens = tokens;
     this.orders = orders;
     this.protocol = protocol;
     this.service = service;
@@ -78,13 +86,16 @@ final class RunningGateway implements AutoCloseable {
         GatewayProcess.valueOf(options.getOrDefault(GatewayRequests.GATEWAY, "QUORATE"));
     Protocol protocol = Protocol.valueOf(options.getOrDefault(GatewayRequests.PROTOCOL, "GRPC"));
     Service service = protocol == Protocol.HTTP ? httpService() : grpcService();
+    String mix = options.get(BearerTokens.OPTION);
+    BearerTokens tokens =
+        mix == null ? null : new BearerTokens(BearerTokens.Mix.valueOf(mix), directory);
     int port = Ports.reserve();
     Command process =
         kind.command(directory, port, service.port())
             .environment(environment)
             .redirectTo(directory.resolve("gateway.log"));
     Orders orders = protocol == Protocol.JSON_2_KB ? new Orders() : null;
-    return new RunningGateway(protocol, service, orders, process.start(), port);
+    return new RunningGateway(protocol, service, orders, tokens, process.start(), port);
   }
 
   private static Service grpcService() throws IOException {
@@ -103,7 +114,7 @@ final class RunningGateway implements AutoCloseable {
     return new Service(service.port(), service::close);
   }
 
-  /** Waits until a call through the gateway succeeds. */
+  /** Waits until a call through the gateway succeeds, and then lets each user make a first call. */
   void awaitReady() throws Exception {
     process.awaitReady(
         () -> {
@@ -111,6 +122,9 @@ final class RunningGateway implements AutoCloseable {
           call("first");
           return true;
         });
+    for (String token : tokens == null ? List.<String>of() : tokens.all()) {
+      var _ = http.post("/v1/greetings/first", GREETING, token);
+    }
   }
 
   /** Makes a call, and checks the response. */
@@ -121,7 +135,9 @@ final class RunningGateway implements AutoCloseable {
       case JSON, JSON_HTTP_2 -> require(http.post(path + name, GREETING), "Hello, " + name);
       case JSON_2_KB -> place(requireNonNull(orders), name);
       case HTTP ->
-          require(http.post(path + name, GREETING), HttpGreeter.response(path + name, GREETING));
+          require(
+              http.post(path + name, GREETING, tokens == null ? null : tokens.next()),
+              HttpGreeter.response(path + name, GREETING));
     }
   }
 
