@@ -30,14 +30,18 @@ public final class Http1Writer {
    * @throws IllegalArgumentException if it contains a control character other than a tab
    */
   public Http1Writer text(CharSequence text) {
-    int length = text.length();
+    // A loop over several classes of text is too slow for long values, such as tokens.
+    String chars = text.toString();
+    int length = chars.length();
     reserve(length);
+    byte[] target = bytes;
+    int start = size;
     for (int i = 0; i < length; i++) {
-      char c = text.charAt(i);
+      char c = chars.charAt(i);
       if ((c < ' ' && c != '\t') || c == 0x7f || c > 0xff) {
         throw new IllegalArgumentException("a header contains a control character");
       }
-      bytes[size + i] = (byte) c;
+      target[start + i] = (byte) c;
     }
     size += length;
     return this;

@@ -24,8 +24,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A remembered token saves the check of its signature, and no other check. */
 @Timeout(300)
@@ -104,6 +107,32 @@ class TokenVerifierTest {
 
     assertThat(verifier.verify(token))
         .isCompletedWithValueMatching(caller -> caller.name().equals("token:ann"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "..",
+        "H.P",
+        "H.P.",
+        "H.P.S.S",
+        "H.P.S.S.S",
+        ".P.S",
+        "bnVsbA.P.S",
+        "H..S",
+        "H.bnVsbA.S",
+        "H.W10.S",
+        "H.P!.S"
+      })
+  void a_malformed_copy_of_a_remembered_token_is_rejected(String shape) throws Exception {
+    String[] parts = remembered(Duration.ofDays(1)).split("\\.", -1);
+    String token =
+        Pattern.compile("[HPS]")
+            .matcher(shape)
+            .replaceAll(part -> parts["HPS".indexOf(part.group())]);
+
+    assertRejected(verifier, token, "UNAUTHENTICATED");
   }
 
   @Test
