@@ -17,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.logging.LogManager;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
@@ -37,7 +36,7 @@ public final class Demo {
   private final Screen screen;
   private final RunFolder folder;
   private final Launcher launcher;
-  private final ReentrantLock shutdownLock = new ReentrantLock();
+  private final Object shutdownLock = new Object();
   private volatile boolean interrupted;
   private boolean isShutDown;
 
@@ -123,25 +122,24 @@ public final class Demo {
    * Stops all processes and deletes the data unless {@code keep} is set. Later calls do nothing.
    */
   private void shutDown(boolean keep) {
-    shutdownLock.lock();
-    try {
-      if (!isShutDown) {
-        isShutDown = true;
-        launcher.close();
-        if (interrupted) {
-          screen.line("interrupted; all processes are ended");
+    synchronized (shutdownLock) {
+      try {
+        if (!isShutDown) {
+          isShutDown = true;
+          launcher.close();
+          if (interrupted) {
+            screen.line("interrupted; all processes are ended");
+          }
+          if (keep) {
+            screen.line("data and logs: " + folder.path());
+          } else {
+            drop();
+            folder.delete();
+          }
         }
-        if (keep) {
-          screen.line("data and logs: " + folder.path());
-        } else {
-          drop();
-          folder.delete();
-        }
+      } catch (SQLException | RuntimeException failed) {
+        screen.line("the cleanup failed: " + describe(failed));
       }
-    } catch (SQLException | RuntimeException failed) {
-      screen.line("the cleanup failed: " + describe(failed));
-    } finally {
-      shutdownLock.unlock();
     }
   }
 

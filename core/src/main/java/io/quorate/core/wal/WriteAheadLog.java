@@ -8,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,7 +63,7 @@ public final class WriteAheadLog implements AutoCloseable {
   private final WalWriter writer;
   private final @Nullable Thread thread;
   private final AutoCloseable ownership;
-  private final ReentrantLock closing = new ReentrantLock();
+  private final Object closing = new Object();
   private boolean closed;
 
   private WriteAheadLog(WalOpener opening) {
@@ -439,23 +438,22 @@ public final class WriteAheadLog implements AutoCloseable {
       throw new IllegalArgumentException(
           "position: %d (expected: <= durablePosition, %d)".formatted(position, gate.durable()));
     }
-    closing.lock();
-    try {
-      if (closed) {
-        throw new WalClosedException(disk.describe());
+    synchronized (closing) {
+      try {
+        if (closed) {
+          throw new WalClosedException(disk.describe());
+        }
+        if (housekeeper.call(() -> store.deleteBefore(position))) {
+          queue.retrySpare();
+        }
+      } catch (WalException e) {
+        throw e;
+      } catch (Exception e) {
+        throw new WalUnavailableException(
+            "%s: cannot truncate: %s; check that the segment files can be deleted"
+                .formatted(disk.describe(), e),
+            e);
       }
-      if (housekeeper.call(() -> store.deleteBefore(position))) {
-        queue.retrySpare();
-      }
-    } catch (WalException e) {
-      throw e;
-    } catch (Exception e) {
-      throw new WalUnavailableException(
-          "%s: cannot truncate: %s; check that the segment files can be deleted"
-              .formatted(disk.describe(), e),
-          e);
-    } finally {
-      closing.unlock();
     }
     return firstPosition();
   }
@@ -483,8 +481,7 @@ public final class WriteAheadLog implements AutoCloseable {
    */
   @Override
   public void close() {
-    closing.lock();
-    try {
+    synchronized (closing) {
       if (closed) {
         return;
       }
@@ -497,8 +494,6 @@ public final class WriteAheadLog implements AutoCloseable {
       }
       housekeeper.close();
       release();
-    } finally {
-      closing.unlock();
     }
     WalPoisonedException failure = gate.failure();
     if (failure != null && gate.durable() < queue.tail()) {

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,7 +80,7 @@ final class AddressBook {
   private final OperatorPort port;
   private final long self;
   private final PeerAddress advertised;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
   private volatile Map<Long, Entry> learnt = Map.of();
   private volatile Map<String, String> baselines = Map.of();
   private volatile Map<Long, PeerAddress> configured = Map.of();
@@ -129,38 +128,37 @@ final class AddressBook {
    * next merge retries the write.
    */
   void merge(Collection<Entry> more) {
-    lock.lock();
-    try {
-      Map<Long, Entry> next = with(more);
-      Map<String, String> seen = new TreeMap<>(baselines);
-      Entry own = learnt.get(self);
-      for (Entry reached : more) {
-        // This node has moved, and a peer names the address at which it has just reached it.
-        if (reached.id() == self && own != null && isOutdated(own)) {
-          boolean supersedes = reached.version < own.version;
-          next.put(
-              self, supersedes ? new Entry(own.node, reached.address, own.version + 1) : reached);
-          seen.remove(own.node);
+    synchronized (lock) {
+      try {
+        Map<Long, Entry> next = with(more);
+        Map<String, String> seen = new TreeMap<>(baselines);
+        Entry own = learnt.get(self);
+        for (Entry reached : more) {
+          // This node has moved, and a peer names the address at which it has just reached it.
+          if (reached.id() == self && own != null && isOutdated(own)) {
+            boolean supersedes = reached.version < own.version;
+            next.put(
+                self, supersedes ? new Entry(own.node, reached.address, own.version + 1) : reached);
+            seen.remove(own.node);
+          }
         }
-      }
-      for (Entry entry : next.values()) {
-        if ((entry.version > 0 || entry.id() == self)
-            && !(entry.equals(learnt.get(entry.id())) && seen.containsKey(entry.node))) {
-          seen.put(entry.node, configuredAddress(entry.id()));
+        for (Entry entry : next.values()) {
+          if ((entry.version > 0 || entry.id() == self)
+              && !(entry.equals(learnt.get(entry.id())) && seen.containsKey(entry.node))) {
+            seen.put(entry.node, configuredAddress(entry.id()));
+          }
         }
+        Contents contents = new Contents(List.copyOf(next.values()), seen, NodeReport.text(self));
+        if (!contents.equals(stored)) {
+          learnt = next;
+          baselines = seen;
+          port.overlay(this::overlayOn);
+          write(contents);
+          stored = contents;
+        }
+      } catch (IOException e) {
+        LOG.warn("raft.addresses.failed disk={} cause={}", disk.describe(), e.toString());
       }
-      Contents contents = new Contents(List.copyOf(next.values()), seen, NodeReport.text(self));
-      if (!contents.equals(stored)) {
-        learnt = next;
-        baselines = seen;
-        port.overlay(this::overlayOn);
-        write(contents);
-        stored = contents;
-      }
-    } catch (IOException e) {
-      LOG.warn("raft.addresses.failed disk={} cause={}", disk.describe(), e.toString());
-    } finally {
-      lock.unlock();
     }
   }
 

@@ -5,7 +5,6 @@ import io.quorate.core.time.Ticker;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,15 +26,15 @@ public final class EndpointHealth {
   private static final long PROBE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
   /** The endpoints of a target share its lock, so that the last two cannot both be ejected. */
-  public record Group(String target, Ticker ticker, ReentrantLock lock) {
+  public record Group(String target, Ticker ticker, Object lock) {
     /** Creates the group of a target. */
     public Group(String target, Ticker ticker) {
-      this(target, ticker, new ReentrantLock());
+      this(target, ticker, new Object());
     }
   }
 
   private final Group group;
-  private final ReentrantLock lock;
+  private final Object lock;
   private final SocketAddress address;
 
   /** When a request last succeeded. */
@@ -77,8 +76,7 @@ public final class EndpointHealth {
     if (!isEjected) {
       return true;
     }
-    lock.lock();
-    try {
+    synchronized (lock) {
       long now = nanos();
       if (now - probeDueNanos < 0) {
         return false;
@@ -86,8 +84,6 @@ public final class EndpointHealth {
       probe = visit;
       probeDueNanos = now + PROBE_NANOS_MAX;
       return true;
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -96,8 +92,7 @@ public final class EndpointHealth {
     if (failures == 0 && !isEjected) {
       return;
     }
-    lock.lock();
-    try {
+    synchronized (lock) {
       if (isEjected && !visit.wasEjected()) {
         return; // A request from before the ejection proves nothing.
       }
@@ -111,8 +106,6 @@ public final class EndpointHealth {
       isEjected = false;
       failures = 0;
       probe = null;
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -123,8 +116,7 @@ public final class EndpointHealth {
   }
 
   void failed(Visit visit) {
-    lock.lock();
-    try {
+    synchronized (lock) {
       if (visit.equals(probe)) {
         backOff(Math.min(2 * backoffNanos, BACKOFF_MAX_NANOS));
       } else if (!isEjected) {
@@ -133,8 +125,6 @@ public final class EndpointHealth {
           eject(visit);
         }
       }
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -143,13 +133,10 @@ public final class EndpointHealth {
    * and move on if they cannot connect.
    */
   void unreachable(Visit visit) {
-    lock.lock();
-    try {
+    synchronized (lock) {
       if (!isEjected || visit.equals(probe)) {
         eject(visit);
       }
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -170,13 +157,10 @@ public final class EndpointHealth {
   /** Ends an inconclusive attempt. If it was the probe, another follows after the same backoff. */
   void released(Visit visit) {
     if (isEjected) {
-      lock.lock();
-      try {
+      synchronized (lock) {
         if (visit.equals(probe)) {
           backOff(backoffNanos);
         }
-      } finally {
-        lock.unlock();
       }
     }
   }

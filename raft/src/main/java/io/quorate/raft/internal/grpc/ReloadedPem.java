@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +27,7 @@ final class ReloadedPem<T> {
 
   private final List<Path> files;
   private final Parser<T> parser;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
 
   /**
    * The contents that were last read. Changes are detected by content, because a replaced file or
@@ -47,27 +46,26 @@ final class ReloadedPem<T> {
   }
 
   T get() {
-    lock.lock();
-    try {
-      List<String> now = read();
-      if (!now.equals(texts)) {
-        texts = now;
-        failure = "";
-        value = parse(now);
-        LOG.info("tls.reloaded files={}", files);
+    synchronized (lock) {
+      try {
+        List<String> now = read();
+        if (!now.equals(texts)) {
+          texts = now;
+          failure = "";
+          value = parse(now);
+          LOG.info("tls.reloaded files={}", files);
+        }
+        return value;
+      } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+        if (!failure.equals(e.toString())) {
+          failure = e.toString();
+          LOG.warn(
+              "tls.reload.failed files={} cause={}; their previous contents stay in use",
+              files,
+              failure);
+        }
+        return value;
       }
-      return value;
-    } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-      if (!failure.equals(e.toString())) {
-        failure = e.toString();
-        LOG.warn(
-            "tls.reload.failed files={} cause={}; their previous contents stay in use",
-            files,
-            failure);
-      }
-      return value;
-    } finally {
-      lock.unlock();
     }
   }
 

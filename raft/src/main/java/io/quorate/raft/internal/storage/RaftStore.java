@@ -29,7 +29,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,7 +67,7 @@ public final class RaftStore implements AutoCloseable {
   private final StoreReplay replayed;
   private final Background background;
   private final LongSupplier random;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
   private final Map<Integer, GroupStore> open = new ConcurrentSkipListMap<>();
   private final AtomicReference<@Nullable StorageFailedException> failure = new AtomicReference<>();
   private final AtomicBoolean reclaiming = new AtomicBoolean();
@@ -152,8 +151,7 @@ public final class RaftStore implements AutoCloseable {
 
   /** The ids of the groups that are in the log or open. */
   public Set<Integer> groups() {
-    lock.lock();
-    try {
+    synchronized (lock) {
       Set<Integer> numbers = new TreeSet<>(open.keySet());
       replayed
           .groups()
@@ -164,8 +162,6 @@ public final class RaftStore implements AutoCloseable {
                 }
               });
       return numbers;
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -202,8 +198,7 @@ public final class RaftStore implements AutoCloseable {
       throw new IllegalArgumentException(
           "beginning: index %d (expected: 0)".formatted(beginning.index()));
     }
-    lock.lock();
-    try {
+    synchronized (lock) {
       if (open.containsKey(group)) {
         throw new IllegalStateException("group %d is already open on this node".formatted(group));
       }
@@ -217,8 +212,6 @@ public final class RaftStore implements AutoCloseable {
       open.put(group, store);
       listeners.add(changed);
       return store;
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -240,33 +233,29 @@ public final class RaftStore implements AutoCloseable {
   public void drop(int group, Runnable deleteSnapshots) {
     Require.within("group", group, 0, GROUP_MAX);
     background.drain();
-    lock.lock();
-    try {
-      long position = wal.nextPosition();
-      wal.awaitDurable(position);
-      replayed.tombstones().begin(group, position);
-      replayed.remove(group);
-      GroupStore dropped = open.remove(group);
-      if (dropped != null) {
-        listeners.remove(dropped.listener());
+    synchronized (lock) {
+      try {
+        long position = wal.nextPosition();
+        wal.awaitDurable(position);
+        replayed.tombstones().begin(group, position);
+        replayed.remove(group);
+        GroupStore dropped = open.remove(group);
+        if (dropped != null) {
+          listeners.remove(dropped.listener());
+        }
+        deleteSnapshots.run();
+        replayed.tombstones().finish(group);
+      } catch (IOException | WalException e) {
+        throw fail(e);
       }
-      deleteSnapshots.run();
-      replayed.tombstones().finish(group);
-    } catch (IOException | WalException e) {
-      throw fail(e);
-    } finally {
-      lock.unlock();
     }
     reclaim();
   }
 
   /** Returns the groups whose {@link #drop} was interrupted and must be repeated. */
   public List<Integer> dropping() {
-    lock.lock();
-    try {
+    synchronized (lock) {
       return replayed.tombstones().unfinished();
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -308,14 +297,11 @@ public final class RaftStore implements AutoCloseable {
    *     where they are
    */
   public void rewrite(int group, Room room) {
-    lock.lock();
-    try {
+    synchronized (lock) {
       GroupStore store = open.get(group);
       if (store != null) {
         store.rewrite(room);
       }
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -362,25 +348,24 @@ public final class RaftStore implements AutoCloseable {
    * @throws StoreFullException if there is no space for a record of each group
    */
   public void reclaim() {
-    lock.lock();
-    try {
-      long needed = wal.durablePosition();
-      for (GroupStore group : open.values()) {
-        needed = Math.min(needed, group.neededFrom());
+    synchronized (lock) {
+      try {
+        long needed = wal.durablePosition();
+        for (GroupStore group : open.values()) {
+          needed = Math.min(needed, group.neededFrom());
+        }
+        for (GroupEvents group : replayed.groups().values()) {
+          needed = Math.min(needed, group.neededFrom());
+        }
+        if (needed - wal.firstPosition() >= config.wal().segmentBytes()) {
+          carryForward(needed);
+          wal.truncateBefore(needed);
+        }
+      } catch (WalPoisonedException | WalClosedException e) {
+        throw fail(e);
+      } catch (WalException e) {
+        LOG.warn("raft.reclaim.failed disk={} cause={}", disk.describe(), e.toString());
       }
-      for (GroupEvents group : replayed.groups().values()) {
-        needed = Math.min(needed, group.neededFrom());
-      }
-      if (needed - wal.firstPosition() >= config.wal().segmentBytes()) {
-        carryForward(needed);
-        wal.truncateBefore(needed);
-      }
-    } catch (WalPoisonedException | WalClosedException e) {
-      throw fail(e);
-    } catch (WalException e) {
-      LOG.warn("raft.reclaim.failed disk={} cause={}", disk.describe(), e.toString());
-    } finally {
-      lock.unlock();
     }
   }
 

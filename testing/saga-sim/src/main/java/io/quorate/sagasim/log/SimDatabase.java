@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +33,7 @@ public final class SimDatabase {
    */
   public record Loss(Set<TxId> records, Set<TxId> claims, Set<Long> revived) {}
 
-  final ReentrantLock lock = new ReentrantLock();
+  final Object lock = new Object();
   final InstantSource clock;
   final List<LocalTransaction> uncommitted = new ArrayList<>();
   Tables tables = new Tables();

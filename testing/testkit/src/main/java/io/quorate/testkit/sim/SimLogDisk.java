@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * access under {@link #guard}.
  */
 final class SimLogDisk {
-  final ReentrantLock guard = new ReentrantLock();
+  final Object guard = new Object();
 
   private final Map<TxId, Chain> chains = new HashMap<>();
   private final Map<String, TxId> locks = new HashMap<>();

@@ -73,12 +73,9 @@ public final class SimTransactionLog implements TransactionLog {
    * @param appends the number of appends, from 0 to {@link #volatileAppends()}
    */
   public void persist(int appends) {
-    disk.guard.lock();
-    try {
+    synchronized (disk.guard) {
       requireAppends(appends);
       disk.persist(appends);
-    } finally {
-      disk.guard.unlock();
     }
   }
 
@@ -89,16 +86,13 @@ public final class SimTransactionLog implements TransactionLog {
    *     #volatileAppends()}
    */
   public void crash(int kept) {
-    disk.guard.lock();
-    try {
+    synchronized (disk.guard) {
       requireAppends(kept);
       closed = true;
       if (disk.pending(this) > 0) {
         disk.persist(kept);
         disk.lose();
       }
-    } finally {
-      disk.guard.unlock();
     }
   }
 
@@ -140,8 +134,7 @@ public final class SimTransactionLog implements TransactionLog {
   @Override
   public Epoch acquire(String owner, Duration lease) throws EpochHeldException {
     Require.positive("lease", lease);
-    disk.guard.lock();
-    try {
+    synchronized (disk.guard) {
       requireOpen();
       Instant now = disk.time(clock.instant());
       Map.@Nullable Entry<String, Duration> holder = disk.holder(owner, now);
@@ -149,20 +142,15 @@ public final class SimTransactionLog implements TransactionLog {
         throw new EpochHeldException("simulated log", holder.getKey(), holder.getValue());
       }
       return disk.acquire(this, owner, lease, now);
-    } finally {
-      disk.guard.unlock();
     }
   }
 
   @Override
   public void renew(Epoch epoch) throws FencedException {
-    disk.guard.lock();
-    try {
+    synchronized (disk.guard) {
       requireOpen();
       requireNewest(epoch);
       disk.renew(disk.time(clock.instant()));
-    } finally {
-      disk.guard.unlock();
     }
   }
 
@@ -179,8 +167,7 @@ public final class SimTransactionLog implements TransactionLog {
   public void append(Epoch epoch, List<LogRecord> records)
       throws FencedException, SequenceConflictException, LockHeldException, LogFullException {
     requireSequence(records);
-    disk.guard.lock();
-    try {
+    synchronized (disk.guard) {
       requireOpen();
       requireNewest(epoch);
       requireNext(records.getFirst());
@@ -203,8 +190,6 @@ public final class SimTransactionLog implements TransactionLog {
         throw new IndeterminateException(
             "simulated log: the connection was lost", new java.io.EOFException("connection"));
       }
-    } finally {
-      disk.guard.unlock();
     }
   }
 
@@ -264,8 +249,7 @@ public final class SimTransactionLog implements TransactionLog {
   @Override
   public List<TxHead> due(Epoch epoch, int limit) throws FencedException {
     Require.atLeast("limit", limit, 1);
-    disk.guard.lock();
-    try {
+    synchronized (disk.guard) {
       requireOpen();
       requireNewest(epoch);
       disk.persist(disk.pending(this));
@@ -275,8 +259,6 @@ public final class SimTransactionLog implements TransactionLog {
           .sorted(LONGEST_DUE_FIRST)
           .limit(limit)
           .toList();
-    } finally {
-      disk.guard.unlock();
     }
   }
 
@@ -317,15 +299,12 @@ public final class SimTransactionLog implements TransactionLog {
 
   @Override
   public void close() {
-    disk.guard.lock();
-    try {
+    synchronized (disk.guard) {
       if (!closed) {
         disk.persist(disk.pending(this));
         disk.releaseAll(this);
         closed = true;
       }
-    } finally {
-      disk.guard.unlock();
     }
   }
 
@@ -334,11 +313,8 @@ public final class SimTransactionLog implements TransactionLog {
   }
 
   private <T> T locked(Query<T> query) {
-    disk.guard.lock();
-    try {
+    synchronized (disk.guard) {
       return query.query();
-    } finally {
-      disk.guard.unlock();
     }
   }
 

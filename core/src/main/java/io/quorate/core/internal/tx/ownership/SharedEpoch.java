@@ -19,7 +19,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class SharedEpoch {
   private final TransactionLog storage;
   private final String owner;
-  private final ReentrantLock joining = new ReentrantLock();
+  private final Object joining = new Object();
   private final List<Engine> members = new CopyOnWriteArrayList<>();
 
   /** The families that have written under the epoch. */
@@ -68,15 +67,15 @@ public final class SharedEpoch {
     while (true) {
       SharedEpoch shared = EpochRegistry.retain(log.unwrapped(), config);
       Tenure tenure = null;
-      shared.joining.lock();
       try {
-        if (shared.prepareEpoch(log, setup.protocols().families(), config)) {
-          tenure = make.apply(shared);
-          return tenure;
+        synchronized (shared.joining) {
+          if (shared.prepareEpoch(log, setup.protocols().families(), config)) {
+            tenure = make.apply(shared);
+            return tenure;
+          }
+          shared.isSuperseded = true;
         }
-        shared.isSuperseded = true;
       } finally {
-        shared.joining.unlock();
         if (tenure == null) {
           shared.release(setup);
         }

@@ -10,7 +10,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +45,7 @@ final class Checkpointer {
   private final Executor background;
   private final int strideBytes;
   private final AtomicBoolean scheduled = new AtomicBoolean();
-  private final ReentrantLock working = new ReentrantLock();
+  private final Object working = new Object();
   private final AtomicLong checkpoints = new AtomicLong();
   private final AtomicLong carriedBytes = new AtomicLong();
 
@@ -118,27 +117,26 @@ final class Checkpointer {
   }
 
   private void run() {
-    working.lock();
-    try {
-      scheduled.set(false);
-      if (!stopped) {
-        table.forgetEnded();
-        if (reclaimRequested) {
-          reclaimRequested = false;
-          reclaimOldestSegment();
-        } else {
-          compactOlderHalf();
+    synchronized (working) {
+      try {
+        scheduled.set(false);
+        if (!stopped) {
+          table.forgetEnded();
+          if (reclaimRequested) {
+            reclaimRequested = false;
+            reclaimOldestSegment();
+          } else {
+            compactOlderHalf();
+          }
         }
+      } catch (WalException | LogUnavailableException failed) {
+        // No data is lost, because segments are deleted only after their copies are durable.
+        postpone();
+        LOGGER.warn("checkpoint failed, tried again later cause={}", failed.toString());
+      } catch (RuntimeException broken) {
+        postpone();
+        throw broken;
       }
-    } catch (WalException | LogUnavailableException failed) {
-      // No data is lost, because segments are deleted only after their copies are durable.
-      postpone();
-      LOGGER.warn("checkpoint failed, tried again later cause={}", failed.toString());
-    } catch (RuntimeException broken) {
-      postpone();
-      throw broken;
-    } finally {
-      working.unlock();
     }
   }
 
@@ -158,11 +156,8 @@ final class Checkpointer {
     long cut = Math.min(journal.next(), journal.first() + segmentBytes);
     long needed = 0;
     for (Entry entry : table.all()) {
-      entry.lock.lock();
-      try {
+      synchronized (entry.lock) {
         needed += hasRecordsBefore(entry, cut) ? entry.bytes() : 0;
-      } finally {
-        entry.lock.unlock();
       }
     }
     if (needed > segmentBytes / 8) {
@@ -198,13 +193,10 @@ final class Checkpointer {
         return;
       }
       long bytes = 0;
-      entry.lock.lock();
-      try {
+      synchronized (entry.lock) {
         if (hasRecordsBefore(entry, cut)) {
           bytes = table.carry(entry, room);
         }
-      } finally {
-        entry.lock.unlock();
       }
       carriedBytes.addAndGet(bytes);
       unconfirmed += bytes;
@@ -222,11 +214,8 @@ final class Checkpointer {
   /** Prevents further checkpoints, and waits for a running one to stop. */
   void stop() {
     stopped = true;
-    working.lock();
-    try {
+    synchronized (working) {
       scheduled.set(true);
-    } finally {
-      working.unlock();
     }
   }
 

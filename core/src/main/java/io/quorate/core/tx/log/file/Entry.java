@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +24,7 @@ final class Entry {
   private static final int BYTES_PER_PIECE = 40;
 
   final TxId tx;
-  final ReentrantLock lock = new ReentrantLock();
+  final Object lock = new Object();
 
   /** Each piece is one or more appends, in sequence. */
   private List<byte[]> pieces = new ArrayList<>(4);

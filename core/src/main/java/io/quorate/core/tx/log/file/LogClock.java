@@ -5,7 +5,6 @@ import io.quorate.core.tx.log.LogUnavailableException;
 import io.quorate.core.wal.WalException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The log's clock. It reads the wall clock once, and then advances with monotonic time.
@@ -32,7 +31,7 @@ final class LogClock {
   private final Mark mark;
   private final Instant base;
   private final long baseNanos;
-  private final ReentrantLock extending = new ReentrantLock();
+  private final Object extending = new Object();
 
   /** The ceiling that was recovered when the log was opened. */
   private final Instant floor;
@@ -72,13 +71,10 @@ final class LogClock {
   }
 
   private void raise(Instant allowed) {
-    extending.lock();
-    try {
+    synchronized (extending) {
       if (allowed.isAfter(ceiling)) {
         ceiling = allowed;
       }
-    } finally {
-      extending.unlock();
     }
   }
 
@@ -88,17 +84,16 @@ final class LogClock {
     if (!now.isAfter(ceiling)) {
       return now;
     }
-    extending.lock();
-    try {
-      if (now.isAfter(ceiling)) {
-        mark.write(now);
-        ceiling = now.plus(AHEAD);
+    synchronized (extending) {
+      try {
+        if (now.isAfter(ceiling)) {
+          mark.write(now);
+          ceiling = now.plus(AHEAD);
+        }
+        return now;
+      } catch (WalException | LogUnavailableException unavailable) {
+        return ceiling.equals(Instant.MIN) ? base : ceiling;
       }
-      return now;
-    } catch (WalException | LogUnavailableException unavailable) {
-      return ceiling.equals(Instant.MIN) ? base : ceiling;
-    } finally {
-      extending.unlock();
     }
   }
 

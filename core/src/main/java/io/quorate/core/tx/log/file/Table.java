@@ -89,26 +89,26 @@ final class Table {
       // The entry is published before its record is written. Otherwise a concurrent checkpoint
       // could miss it and truncate the record.
       Entry entry = entries.computeIfAbsent(tx, Entry::new);
-      entry.lock.lock();
-      try {
-        if (entry.isForgotten()) {
-          continue;
+      synchronized (entry.lock) {
+        try {
+          if (entry.isForgotten()) {
+            continue;
+          }
+          if (!entry.isEmpty()) {
+            throw conflict(entry, 0);
+          }
+          if (liveBytes.get() >= liveBytesMax) {
+            throw new LogFullException(
+                "transaction %s: open transactions hold %d bytes, which reaches liveBytesMax (%d); wait for some to finish, or raise the limit"
+                    .formatted(tx, liveBytes.get(), liveBytesMax));
+          }
+          return write(entry, epoch, records, encoded, Room.NORMAL);
+        } finally {
+          if (entry.isEmpty() && !entry.isForgotten()) {
+            entry.forget();
+            entries.remove(tx, entry);
+          }
         }
-        if (!entry.isEmpty()) {
-          throw conflict(entry, 0);
-        }
-        if (liveBytes.get() >= liveBytesMax) {
-          throw new LogFullException(
-              "transaction %s: open transactions hold %d bytes, which reaches liveBytesMax (%d); wait for some to finish, or raise the limit"
-                  .formatted(tx, liveBytes.get(), liveBytesMax));
-        }
-        return write(entry, epoch, records, encoded, Room.NORMAL);
-      } finally {
-        if (entry.isEmpty() && !entry.isForgotten()) {
-          entry.forget();
-          entries.remove(tx, entry);
-        }
-        entry.lock.unlock();
       }
     }
   }
@@ -120,8 +120,7 @@ final class Table {
     if (entry == null) {
       throw new SequenceConflictException(first.tx(), first.seq(), 0);
     }
-    entry.lock.lock();
-    try {
+    synchronized (entry.lock) {
       if (entry.isForgotten() || entry.isEmpty()) {
         throw new SequenceConflictException(first.tx(), first.seq(), 0);
       }
@@ -129,8 +128,6 @@ final class Table {
         throw conflict(entry, first.seq());
       }
       return write(entry, epoch, records, encoded, Room.RESERVE);
-    } finally {
-      entry.lock.unlock();
     }
   }
 
@@ -259,13 +256,10 @@ final class Table {
    */
   void handOver(long newest) {
     for (Entry entry : entries.values()) {
-      entry.lock.lock();
-      try {
+      synchronized (entry.lock) {
         if (!entry.isEmpty()) {
           entry.index(due, newest);
         }
-      } finally {
-        entry.lock.unlock();
       }
     }
   }
@@ -276,12 +270,9 @@ final class Table {
   }
 
   private void forget(Entry entry) {
-    entry.lock.lock();
-    try {
+    synchronized (entry.lock) {
       entry.forget();
       entries.remove(entry.tx, entry);
-    } finally {
-      entry.lock.unlock();
     }
   }
 

@@ -32,7 +32,6 @@ import io.quorate.etcd.internal.machine.EtcdError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -84,7 +83,7 @@ final class JsonGateway implements AutoCloseable {
   private record Backend(Server server, ManagedChannel channel) {}
 
   private final Function<ServerBuilder<?>, Server> services;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
   private @Nullable Backend backend;
   private boolean isClosed;
 
@@ -157,35 +156,31 @@ final class JsonGateway implements AutoCloseable {
   }
 
   private ManagedChannel channel() {
-    lock.lock();
-    try {
-      if (isClosed) {
-        throw EtcdError.STOPPED.exception();
+    synchronized (lock) {
+      try {
+        if (isClosed) {
+          throw EtcdError.STOPPED.exception();
+        }
+        if (backend == null) {
+          String name = InProcessServerBuilder.generateName();
+          Server server = services.apply(InProcessServerBuilder.forName(name)).start();
+          backend = new Backend(server, InProcessChannelBuilder.forName(name).build());
+        }
+        return backend.channel;
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
       }
-      if (backend == null) {
-        String name = InProcessServerBuilder.generateName();
-        Server server = services.apply(InProcessServerBuilder.forName(name)).start();
-        backend = new Backend(server, InProcessChannelBuilder.forName(name).build());
-      }
-      return backend.channel;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } finally {
-      lock.unlock();
     }
   }
 
   @Override
   public void close() {
-    lock.lock();
-    try {
+    synchronized (lock) {
       isClosed = true;
       if (backend != null) {
         backend.channel.shutdownNow();
         backend.server.shutdownNow();
       }
-    } finally {
-      lock.unlock();
     }
   }
 }

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 
 /**
@@ -60,7 +59,7 @@ public final class NamespaceLinks implements Links {
 
   private final RunLock runLock;
   private final String hub;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
 
   /** Guarded by the lock. */
   private final Set<Long> nodes = new TreeSet<>();
@@ -120,8 +119,7 @@ public final class NamespaceLinks implements Links {
     Require.within("node", node, 1, NODES_MAX);
     String netns = namespace(node);
     String veth = "node" + node;
-    lock.lock();
-    try {
+    synchronized (lock) {
       if (closed) {
         throw new IOException("the network %s is closed".formatted(hub));
       }
@@ -138,21 +136,16 @@ public final class NamespaceLinks implements Links {
       Tool.run("ip", "-n", netns, "address", "add", address(node) + "/16", "dev", "eth0");
       Tool.run("ip", "-n", netns, "link", "set", "eth0", "up");
       nodes.add(node);
-    } finally {
-      lock.unlock();
     }
   }
 
   @Override
   public void remove(long node) throws IOException {
-    lock.lock();
-    try {
+    synchronized (lock) {
       if (nodes.remove(node)) {
         cut.removeIf(link -> link.from() == node || link.to() == node);
         Tool.run("ip", "netns", "delete", namespace(node));
       }
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -173,11 +166,8 @@ public final class NamespaceLinks implements Links {
   @Override
   public Map<Long, PeerAddress> peers(long node) {
     Map<Long, PeerAddress> peers = new TreeMap<>();
-    lock.lock();
-    try {
+    synchronized (lock) {
       nodes.forEach(other -> peers.put(other, bind(other)));
-    } finally {
-      lock.unlock();
     }
     peers.remove(node);
     return peers;
@@ -190,8 +180,7 @@ public final class NamespaceLinks implements Links {
    */
   @Override
   public void set(Collection<Link> links, LinkState state) throws IOException {
-    lock.lock();
-    try {
+    synchronized (lock) {
       switch (state) {
         case LinkState.Open open -> cut.removeAll(new ArrayList<>(links));
         case LinkState.Cut all -> cut.addAll(links);
@@ -200,19 +189,14 @@ public final class NamespaceLinks implements Links {
             throw new IllegalArgumentException("state: %s (expected: open or cut)".formatted(late));
       }
       applyDropRules();
-    } finally {
-      lock.unlock();
     }
   }
 
   @Override
   public void open() throws IOException {
-    lock.lock();
-    try {
+    synchronized (lock) {
       cut.clear();
       applyDropRules();
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -239,17 +223,16 @@ public final class NamespaceLinks implements Links {
   /** Deletes the namespaces. If that fails, a later run deletes them. */
   @Override
   public void close() {
-    lock.lock();
-    try {
-      if (!closed) {
-        closed = true;
-        deleteAll(runLock.name());
-        runLock.close();
+    synchronized (lock) {
+      try {
+        if (!closed) {
+          closed = true;
+          deleteAll(runLock.name());
+          runLock.close();
+        }
+      } catch (IOException e) {
+        // The lock file stays, so that a later run cleans up.
       }
-    } catch (IOException e) {
-      // The lock file stays, so that a later run cleans up.
-    } finally {
-      lock.unlock();
     }
   }
 
