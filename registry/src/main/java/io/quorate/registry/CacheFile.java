@@ -19,6 +19,10 @@ import org.slf4j.LoggerFactory;
  * on POSIX systems only its owner can read it, because configuration may contain secrets. A failure
  * to read or write it is logged and otherwise ignored.
  *
+ * <p>A file holds up to about 16 MiB, and is replaced after an fsync. If a service or configuration
+ * is found empty, rather than seen to be deleted, etcd may have lost its data, so the file is kept
+ * until the next change. A cached configuration from another namespace is ignored.
+ *
  * @param <T> the contents
  */
 final class CacheFile<T> {

@@ -43,6 +43,9 @@ import java.util.function.UnaryOperator;
  * later one has succeeded. Cancelling a future does not withdraw its change, and reads do not wait
  * for changes.
  *
+ * <p>The first change after one that got no response creates a version even if it has no effect. A
+ * state with entries that are not UTF-8 is not recorded as a version.
+ *
  * <p><b>Threads.</b> Thread-safe; no method waits for etcd.
  */
 public final class Configuration {

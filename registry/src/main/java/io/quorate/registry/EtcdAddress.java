@@ -27,6 +27,10 @@ import java.util.stream.Stream;
  * <p>The factory methods throw {@link IllegalStateException} if the application's gRPC, protobuf or
  * OpenTelemetry is older than the registry supports, or if gRPC's transport does not fit its core.
  *
+ * <p>Requests to etcd never run in the caller's {@code io.grpc.Context}, so a gRPC handler can use
+ * the registry. They are limited by the registry's timeout, not by the handler's deadline, and
+ * interceptors and call credentials on etcd channels do not see the handler's context values.
+ *
  * @see JetcdAddress
  */
 public final class EtcdAddress {

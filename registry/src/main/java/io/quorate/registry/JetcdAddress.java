@@ -21,6 +21,10 @@ import java.util.stream.Stream;
  * ClientBuilder etcd = Client.builder().endpoints(urls).sslContext(tls).user(name).password(secret);
  * Registry registry = Registry.connect(JetcdAddress.of(etcd));
  * }</pre>
+ *
+ * <p>TLS is enabled only by the builder's TLS context, which {@code credentials} cannot replace,
+ * whereas {@code user} overrides the builder's user and password. The builder's limit on messages
+ * is ignored: the registry accepts responses of up to 64 MiB.
  */
 public final class JetcdAddress {
   /** The target of {@code endpoints(…)}: an optional authority, then comma-separated members. */

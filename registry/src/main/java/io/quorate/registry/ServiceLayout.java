@@ -22,6 +22,10 @@ import java.util.UUID;
  * only while it is {@code SERVING}; {@link Registry#drain} is not supported; and instances that
  * disappear are never {@linkplain ServiceSnapshot#held() kept in a view by self-preservation},
  * because a deleted key is also how an instance shuts down gracefully.
+ *
+ * <p>The prefix has at most 1,000 characters. With an empty one, {@link Registry#services} reads
+ * the name of every key in etcd. A {@code Metadata} value that is not an object becomes the entry
+ * {@code metadata}, and {@code Op} is ignored, as it is by etcd's resolver.
  */
 public final class ServiceLayout {
   private static final int PREFIX_CHARS_MAX = 1_000;

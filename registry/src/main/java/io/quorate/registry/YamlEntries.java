@@ -25,6 +25,9 @@ import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 /**
  * Flattens a YAML document into the entries of a configuration. It works on the parser's node tree,
  * so scalars keep their text and no tag can create an object.
+ *
+ * <p>Duplicate names, several documents, custom tags and more than 64 levels are rejected. An error
+ * names the file and the line.
  */
 final class YamlEntries {
   private static final int DEPTH_MAX = 64;

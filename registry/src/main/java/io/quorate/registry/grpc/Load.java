@@ -17,6 +17,11 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>Threads update the averages without a lock. An update is occasionally lost, which does not
  * matter for an average.
+ *
+ * <p>Latency is the time until the response headers of a unary call. A call has failed if it ends
+ * with {@code UNAVAILABLE}, {@code INTERNAL}, {@code UNKNOWN}, {@code UNIMPLEMENTED}, {@code
+ * DATA_LOSS}, {@code DEADLINE_EXCEEDED} or {@code RESOURCE_EXHAUSTED} before any response headers.
+ * An avoided server is due for a probe after 1 s without a call, or up to 8 s after failures.
  */
 final class Load extends ClientStreamTracer.Factory {
   private static final double TAU_NANOS = 2e9;

@@ -12,6 +12,9 @@ import javax.net.ssl.SSLHandshakeException;
  * The meaning of a failed request, by {@code rpctypes/error.go} of etcd 3.4 to 3.6. The message
  * identifies an error, as in etcd's own client: codes differ between versions, and grpc-proxy drops
  * them.
+ *
+ * <p>The errors were checked against the sources of etcd 3.4.45, 3.5.33 and 3.6.14. The tests run
+ * on 3.4.23; 3.6 has not been run.
  */
 public enum EtcdError {
   /** An ordinary result, such as an expired lease or a compacted revision. */

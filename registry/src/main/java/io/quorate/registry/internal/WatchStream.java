@@ -37,6 +37,13 @@ import org.jspecify.annotations.Nullable;
  * <p>etcd's grpc-proxy assigns its own ids, and confirms creations in any order. Until the server
  * has returned a requested id, only one creation is therefore outstanding at a time.
  *
+ * <p>The heartbeat needs only permission to read the watched keys, and successful requests postpone
+ * it for a limited time. A larger {@code watchTimeout} reduces an idle client's CPU time.
+ *
+ * <p>The proxy also carries all watches on one stream, which keeps the token of its first client.
+ * They fall silent once that token expires, and restarting the proxy helps only until the next one
+ * does.
+ *
  * <p>Used on the {@link EventLoop}.
  */
 final class WatchStream extends ClientCall.Listener<WatchResponse> {
