@@ -30,6 +30,12 @@ import java.util.function.IntSupplier;
  * out and lowering the limit leaves latency unchanged, the service has only become slower, and its
  * usual load is admitted again.
  *
+ * <p>When timeouts amount to a quarter of the calls in flight, only the minimum is admitted until
+ * one call gets a response, and then twice the usual concurrency. After rejections, the limit
+ * becomes the number of calls in flight, reduced by their ratio but at most by half. A critical
+ * call is admitted until the queue reaches 90 % of its timeout. Finding out that a service has only
+ * become slower takes two or three round trips, during which most calls are rejected.
+ *
  * <p>Thread-safe. Only the first {@value #SAMPLES_MAX} calls of a window take the lock.
  */
 final class AdaptiveLimit implements ConcurrencyLimit {

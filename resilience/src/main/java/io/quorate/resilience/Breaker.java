@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  * <p>States are numbered, and a call carries the number of the state in which it began, so that a
  * late result from an earlier state is ignored. Probes that do not end are replaced after a lease.
  * The backoff has jitter, so that many processes do not probe together.
+ *
+ * <p>New probes are admitted after {@code attemptTimeout}, or 1 s if that is longer; otherwise one
+ * lost probe would block all calls forever. A probe that ends in an unknown exception is replaced
+ * immediately.
  */
 final class Breaker {
   /** Returned by {@link #tryEnter} for a rejected call. */

@@ -8,6 +8,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Hands out permits up to a concurrency limit. While calls of a higher priority keep arriving, part
  * of the limit is reserved for them. Thread-safe.
+ *
+ * <p>The reserve is a fifth of the limit, at least 4 permits and at most half. While load is being
+ * shed, a critical call waits for a permit if its timeout leaves room for a later attempt. The
+ * timeouts of a service that is overloaded but still responding lower the limit, and do not open
+ * the circuit breaker.
  */
 final class ConcurrencyGate {
   /** Returned instead of a permit when a call is rejected. */

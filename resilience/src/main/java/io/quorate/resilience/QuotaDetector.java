@@ -9,6 +9,8 @@ import java.time.Duration;
  * taken as a baseline and the limit is lifted. A ratio that then rises clearly above the baseline
  * shows overload after all. Ratios are measured over periods much longer than a call, because
  * rejections end sooner than the calls that began with them. Not thread-safe.
+ *
+ * <p>The baseline is dropped once the ratio of rejections has stayed low for a minute.
  */
 final class QuotaDetector {
   private static final long PERIOD = Duration.ofSeconds(1).toNanos();

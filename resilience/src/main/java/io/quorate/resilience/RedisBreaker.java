@@ -19,6 +19,9 @@ import org.slf4j.LoggerFactory;
  * wait here, where a timeout releases all of them, and not in the client's connection pool, where
  * they would time out one after the other. Each response admits more threads, so this does not
  * limit the concurrency of a healthy Redis.
+ *
+ * <p>The breaker opens after 5 keys have failed by timeout, or 100 immediately. An interrupted
+ * request goes to the fallback alone, unless it has waited 50 ms, which counts as a timeout.
  */
 final class RedisBreaker {
   static final int UNANSWERED_MAX = 8;

@@ -19,6 +19,12 @@ import org.slf4j.LoggerFactory;
  * changed after an outage, Redis came back empty. The marker has a script of its own because it is
  * in another cluster slot than the buckets. It is also read once per {@code PAUSE} while Redis is
  * healthy, which protects it from LRU and LFU eviction and replaces it if it was evicted anyway.
+ *
+ * <p>If a single bucket is evicted or deleted, a process that has served the key restores it from
+ * what it has seen; any other process finds it full. The same applies if data is lost without a
+ * failed call, or on a cluster node that does not hold the marker. Only an eviction of the marker
+ * that is first noticed after an outage counts as data loss. If a hung shard holds the marker, one
+ * request per second waits for it.
  */
 final class RedisBuckets {
   private static final long PAUSE_NANOS = SharedRateLimiter.PAUSE.toNanos();

@@ -6,6 +6,9 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * The recent response times of a service, which decide whether a missed deadline is the fault of
  * the service or of an impatient caller. Thread-safe.
+ *
+ * <p>Before the service has responded for the first time, a timeout counts if the call waited at
+ * least 750 ms, or if calls have been timing out for a whole {@code attemptTimeout}.
  */
 final class ResponseTimes {
   private static final int SAMPLES = 64;

@@ -9,6 +9,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Each call earns a fraction of a retry, up to {@value #SAVED_MAX} retries. For low traffic, a
  * minimum rate of retries is always allowed; it accumulates for {@value #RESERVE_SECONDS} seconds,
  * so that a lone call can use all its attempts.
+ *
+ * <p>That rate is a floor, not an addition: by default it matters only below five calls per second.
+ * At one call per second, an outage doubles the load.
  */
 final class RetryBudget {
   /** The most retries that calls can save for a burst of failures. */

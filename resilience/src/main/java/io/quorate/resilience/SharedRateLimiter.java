@@ -35,6 +35,10 @@ import org.jspecify.annotations.Nullable;
  * fewer if this process has seen the key use them up; see {@link #withoutMarker} for the
  * alternative.
  *
+ * <p>After a change of the rate, a bucket keeps the time until it is full, not its number of
+ * permits. Batches come from the whole bucket once a process has rejected four bursts' worth of
+ * requests without a pause, or spends half of its time waiting for Redis.
+ *
  * <p>Thread-safe. A call may block until the Redis client responds or times out.
  */
 public final class SharedRateLimiter {
