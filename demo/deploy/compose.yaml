@@ -1,4 +1,13 @@
 # The shop on one host, with etcd and PostgreSQL. See docs/cloud-native.md.
+#
+# Variables, with their defaults in parentheses:
+#   SHOP_DATABASE_PASSWORD       PostgreSQL's password (required); the volume keeps the first one
+#   SHOP_GATEWAY_PORT            the published port (8080)
+#   SHOP_IMAGE                   the image of the shop (quorate); the health checks need bash in it
+#   SHOP_ETCD_IMAGE              the image of etcd (3.6)
+#   SHOP_POSTGRES_IMAGE          the image of PostgreSQL (18)
+#   SHOP_JAVA_OPTS               the options of every JVM (-Xmx128m -XX:+UseSerialGC)
+#   OTEL_EXPORTER_OTLP_ENDPOINT  an OpenTelemetry collector that the containers can reach (none)
 
 x-quorate: &quorate
   image: ${SHOP_IMAGE:-quorate}
