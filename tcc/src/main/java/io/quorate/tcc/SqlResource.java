@@ -10,6 +10,11 @@ import io.quorate.core.tx.barrier.SqlChanges;
  * after a reservation. The methods themselves may be called repeatedly and concurrently, and must
  * have no side effects. They cannot use {@link TccCall#connection()}.
  *
+ * <p>On PostgreSQL, the barrier row, the statements and {@code COMMIT} are sent in a single
+ * message, so no row stays locked while a response crosses the network. If the server rejects the
+ * batch, it is rolled back and repeated one statement at a time to find the reason. A refusal
+ * therefore takes four round trips. On other databases, the statements run one by one.
+ *
  * @param <I> the input type of a reservation
  * @param <R> the response type of a reservation
  */

@@ -13,6 +13,10 @@ import java.util.List;
  * Once a history has {@value #LONG_HISTORY} records, repeats are scheduled only in memory, and just
  * the attempts whose number is a power of two are recorded.
  *
+ * <p>Polls are then not recorded, and the transaction stays in memory. After a restart, the count
+ * resumes at the last recorded attempt, and the first call is made immediately. A limited {@code
+ * deliveries} policy can therefore get more attempts.
+ *
  * @param draft the state after the transition
  * @param seq the sequence number of the transition's record
  */
