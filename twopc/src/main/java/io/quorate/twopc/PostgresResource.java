@@ -15,6 +15,11 @@ import org.jspecify.annotations.Nullable;
  * The XA resource of PostgreSQL's driver. It needs extra checks, because it reports success for a
  * transaction that an error has rolled back. XA has no {@code unwrap}, so the resource is found by
  * reflection on the fields of a pool's wrappers.
+ *
+ * <p>The coordinator cannot inspect the statements of a resource that the application enlists.
+ * {@code PGXADataSource} reports success after an ignored SQL error, which one additional query
+ * detects. While the resource is enlisted, {@code autosave=always} behaves like {@code
+ * conservative}.
  */
 record PostgresResource(XAResource driver) {
   private static final int WRAPPERS_MAX = 4;

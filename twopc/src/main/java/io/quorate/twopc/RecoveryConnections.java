@@ -17,6 +17,16 @@ import org.slf4j.LoggerFactory;
  * rows of a prepared branch can fill that pool, and only recovery can release those rows. If the
  * previous borrow has failed and a plain HikariCP pool is full, recovery therefore uses a {@link
  * SpareConnection}. An ordinary overload, in which borrowing is merely slow, opens none.
+ *
+ * <p>The spare connection comes from a temporary copy of the pool. Each participant has at most
+ * one, and closes it after each call. If it does not open within 3 s, recovery waits for the pool
+ * again. A borrow from a full pool fails after {@code callTimeout} or the pool's {@code
+ * connectionTimeout} (only the latter in a recovery scan), so shorter waits open no spare
+ * connection.
+ *
+ * <p>It does not help if the database role has reached its connection limit, or behind a PgBouncer
+ * whose server pool is no larger than the application's, because the waiting transactions then hold
+ * all server connections too.
  */
 final class RecoveryConnections {
   private static final Logger LOGGER = LoggerFactory.getLogger(TwoPhaseCoordinator.class);

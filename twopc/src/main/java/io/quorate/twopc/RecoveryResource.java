@@ -24,6 +24,9 @@ import org.slf4j.LoggerFactory;
  * The resource manager of {@link Participant#resource}, which connects once for each call. Recovery
  * queries the participants in turn, and a broker's client may retry forever, so each call runs on a
  * thread that can be abandoned. A late call is harmless, because it only carries out a decision.
+ *
+ * <p>After 10 s without a response, the coordinator skips the resource until that call returns, for
+ * at most a minute.
  */
 final class RecoveryResource<C extends AutoCloseable> implements XaResourceManager {
   private static final Logger LOGGER = LoggerFactory.getLogger(TwoPhaseCoordinator.class);

@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * Tracks the application's changes to a database session, and reverts them before the connection is
  * reused. On PostgreSQL this happens before the transaction ends, because a transaction pooler may
  * give the session to another client immediately afterwards.
+ *
+ * <p>This covers settings, role, schema, isolation level, the read-only flag, advisory locks,
+ * prepared statements and temporary tables. The connection is closed instead of reused after a
+ * {@code DO} block or a setting with a computed name, and on other databases after any {@code SET}.
  */
 final class SessionState {
   private static final Set<Trait> OUTLIVE_TRANSACTION =

@@ -9,7 +9,18 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.jspecify.annotations.Nullable;
 
-/** Interprets the error codes of XA resources, as far as they are reliable. */
+/**
+ * Interprets the error codes of XA resources, as far as they are reliable.
+ *
+ * <p>An unchecked exception or {@code Error} from a driver, a pool or an XA resource counts as a
+ * lost connection. Before the decision the transaction is rolled back; after it, the commit of that
+ * branch is retried.
+ *
+ * <p>After a commit fails, a branch that is not listed counts as committed, unless the error was
+ * {@code XAER_RMERR} or a rollback code. Those errors result in {@code Hazard}, except when they
+ * were caused by a lost connection. So does {@code XAER_NOTA} (unknown branch) on the original
+ * connection's first commit.
+ */
 final class XaErrors {
 
   private XaErrors() {}
