@@ -10,6 +10,31 @@ import java.util.SplittableRandom;
  * has a random rate up to a limit, so that runs stress different things. Source: Groce et al.,
  * "Swarm Testing", ISSTA 2012.
  *
+ * <p>The limits are percentages, or counts per virtual second:
+ *
+ * <ul>
+ *   <li>Network: lost (30%), duplicated (20%) and late (10%) messages, lost snapshot chunks (30%),
+ *       and one-way or two-way partitions (2).
+ *   <li>Nodes: crashes (2), pauses (2), {@code stuck-apply} (2) and {@code slow-restore} (50%).
+ *       Clocks drift as far as leases allow, or threefold without leases.
+ *   <li>Disks: hanging (1) and failing (0.2%) fsyncs, a full disk (1), and corruption after a crash
+ *       (50%).
+ *   <li>Operations: leadership transfers (2), membership changes that leave at least three voters
+ *       (3), {@code remove} down to one voter (0.5), and {@code compact} (2).
+ *   <li>Operator errors: {@code reuse} of an ID, {@code wipe} of a disk, {@code drop} of a group,
+ *       {@code restore} of an older disk and {@code swap} of two (1 each), and an {@code absent}
+ *       voter that never starts (0.3).
+ * </ul>
+ *
+ * <p>A disk is corrupted, wiped or replaced only when the group is guaranteed to tolerate it: a
+ * majority of the voters must have all their data, and the remaining voters must be able to detect
+ * the loss. {@code Tolerance} defines the exact conditions.
+ *
+ * <p>Nodes run the real store on a simulated file system. A crash is a power loss or a killed
+ * process, and can tear a write or interrupt recovery. Log segments, the term and vote, and all
+ * files of the snapshot directory suffer I/O errors and flipped bits. Log records are small, so
+ * batches above 4 KiB are stored by reference.
+ *
  * @param network lost and delayed messages
  * @param disk slow, failing and full disks
  * @param node slow threads, and crashes in the middle of a step

@@ -28,6 +28,43 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All processes that it has started have ended when {@link #run} returns or throws; if this
  * process is killed, they end by themselves.
+ *
+ * <p>The test kills and pauses up to all nodes, cuts links or delays them by 10 to 200 ms, slows
+ * fsyncs by 0.2 to 2 s, damages one log at a time, and replaces members without reusing IDs. Faults
+ * can overlap, and last 0.3 to 5 s; some cuts last 21 to 25 s, so that unresponsive connections are
+ * closed. Clients must also make progress while the leader's disk is full, a snapshot is slow, or a
+ * second group fills the shared log.
+ *
+ * <p>The test needs {@code sh} and {@code kill}. Network namespaces, which drop packets silently,
+ * also need Linux, root, {@code ip} and {@code nft}; they leave the host's network unchanged and
+ * are removed afterwards. Otherwise, loopback proxies close, stall or delay connections.
+ *
+ * <p>It writes {@code history.jsonl}, {@code summary.json}, each node's log and any {@code
+ * violation.html}, which the command puts below {@code testing/raft-sim/target/soak}. Without
+ * {@code --keep}, a successful run deletes the nodes' data. A run is {@code sound} if:
+ *
+ * <ul>
+ *   <li>The history is linearizable.
+ *   <li>All members agree on the membership, and reach the same index with the same digest of
+ *       applied entries.
+ *   <li>Each version of a key corresponds to exactly one write, no acknowledged write is missing,
+ *       and no rejected value was ever read.
+ *   <li>No term had two leaders, and no process exited by itself.
+ * </ul>
+ *
+ * <p>These messages need an explanation:
+ *
+ * <ul>
+ *   <li>{@code nothing was done for PT1M with all healed}: no operation succeeded for a minute
+ *       although no fault was active. The group is stuck, or the machine is too slow.
+ *   <li>{@code [N] joins: not done PT1M after all was healed}: the group did not accept the new
+ *       member, or the machine is too slow.
+ *   <li>{@code node N was not filled up in PT1M}: the node is still in doubt. Check whether the
+ *       leader can reach it.
+ *   <li>{@code node N (pid P) ended by itself with exit code 4}: the node stopped, and {@code
+ *       node-N.log} gives the reason. With exit code 137, the process was killed externally, for
+ *       example by the out-of-memory killer.
+ * </ul>
  */
 public final class SoakRun {
   private static final Duration CONVERGENCE_MAX = Duration.ofSeconds(60);

@@ -11,6 +11,26 @@
  *        └── next ─────┘            CrashReport  ◀── all hold ── ┴ ── one does not ─┴▶ CrashViolation
  * </pre>
  *
+ * <h2>Limits of the search</h2>
+ *
+ * <p>The search treats a call's delivery, effect and reply as one event. It delivers a late call
+ * only before another call to the same branch, or at the end. After a run's last fault, it answers
+ * concurrent calls in order. After a crash, the next coordinator starts after 1 ms, or after the
+ * last timer is due.
+ *
+ * <p>The protocol, appends, cancellation, eviction, recovery and fencing are production code, with
+ * logging disabled. Invariants compare the protocol's claims with the participants' effects and the
+ * log. That no {@code Hazard} occurs is checked only with stubs. A participant learns of a new
+ * epoch from the first call that carries it.
+ *
+ * <p>Nondeterminism is detected only if it changes the available choices, or the result when a
+ * violation is replayed. The {@code ends} of a report omit runs with a {@code PAUSE}, which stop
+ * early because they would continue like a crash.
+ *
+ * <p>A replay string is {@code v1:} followed by comma-separated {@code POINT=CHOICE} pairs: a
+ * choice's index from 0, and the fault code or alternative taken there. Unlisted choices take 0,
+ * where nothing goes wrong.
+ *
  * <h2>Terminology</h2>
  *
  * <ul>
