@@ -8,7 +8,12 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that the injected faults hit live traffic and that service discovery kept working. */
+/**
+ * Checks that the injected faults hit live traffic and that service discovery kept working.
+ *
+ * <p>A fault that hit no traffic counts as a broken invariant, unless the run had fewer than 200
+ * orders per kill or a visitor took control.
+ */
 final class RunAudit {
   private RunAudit() {}
 

@@ -7,7 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** The directory for the data and logs of one run. */
+/**
+ * The directory for the data and logs of one run.
+ *
+ * <p>It is not in the temporary directory, which may be a memory-backed file system where fsync
+ * never reaches a disk.
+ */
 record RunFolder(Path path) {
 
   /**

@@ -21,6 +21,16 @@ import java.util.Map;
  *
  * <p><b>Threads and errors</b> are as for any {@link StateMachine}; an exception stops the node,
  * unless it comes from taking or writing a snapshot. Close the store after the {@link RaftServer}.
+ *
+ * <p><b>Checkpoints.</b> After every {@code snapshotBytes} of commands, the node calls {@link
+ * #sync}, writes a small checkpoint file and compacts its log. Checkpoints replace periodic
+ * snapshots, because the store already contains the state. A store without records must hold no
+ * data either.
+ *
+ * <p><b>A store that does not fit.</b> {@link RaftServer#join} throws {@link
+ * StateMismatchException} if the store belongs to another group, or if it is older than the last
+ * checkpoint and there is no snapshot at that index to restore. A mismatch that shows only after
+ * contact with the group stops the node with the same exception.
  */
 public interface DurableStateMachine extends StateMachine {
   /**

@@ -6,6 +6,11 @@ import java.util.concurrent.CompletionException;
 /**
  * Maps a failure to forward a proposal to its outcome: rejected if the request was certainly not
  * delivered to the leader, and otherwise unknown.
+ *
+ * <p>Over gRPC, the result of a forwarded proposal must be smaller than the larger of the
+ * transport's {@code messageBytesMax} and the log's {@code recordBytesMax}, which is 16 MiB by
+ * default. Otherwise the command is applied but its outcome is unknown, and a session repeats the
+ * attempt until its own node leads.
  */
 final class Forwarded {
   private Forwarded() {}

@@ -18,6 +18,11 @@ import org.slf4j.LoggerFactory;
  * <p>If a group has few entries, they are rewritten at the end of the log. A group with many
  * entries is asked to compact them. If it cannot, because it has no quorum or no snapshot, they are
  * eventually rewritten too.
+ *
+ * <p>A group may pin the larger of two amounts: the busiest group's {@code retainBytesMax}, and the
+ * total size of all live entries plus a quarter, plus one segment. The files can occupy up to three
+ * more segments. A large set of entries that cannot be compacted is rewritten only when the log
+ * that it pins exceeds both that limit by half and four times its own size.
  */
 final class LogCleaner {
   private static final Logger LOG = LoggerFactory.getLogger(RaftServer.class);

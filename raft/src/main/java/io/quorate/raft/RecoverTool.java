@@ -31,6 +31,11 @@ import java.util.List;
  * then on it is a configuration like any other. The node becomes leader without the votes of the
  * other nodes, and promotes them to voters once they have started and caught up.
  *
+ * <p>The tool leaves the node in its old group if it could not lead afterwards: its log is corrupt
+ * or incomplete, it has not finished joining, or both {@code --force-members} and the voters of its
+ * snapshot omit it. A recovered node does not take the lead once it has heard from a named member
+ * that was recovered too. Empty one of the two, or stop it and restart the other.
+ *
  * @hidden
  */
 @Internal

@@ -16,6 +16,9 @@ import java.util.Deque;
  * leader can commit a write that a lease read would miss (thesis §6.4.1). The lease is measured
  * from the time of sending because the response may be delayed arbitrarily. It also expires while
  * this process is paused, since the clock keeps running.
+ *
+ * <p>A node with leases enabled refuses to vote during the first election timeout after it starts,
+ * because it may have acknowledged a round before its restart.
  */
 final class Lease {
   private record Sent(long round, long at) {}

@@ -13,6 +13,8 @@ import java.util.TreeMap;
  * that its peers have recorded, and concludes that it may have lost votes and acknowledged entries.
  * Immutable.
  *
+ * <p>The affected node tracks its own readmission, so a change of leader does not interrupt it.
+ *
  * @param node the id of the node that stores this history; 0 if it has not been recorded yet
  * @param lost whether data loss was detected and the leader has not yet readmitted the node
  * @param since the non-voter index, before which any information about this node is obsolete: the

@@ -16,6 +16,33 @@
  * Ongaro, "Consensus: Bridging Theory and Practice" (2014), whose sections are cited where they
  * apply.
  *
+ * <h2>The method for each rule</h2>
+ *
+ * <ul>
+ *   <li>Adopt a higher term: {@code RaftCore.onHigherTerm}, which calls {@code becomeFollower}.
+ *       Pre-vote requests and grants are exempt, because their term has not begun. So are vote
+ *       requests while a leader is active, except in a leadership transfer.
+ *   <li>Reject a message of an older term: {@code RaftCore.receive} passes it to {@code
+ *       onStaleTerm}.
+ *   <li>Run a pre-vote on a timeout: {@code RaftCore.tick} calls {@code Elections.preCampaign}, and
+ *       {@code Elections.onReply} counts the grants.
+ *   <li>Start a term, vote for oneself and request votes: {@code Elections.campaign}.
+ *   <li>Grant a vote: {@code Elections.onRequestVote}.
+ *   <li>Become leader on a quorum: {@code Elections.decide}, then {@code RaftCore.becomeLeader}.
+ *   <li>Append an empty entry: the constructor of {@code Leader} appends {@code NewTerm}. The first
+ *       leader of a group appends the members instead.
+ *   <li>Append and send a command: {@code Leader.propose}, then {@code Leader.replicate}, which
+ *       does not wait for the fsync that {@code CoreState.append} has started.
+ *   <li>Reject an append, or acknowledge it and advance the commit index: {@code
+ *       Follower.onAppend}.
+ *   <li>Delete conflicting entries and append: {@code Follower.appendBatches}.
+ *   <li>Fsync before requesting votes, granting one or acknowledging: {@code
+ *       CoreState.sendDurably}, which delegates to {@code Writes.sendDurably}.
+ *   <li>Commit on a quorum: {@code Leader.advanceCommit}.
+ *   <li>Apply committed, fsynced entries in order: {@code CoreState.advanceApply} sets the limit,
+ *       and {@code Applier.applyAll} passes the entries to the state machine one at a time.
+ * </ul>
+ *
  * <h2>Terminology</h2>
  *
  * <ul>

@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  *     └───────────────────────▶ THREAD ◀────────────────────────────┘
  *       a task without a stand-in, a timer
  * </pre>
+ *
+ * <p>A transport's reading thread uses this to handle messages while the consensus thread sleeps.
+ * It never runs an fsync or the state machine, which could stall heartbeats.
  */
 public final class EventLoop implements Executor, AutoCloseable {
 

@@ -32,6 +32,11 @@ import org.slf4j.LoggerFactory;
  * address set by an operator overrides the configured one, until the configuration changes. An
  * address from another node's configuration is used only if none is configured locally.
  * Thread-safe.
+ *
+ * <p>A node neither uses nor distributes an override while its configured address for that peer
+ * differs from the one that it had when it first saw the override. A later {@code add} overrides it
+ * again. The higher version wins, so of two addresses set on different sides of a partition, either
+ * may win.
  */
 final class AddressBook {
   private static final Logger LOG = LoggerFactory.getLogger(OperatorService.class);

@@ -47,6 +47,8 @@ import org.slf4j.LoggerFactory;
  * members, including those that come back later.
  *
  * <p>Thread-safe. The service stops when its server is closed.
+ *
+ * <p>The health service offers {@code Check}, but not {@code Watch}.
  */
 public final class OperatorService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OperatorService.class);

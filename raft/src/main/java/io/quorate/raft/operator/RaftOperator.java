@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Commands block until they finish, and throw {@link OperatorException} if they fail. Those that
  * change the group return a human-readable description of the result.
+ *
+ * <p>A node that responds late is polled for up to 20 s before a command is rejected because of it.
  */
 public final class RaftOperator {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);

@@ -21,6 +21,9 @@ import java.util.concurrent.Executor;
  * Any response proves that it is alive, including an error.
  *
  * <p>Used only on the event loop of its connection.
+ *
+ * <p>Only the connection for heartbeats is probed, because on the others a response may queue
+ * behind megabytes of data.
  */
 final class KeepAlive {
   private final GrpcTransportConfig config;

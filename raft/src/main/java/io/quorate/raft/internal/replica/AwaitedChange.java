@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks a membership change from its first configuration entry until the caller's future is
  * completed.
+ *
+ * <p>If a change adds a voter that has never responded and also removes one, the new node joins as
+ * a learner first, and the old one is removed once the new one has caught up.
  */
 final class AwaitedChange {
   /**

@@ -12,6 +12,19 @@ import org.slf4j.LoggerFactory;
  * A watchdog that detects a lagging or blocked state machine. It periodically queues an empty probe
  * task on the state machine's executor, so it detects blocking from any cause: a command, a read, a
  * listener or a continuation. Confined to the event loop.
+ *
+ * <p>With T as the election timeout, a node is <em>behind</em> while it restores a snapshot, while
+ * work has waited longer than T, or while the backlog exceeds four times {@code applyBytesMax}. It
+ * still votes, but waits an extra 3T before campaigning, and is the last choice for a leadership
+ * transfer whatever its priority.
+ *
+ * <p>A leader is <em>stuck</em> while it restores, or when work has waited longer than 5T. It
+ * transfers leadership to a voter that is not behind. If there is none, as with a command that is
+ * slow everywhere, it remains leader. The limit doubles each time the node loses leadership after
+ * exceeding it, up to 320T, and is reset after 3,600T without such a change.
+ *
+ * <p>A state machine is <em>stalled</em> when its thread has made no progress for 5T. The node logs
+ * the thread's stack, but is not stopped and still passes its liveness check.
  */
 final class MachineWatch {
   private static final Logger LOG = LoggerFactory.getLogger(MachineWatch.class);

@@ -13,6 +13,10 @@ import java.time.Duration;
  * leader sends heartbeats to all members, so repeated responses without any heartbeat imply that
  * this node is no longer one. A false positive does not affect safety: it only fails client calls,
  * and the next heartbeat or append clears it.
+ *
+ * <p>A removed node detects its removal within two election timeouts, provided that it can reach
+ * the leader or has the change in its log. Proposals that it had already accepted then fail with an
+ * unknown outcome.
  */
 final class RemovalWatch {
   /** The request id that is reserved for probes. */

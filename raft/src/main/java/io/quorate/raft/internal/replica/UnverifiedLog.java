@@ -15,6 +15,9 @@ import java.util.Set;
  * entries would be kept wherever terms and indexes happen to match, and its records of starts would
  * convince the peers that they have lost data. A directory that holds only the traces of elections
  * forgets them. One with data, which only an earlier release leaves, is refused and kept.
+ *
+ * <p>A node that forgets in this way also forgets its peers' starts. Like a node that starts late,
+ * it is then no witness if they lose their disks.
  */
 final class UnverifiedLog {
   enum Verdict {

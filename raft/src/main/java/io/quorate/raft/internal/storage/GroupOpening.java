@@ -19,6 +19,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Recovers a group from the shared log, its {@link HardStateSlots} and its snapshots, and makes the
  * recovered state durable.
+ *
+ * <p>The doubt and the handling of any damage are stored too, so discarded entries cannot return. A
+ * completely received snapshot counts even if the log does not mention it, because its content is
+ * committed.
  */
 final class GroupOpening {
   private static final Logger LOG = LoggerFactory.getLogger(GroupOpening.class);

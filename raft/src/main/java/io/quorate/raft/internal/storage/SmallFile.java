@@ -13,6 +13,9 @@ import org.slf4j.LoggerFactory;
 /**
  * A file that is replaced atomically. It has two copies of {@code version 1 | length 4 | content |
  * padding | CRC32C 4}, in separate blocks.
+ *
+ * <p>The files {@code identity}, {@code fork}, {@code checkpoint} and {@code sessions} have this
+ * format. If both copies are corrupt, the node does not start.
  */
 record SmallFile(Disk disk, String name) {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);

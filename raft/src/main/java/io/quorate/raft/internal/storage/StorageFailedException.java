@@ -7,6 +7,8 @@ import io.quorate.raft.storage.StorageException;
  * durability of later ones is <em>unknown</em>, and the store accepts no further writes. Report
  * {@link io.quorate.raft.core.Input.StorageFailed} to each core, close the store, check the disk,
  * and reopen the store.
+ *
+ * <p>A failed write or fsync is not retried, because a second fsync can falsely report success.
  */
 public final class StorageFailedException extends StorageException {
   private static final long serialVersionUID = 1;

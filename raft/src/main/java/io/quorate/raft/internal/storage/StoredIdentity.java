@@ -17,6 +17,14 @@ import java.util.function.LongSupplier;
  *   identity   stamp 8
  *   fork       for each group that this one was forked from: identity 8 | last shared index 8
  * </pre>
+ *
+ * <p>A recovery, or a restore on one node, writes {@code fork} first. The last shared index keeps a
+ * durable state machine's store valid up to that index. The fork also rewrites the identity in its
+ * snapshots, so that no other member needs its ancestors. A snapshot whose identity is missing or
+ * unreadable is accepted by any group.
+ *
+ * <p>The identity is overwritten in place, one copy at a time, so a full disk does not fail the
+ * write.
  */
 final class StoredIdentity {
   private final SnapshotStore snapshots;

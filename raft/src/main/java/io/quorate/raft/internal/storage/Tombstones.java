@@ -17,6 +17,8 @@ import java.util.regex.Pattern;
  * dropping-GROUP-POSITION} until the group's other files are deleted, then {@code
  * dropped-GROUP-POSITION}. Recovery ignores the group's records before that position. Guarded by
  * the store's lock.
+ *
+ * <p>Dropping a group renames a file, because that is atomic and needs no disk space.
  */
 final class Tombstones {
   private static final Pattern NAME = Pattern.compile("(dropping|dropped)-(\\d{1,5})-(\\d{1,18})");
