@@ -32,7 +32,32 @@ systemctl() { # start|stop|restart|kill unit...
   done
 }
 
+# The two other ways to restore, which "quorate raft --help" describes.
+other_restores() {
+  before 'Restore on one node'
+  systemctl stop counters@7 counters@8 counters@9
+  for node in 7 8 9; do mv "node-$node" "previous-$node"; done
+  file=$(ls backup/snapshots-0/*.snapshot | tail -n 1)
+  ./quorate raft restore "$file" node-7 --group 0 --node 7
+  systemctl start counters@7
+  ./quorate raft status "${NODE[7]}" --wait
+  for new in 8 9; do
+    systemctl start "counters@$new"
+    until ./quorate raft members "${NODE[new]}"; do sleep 1; done
+    ./quorate raft add "${NODE[7]}" --node "$new" --at "${NODE[new]}"
+  done
+  ./quorate raft status "${NODE[7]}" --wait
+  after
+  before 'Restore by copying'
+  systemctl stop counters@7 counters@8 counters@9
+  for node in 7 8 9; do mv "node-$node" "old-$node" && cp -r backup "node-$node"; done
+  systemctl start counters@7 counters@8 counters@9
+  ./quorate raft status "${NODE[7]}" --wait
+  after
+}
+
 before() { # heading
+  if [ "$1" = 'When a majority is lost' ]; then other_restores; fi
   echo "# $1" | tee -a acks
   case $1 in
   Grow) QUICK="$QUICK -XX:+AutoCreateSharedArchive" ./quorate raft status "${NODE[1]}" || true ;;
