@@ -50,7 +50,6 @@ final class KernelExample {
    * with sequence number 1, and the log accepts only the first. Returns the decision that won.
    */
   static String decideOnce(Path directory) throws Exception {
-    // #region decide-once
     try (TransactionLog log = FileTransactionLog.open(directory)) {
       Epoch epoch = log.acquire("shop-1", Duration.ofSeconds(10));
       TxId order = new TxId("order/7");
@@ -63,7 +62,6 @@ final class KernelExample {
         return new String(log.read(order).get(1).body(), UTF_8);
       }
     }
-    // #endregion
   }
 
   /** A participant that reserves stock in a database. The barrier deduplicates repeated calls. */

@@ -5,6 +5,12 @@ import java.util.List;
 /**
  * The result of the crash recovery that runs when a log is opened.
  *
+ * <p>A bit flip in the zero-filled space directly after the end of the log can also be reported as
+ * {@link Verdict#SUSPECT}, because it is indistinguishable from a damaged record.
+ *
+ * <p>The lost ranges stay listed until they are truncated. If a record becomes corrupt while the
+ * log is open, a replay stops there, and the caller can resume after the lost range.
+ *
  * @param verdict the most severe condition found
  * @param firstPosition the oldest position that the log retains
  * @param provenPosition the position up to which later records, a seal or a later segment prove

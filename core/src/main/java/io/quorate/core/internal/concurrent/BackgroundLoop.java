@@ -5,6 +5,9 @@ import java.time.Duration;
 /**
  * Repeats a task until it is closed. No {@code Throwable} and no interrupt ends the loop: a failure
  * is passed to a handler, and the task runs again after the interval. Thread-safe.
+ *
+ * <p>Each periodic task has its own platform thread. On a shared executor, one hanging query could
+ * delay a lease renewal.
  */
 public final class BackgroundLoop implements AutoCloseable {
   /** One iteration of a loop. */

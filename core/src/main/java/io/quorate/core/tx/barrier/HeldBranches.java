@@ -24,6 +24,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Successful saga steps remain in the state "tried" permanently. A participant that also serves
  * sagas therefore needs a separate barrier table, or must recognize its reservations by the results
  * of their tries.
+ *
+ * <p>The optional index holds the tried rows. {@link Barrier#createTable} does not create it,
+ * because only tables with TCC leases need it, and each saga step would add an entry that every
+ * sweep reads. On PostgreSQL, the entries of finished branches remain until the next vacuum. The
+ * cleanup of old rows needs no further index.
  */
 public final class HeldBranches {
   private static final long MICROS = 1_000_000;

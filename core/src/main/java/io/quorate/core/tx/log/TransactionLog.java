@@ -31,6 +31,25 @@ import org.jspecify.annotations.Nullable;
  * virtual threads. An interrupt does not abort an append, and the interrupt status is preserved.
  *
  * <p>Every implementation passes {@code TransactionLogContract} in quorate-testkit.
+ *
+ * <p>Appending is a compare-and-set on the sequence number, so if two writers race for a record,
+ * only one succeeds. Here a timeout and a commit race for the decision:
+ * <!-- excerpt:core/src/test/java/io/quorate/core/KernelExample.java -->
+ *
+ * <pre>{@code
+ * try (TransactionLog log = FileTransactionLog.open(directory)) {
+ *   Epoch epoch = log.acquire("shop-1", Duration.ofSeconds(10));
+ *   TxId order = new TxId("order/7");
+ *   log.append(epoch, List.of(record(order, 0, Kind.BEGIN, "ann, 2 lamps")));
+ *   log.append(epoch, List.of(record(order, 1, Kind.DECIDE, "undo: out of time")));
+ *   try {
+ *     log.append(epoch, List.of(record(order, 1, Kind.DECIDE, "do")));
+ *     return "do";
+ *   } catch (SequenceConflictException tooLate) {
+ *     return new String(log.read(order).get(1).body(), UTF_8);
+ *   }
+ * }
+ * }</pre>
  */
 public interface TransactionLog extends AutoCloseable {
 

@@ -23,6 +23,12 @@ import org.jspecify.annotations.Nullable;
  * whose head still names an owner that has gone. An orphan's due time does not change, so one query
  * can show that the index will be sufficient for some time. Until another owner goes, each check
  * continues where the previous one ended.
+ *
+ * <p>A long snapshot still has costs with the index. Each start within a transaction, each finished
+ * wait and each stored signal leaves an index entry that every poll passes. On PostgreSQL, each
+ * append also reads all old versions of two lease rows, its replica's and the shard's. Both are
+ * updated every few seconds, and the shard's also for every batch of resumed sagas. At one update
+ * every 3 s, a one-hour dump leaves 1,200 versions of a row.
  */
 public final class UnownedHeads {
   /** How far a check looks ahead, and thus how often it is repeated. */

@@ -6,6 +6,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recognizes the errors with which a reachable database refuses the log's statements. For the
  * application's own statements, as in a barrier, the same errors can be ordinary results.
+ *
+ * <p>A database refuses records if a privilege is missing (SQLSTATE 42501, MySQL error 1142) or its
+ * storage is full (53100, 1114). A session loses its privileges when its user is dropped after a
+ * rotation, so the log retries a denied operation once on a newly borrowed connection, and evicts
+ * at most one denied connection per 10 s.
  */
 public final class Refusals {
   private static final String INSUFFICIENT_PRIVILEGE = "42501";

@@ -10,6 +10,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Detects that the database refuses all records, although polls and leases still work. One thread
  * at a time reports to it, and any may read it.
+ *
+ * <p>A refused append is retried for {@code unavailableAfter}, so that its step is not repeated
+ * meanwhile. This does not apply to a transaction's first record, or to a request such as {@code
+ * cancel} while no call is in flight, for which a caller is waiting; see {@code
+ * SharedLog.setFailsFast}. An outage begins after 5 s of refusals, and ends when a record is
+ * written, or 20 s after the last refusal.
  */
 final class AppendOutage {
   /** A shorter series of refusals can be the rotation of a user. */

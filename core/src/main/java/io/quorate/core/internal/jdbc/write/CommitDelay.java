@@ -10,6 +10,9 @@ import java.util.concurrent.TimeUnit;
  * after a useless delay, an exponentially growing number of batches is not delayed.
  *
  * <p>Guarded by the lock of the {@link AppendQueue}.
+ *
+ * <p>The commit delay lasts at most half as long as the previous commit, and at most about 1 ms. A
+ * single caller never waits.
  */
 final class CommitDelay {
   static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1);

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * rejects the record when it is written, which is equivalent to losing it in a crash.
  *
  * <p>Guarded by the queue's lock. At most {@value #ENTRIES_MAX} entries, about 3 MiB.
+ *
+ * <p>A {@code LAZY} append also returns immediately if two-phase commit generated its ID. One that
+ * takes a lock always costs as much as a {@code FORCED} one.
  */
 final class KnownHeads {
   private static final int ENTRIES_MAX = 10_000;

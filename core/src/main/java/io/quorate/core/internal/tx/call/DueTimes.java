@@ -10,6 +10,20 @@ import org.jspecify.annotations.Nullable;
  * cover retries but not waits. They are the same in every attempt. For a call without them, both
  * are the start of its transaction.
  *
+ * <p>A barrier recognizes a saga's rows by the fraction of a second in their time. Accepting any
+ * time between the start and the due time would include another application's row from a saga's
+ * wait, and comparing only exact times would park correct sagas.
+ *
+ * <p>An action is known to be applied if it got the receipt {@code applied} and no refusal, also in
+ * a reply message, or if a step that called {@code Barrier.run} succeeded. Once such an action is
+ * older than the retention, its compensation runs even at a barrier that it never called.
+ *
+ * <p>The times travel beside the {@code BranchRef}, in one header and by the identity of the
+ * reference, because applications create and compare that record.
+ *
+ * <p>A step that an earlier release completed may not be recorded as applied, so its compensation
+ * is parked if its row is gone.
+ *
  * @param call when this call became due; not before {@code action}
  * @param action when the step's action became due
  * @param isActionDone whether the call is a compensation whose action has taken effect at a barrier

@@ -5,7 +5,12 @@ import io.quorate.core.tx.BranchRef;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/** Reads the table of a barrier that shares the log's database, and has the default name. */
+/**
+ * Reads the table of a barrier that shares the log's database, and has the default name.
+ *
+ * <p>After a crash, the coordinator uses it to find out whether a pivot's work has committed,
+ * because only the barrier may refuse a step whose work it holds.
+ */
 public final class BarrierLookup {
   /** The states are those of an action that has committed all of its work, or a part. */
   private static final String HAS_WORK =

@@ -22,6 +22,9 @@ import java.util.Map;
  * <p>The protocol receives the same inputs in the same order as if each had its own job, and writes
  * the same records. All effects follow the shared append. A success joins only the last job in the
  * mailbox, so it cannot overtake a cancellation; see {@link TransactionEntry#joinLastJob}.
+ *
+ * <p>A shared append holds up to 64 KiB, on every kind of log. Failures and decisions are appended
+ * singly.
  */
 final class ReplyBatch<S> implements TransactionEntry.Job {
   /** The limit on the bodies of a shared append, which is the smallest JDBC batch size. */

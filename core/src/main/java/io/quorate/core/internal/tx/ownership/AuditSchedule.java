@@ -16,6 +16,11 @@ import java.util.concurrent.atomic.AtomicInteger;
  * that a snapshot retains. On a healthy replica, most audits therefore read only what has become
  * due since the previous one. Only the claim loop calls {@link #next}; any thread may call the
  * rest.
+ *
+ * <p>Under a long snapshot, each replica thus reads all old versions about twice in two minutes,
+ * and about every 10 s after a failure, or while members change or sagas are resumed. A job in the
+ * transaction's mailbox decides whether it is stranded. That job runs after any load for the same
+ * token, and releasing an older token has no effect.
  */
 final class AuditSchedule {
   /** The number of complete audits after a sign of trouble, and of partial ones in a row. */

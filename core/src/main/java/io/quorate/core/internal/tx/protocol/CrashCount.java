@@ -14,6 +14,11 @@ import java.time.Duration;
  * records, with the causes below and an unchanged number of attempts, so that earlier releases can
  * read them.
  *
+ * <p>Recording a call costs one fsync. From the third crash, the backoff has an upper bound that
+ * doubles from 1 s to 16 s. Any response resets the count, as does a call that returns when {@code
+ * close} interrupts it. Crashes are not counted while a parallel branch keeps writing records.
+ * {@code CrashPoints} disables the counting, which would renumber its faults.
+ *
  * @param calls the number of consecutive recorded calls that did not return
  * @param hasBackedOff whether the backoff after the last of them was scheduled
  */

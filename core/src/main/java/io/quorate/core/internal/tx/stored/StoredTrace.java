@@ -11,7 +11,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** W3C Trace Context as one string: {@code traceparent}, a space, and {@code tracestate}. */
+/**
+ * W3C Trace Context as one string: {@code traceparent}, a space, and {@code tracestate}.
+ *
+ * <p>A saga stores it in its first record, as an operator's {@code UNDO} decision for the branch
+ * {@code #trace}.
+ */
 public final class StoredTrace {
   private static final String PARENT = "traceparent";
   private static final String STATE = "tracestate";
