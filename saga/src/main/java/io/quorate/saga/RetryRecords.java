@@ -5,6 +5,8 @@ package io.quorate.saga;
  * open saga in memory, so an outage would fill the heap. They get the first 32 attempts of a
  * default retry policy, and then only the attempts 64, 128 and so on.
  *
+ * <p>Meanwhile the saga stays in memory, and counts against {@code liveMax}.
+ *
  * @param isInDatabase whether the log is in a database, which gets every attempt
  */
 record RetryRecords<I>(SagaTransitionBuilder<I> builder, boolean isInDatabase) {

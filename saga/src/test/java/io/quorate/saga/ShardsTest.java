@@ -26,7 +26,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The chapter's recipe for shards, on two PostgreSQL servers. */
+/**
+ * The chapter's recipe for shards, on two PostgreSQL servers.
+ *
+ * <p>Each shard has its own group commits, which are therefore smaller. To size a deployment,
+ * measure one shard with its part of the load and all replicas.
+ */
 @Tag("integration")
 @Timeout(300)
 final class ShardsTest {

@@ -28,12 +28,23 @@ record FailedCallTables(List<List<List<String>>> cells) {
   /** Reads the first two tables after a heading of a page in {@code docs/reference}. */
   static FailedCallTables read(String page, String heading) throws IOException {
     String text = Files.readString(Path.of("../../docs/reference", page));
-    return new FailedCallTables(
-        Arrays.stream(text.substring(text.indexOf(heading + "\n")).split("\n\n", -1))
-            .filter(paragraph -> paragraph.startsWith("|"))
-            .limit(2)
-            .map(table -> table.lines().skip(2).map(FailedCallTables::split).toList())
-            .toList());
+    return new FailedCallTables(parse(text.substring(text.indexOf(heading + "\n"))));
+  }
+
+  /** Returns a copy whose first table also has the further rows to which the page links. */
+  FailedCallTables withRareFailures() throws IOException {
+    String text = Files.readString(Path.of("src/test/resources/rare-failed-calls.txt"));
+    List<List<String>> rows = new ArrayList<>(classes());
+    rows.addAll(parse(text).getFirst());
+    return new FailedCallTables(List.of(rows, cells.getLast()));
+  }
+
+  private static List<List<List<String>>> parse(String text) {
+    return Arrays.stream(text.split("\n\n", -1))
+        .filter(paragraph -> paragraph.startsWith("|"))
+        .limit(2)
+        .map(table -> table.lines().skip(2).map(FailedCallTables::split).toList())
+        .toList();
   }
 
   private static List<String> split(String row) {

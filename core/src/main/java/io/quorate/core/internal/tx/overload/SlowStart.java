@@ -47,6 +47,20 @@ package io.quorate.core.internal.tx.overload;
  * lifetime, and the first three attempts if an action of the step had a known verdict during the
  * last timeout.
  *
+ * <p><b>Limits.</b> A participant that only hangs, or rejects requests instead of queueing them,
+ * does not trigger the fallback of first calls. Each replica decides alone, and stores nothing.
+ * Behind another replica's flood, or after a restart, it sees only a hang, and can undo most of a
+ * batch.
+ *
+ * <p>Slow start cannot save a step with {@code Retry.never()} or a short deadline. A few seconds of
+ * refused connections can use up the attempts of waiting steps that are neither guarded nor
+ * external. New sagas wait behind all earlier first calls, even their parents', and the items of a
+ * list share a limit. Sagas that have timed out wait longest, so more of them may be undone.
+ * Without a deadline, they can take hours to give up on a hanging participant.
+ *
+ * <p>A repeat that misses its turn counts as not sent, and so uses an attempt only after the retry
+ * window. The wait can delay a rollback, or a call to a healthy destination beside one that hangs.
+ *
  * <p>Pure, and not thread-safe. Times are nanoseconds, and {@code now} must not be negative or
  * decrease.
  */
