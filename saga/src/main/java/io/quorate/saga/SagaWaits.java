@@ -10,7 +10,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Starts and completes the steps that call no participant: timers, signals and list ends. */
+/**
+ * Starts and completes the steps that call no participant: timers, signals and list ends.
+ *
+ * <p>A wait for a signal that times out is parked if its step is retriable and has no fallback, or
+ * if its choice no longer has the expiring option. An expired wait can be moved only if it is
+ * parked. When an operator moves the timer of a choice, the option that was to expire first still
+ * decides. If a timeout passes during the move, signals may stay refused.
+ */
 final class SagaWaits<I> {
 
   private static final Duration PROBE_BACKOFF = Duration.ofMillis(500);

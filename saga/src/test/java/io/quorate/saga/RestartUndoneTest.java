@@ -26,7 +26,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the operations guide's loop that starts undone orders again, and reads stored inputs. */
+/**
+ * Runs the operations guide's loop that starts undone orders again, and reads stored inputs.
+ *
+ * <p>A restart that is undone too lies outside the range, so run the loop on the range in which it
+ * started to try it once more. The loop skips an input that cannot be decoded, and a new ID that is
+ * too long.
+ */
 @Timeout(300)
 class RestartUndoneTest {
   private static final Steps<Integer> STEPS = Step.on(Integer.class);
