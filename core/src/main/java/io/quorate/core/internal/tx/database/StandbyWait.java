@@ -12,6 +12,16 @@ import org.jspecify.annotations.Nullable;
  * failover could lose the commit. This class reports that as a lost response, with SQLSTATE 08007.
  *
  * <p>Warnings arrive with the response, so reading them takes no round trip.
+ *
+ * <p>After a cancelled or terminated wait, the log acknowledges the append only once a later write
+ * has reached the standby, and a repeated signal waits again.
+ *
+ * <p>These can still report a commit that the standby lacks. First, a retry or read that finds the
+ * local row: a {@code start} on a standby coordinator, and {@code outcome} or a repeated start on
+ * another instance. Second, in two-phase commit, a one-phase or last resource commit, {@code COMMIT
+ * PREPARED}, a vote that is read back with {@code answerEarly}, and XA. Third, transactions that
+ * the application or Spring commits, including those of {@code startWithin}, {@code Barrier.run},
+ * {@code Barrier.decide} and {@code @Branch}.
  */
 public final class StandbyWait {
   private static final String WARNING = "01000";
