@@ -10,6 +10,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The graph and history of a transaction, as far as its records show them.
  *
+ * <p>In TCC and two-phase commit, only the start, the end and resolutions have a timestamp. A
+ * choice looks like a plain signal until it begins to wait, and stays so if its signal came
+ * earlier; only its earliest timer is listed. A compensation appears once it has failed or
+ * finished, and {@code onEnd} once the outcome is final. Failed attempts of a TCC try or a prepare
+ * are not listed, nor are most of those of a confirm or cancel in a long outage, or of a saga step
+ * on a file or Raft log. A transaction that wrote no record does not appear.
+ *
  * @param version the version of the definition that it follows, after any migration
  * @param course {@code RUNNING}, {@code UNDOING}, {@code DONE}, {@code UNDONE} or {@code ABANDONED}
  * @param reason the reason for the rollback; otherwise empty

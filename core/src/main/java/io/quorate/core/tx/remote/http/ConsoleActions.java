@@ -16,7 +16,12 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Authorizes and parses the actions that operators request in the console. */
+/**
+ * Authorizes and parses the actions that operators request in the console.
+ *
+ * <p>An action that the log does not record fails with status 409, for example if another operator
+ * has just taken it.
+ */
 record ConsoleActions(ConsoleAccess access, ConsoleQueries queries) {
   private static final Logger LOG = LoggerFactory.getLogger(TxConsole.class);
 
