@@ -16,6 +16,9 @@ import tools.jackson.databind.ObjectReader;
  * unknown properties, so that a release can read the payloads of a newer one. Two payloads are
  * {@linkplain Codec#isSame the same} if their values are equal or have equal JSON trees, so a class
  * needs no {@code equals}.
+ *
+ * <p>The order of map entries does not matter in that comparison. Without {@code equals}, the order
+ * of a set's elements does.
  */
 public final class JacksonCodecs {
   private JacksonCodecs() {}
