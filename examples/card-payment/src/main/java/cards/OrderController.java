@@ -29,6 +29,12 @@ class OrderController {
     this.sagas = sagas;
   }
 
+  /**
+   * Looks for the order first, because the log forgets an ID after its retention. The same request
+   * gets 202, and the same ID with another product or card gets 409. Both requests of a double
+   * click can miss that lookup, so the insert and the start are idempotent too. On H2, Hibernate
+   * logs the duplicate key as a warning.
+   */
   @PostMapping("/orders/{id}")
   @ResponseStatus(HttpStatus.ACCEPTED)
   @Transactional

@@ -13,7 +13,12 @@ import org.springframework.stereotype.Service;
 import org.springframework.util.MultiValueMap;
 import org.springframework.web.client.RestClient;
 
-/** Calls the provider with {@link RestClient}. The starter adds the keys and reads the statuses. */
+/**
+ * Calls the provider with {@link RestClient}. The starter adds the keys and reads the statuses.
+ *
+ * <p>This code catches nothing: {@code withRefusals(400, 402)} declares the refusals, and with
+ * settling a 400 refuses only a first request. Fetch any access tokens in {@code SideCalls}.
+ */
 @Service
 @Profile("rest-client")
 class RestProvider implements Provider {

@@ -98,6 +98,10 @@ class SdkProvider implements Provider {
     return payment.getStatus().equals("canceled") || refunded(intent) == payment.getAmount();
   }
 
+  /**
+   * Adds up the refunds that have succeeded. A partial refund is therefore completed, and a pending
+   * one is checked again on each retry.
+   */
   private long refunded(String intent) throws StripeException {
     var request = RefundListParams.builder().setPaymentIntent(intent).setLimit(100L).build();
     return refunds.list(request).getData().stream()

@@ -19,6 +19,10 @@ import org.springframework.context.annotation.Import;
  * the class that defines the sagas, a test needs neither a database nor a web server. A whole
  * application with HTTP clients must set {@code quorate.receipts}, as in production; a slice has no
  * adapted clients, and need not.
+ *
+ * <p>In a transaction, {@link Sagas#cancel} records its decision and returns immediately. The
+ * compensations and {@code onEnd} run after the commit or rollback. In a {@code Transactional} test
+ * they start immediately, so that it can check them, and {@code cancel} waits up to 5 s for them.
  */
 @Documented
 @Inherited

@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  * Implemented by a protocol whose calls may wait for {@code atMost} or for a slow start, and which
  * can mark a waiting call as unsent. All methods are pure.
  *
+ * <p>A queued call holds its slot while the end of its wait is written, and is not sent while the
+ * log is unavailable. If it is cancelled in flight while others wait, it keeps the slot a little
+ * longer, so that cancelling a batch does not speed up its queue.
+ *
  * @param <S> the protocol's state
  */
 public interface QueuedCalls<S> extends TransactionProtocol<S> {

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * Supplies a participant's HTTP client, and replaces its own client after a call has got no
  * response. The JDK sends all HTTP/2 requests to a host over one connection, and keeps using it
  * after it has fallen silent, for example behind a firewall. Thread-safe.
+ *
+ * <p>The dedicated client is replaced at most every 5 s, if a call is abandoned and no other has
+ * had a response meanwhile.
  */
 final class ClientSupply implements AutoCloseable {
   /** A client that is younger may still be connecting. */

@@ -33,6 +33,10 @@ import org.springframework.web.servlet.mvc.method.annotation.ServletRequestDataB
  *
  * <p>The call goes through the controller's proxy, so that method security still decides first. The
  * method itself never runs.
+ *
+ * <p>Method security sees {@code null} for an argument that could not be read. If the annotation is
+ * on a service instead of the controller's method, a try with an invalid body never reaches the
+ * barrier, and is sent again.
  */
 final class InvalidArguments {
   private InvalidArguments() {}

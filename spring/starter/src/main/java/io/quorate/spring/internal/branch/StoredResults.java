@@ -21,7 +21,14 @@ import org.springframework.http.ProblemDetail;
 import org.springframework.http.ResponseEntity;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Stores the results of branch methods for duplicate calls. */
+/**
+ * Stores the results of branch methods for duplicate calls.
+ *
+ * <p>A duplicate request gets the same JSON bytes, unless the result is declared as {@code Object}
+ * or {@code HttpEntity}, or a {@code ResponseBodyAdvice} or a getter changes it each time, as with
+ * a timestamp. The caller of a service method gets an object that is decoded from the stored
+ * result.
+ */
 final class StoredResults {
   private static final String ENTITY = "org.springframework.http.ResponseEntity";
   private static final boolean HAS_WEB = ResultCodecs.isPresent(ENTITY);

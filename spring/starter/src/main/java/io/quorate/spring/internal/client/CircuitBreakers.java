@@ -8,7 +8,13 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.core.NativeDetector;
 
-/** Takes a step along to the threads on which Spring Cloud's circuit breakers run its calls. */
+/**
+ * Takes a step along to the threads on which Spring Cloud's circuit breakers run its calls.
+ *
+ * <p>That needs a {@code CircuitBreakerFactory} bean whose class is not final, and does not work in
+ * a native image. On a breaker's thread, a fallback cannot hide a failed change, unless the step is
+ * unchecked. Only guarded and external steps apply all their rules there.
+ */
 final class CircuitBreakers {
   static final String FACTORY =
       "org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory";

@@ -29,6 +29,9 @@ import org.springframework.util.function.SingletonSupplier;
  * <p>Redirects are a setting of the whole client. Each client therefore gets a copy with the same
  * settings but without redirects and retries, which is built when a step first needs it. The types
  * of these settings differ between Spring Boot 3 and 4, so they are changed by reflection.
+ *
+ * <p>The copy has separate cookies. Reads still follow redirects, except with {@code RestClient} in
+ * a step that is neither guarded nor external.
  */
 final class Redirects {
   private Redirects() {}
