@@ -14,6 +14,10 @@ import java.util.Objects;
 /**
  * The OpenTelemetry SDK, configured by the {@code OTEL_*} variables. This is the only class that
  * refers to the SDK, which is an optional dependency.
+ *
+ * <p>It flushes spans and metrics at shutdown for at most 10 s. With another exporter, the protocol
+ * {@code grpc} or an invalid value, the gateway logs {@code gateway.telemetry.disabled} and serves
+ * without exporting, because these variables are often set for a whole cluster.
  */
 final class OtlpExport implements OpenTelemetry, AutoCloseable {
   private final OtelVariables signals;

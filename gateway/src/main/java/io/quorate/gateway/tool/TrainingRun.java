@@ -26,6 +26,9 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * Makes a gRPC and a JSON call through a gateway on loopback, so that the JVM can archive the
  * classes that a start needs. The launcher runs it after a build.
+ *
+ * <p>After the JDK or a jar changes, renewing the archive delays one shutdown by a second or two. A
+ * Java agent or the user's own archive turns the archive off.
  */
 final class TrainingRun {
   private TrainingRun() {}

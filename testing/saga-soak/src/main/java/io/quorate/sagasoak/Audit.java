@@ -13,6 +13,10 @@ import java.util.stream.Collectors;
 /**
  * Compares the responses that callers received, the log, and the effects in the database.
  *
+ * <p>A run is sound only if every acknowledged saga has ended, no effect happened twice or survived
+ * an undo, no two sagas held a lock together, and every reported outcome matches the log and the
+ * effects.
+ *
  * @param logged the final status of every saga in the log
  * @param effects in the order in which they were written
  */

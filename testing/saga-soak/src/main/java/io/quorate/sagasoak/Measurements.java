@@ -14,7 +14,23 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
-/** Measures scaling and takeover with three processes that connect directly to PostgreSQL. */
+/**
+ * Measures scaling and takeover with three processes that connect directly to PostgreSQL.
+ *
+ * <p>It uses default settings, including the lease of 10 s, and prints these figures without
+ * judging them:
+ *
+ * <ul>
+ *   <li>The throughput of three replicas against one, from three alternating samples after a
+ *       warm-up, with the same total number of callers. Steps are empty, or wait 50 ms with 20
+ *       concurrent calls per instance or per step. All processes share one machine, so its cores
+ *       can limit the ratio.
+ *   <li>The takeover after {@code close}: the time from its return until the other replicas have
+ *       called a step of each of 50 open sagas.
+ *   <li>The takeover after {@code kill -9}: the same from the kill, with 50 and with 10,000 open
+ *       sagas. The kill directly follows a lease renewal, which is the worst case.
+ * </ul>
+ */
 final class Measurements {
   private static final Duration WARM_UP = Duration.ofSeconds(75);
   private static final Duration SAMPLE = Duration.ofSeconds(3);

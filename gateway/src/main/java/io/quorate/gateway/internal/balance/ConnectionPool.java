@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
  * The connections of one channel to one endpoint. gRPC's load balancer sees only the first.
  * Siblings are opened while all are at the server's limit of concurrent streams, and closed once
  * they are unused. Confined to the channel's synchronization context, except for {@link #pick}.
+ *
+ * <p>Each event loop has its own channel, and thus up to 64 connections to each server; beyond
+ * that, calls queue. Unused ones close within a minute.
  */
 final class ConnectionPool extends ForwardingSubchannel {
   static final Attributes.Key<ConnectionPool> KEY =

@@ -24,6 +24,11 @@ import org.slf4j.LoggerFactory;
  * acknowledges that however slow its methods are (RFC 9113 §6.5.3), whereas gRPC servers close a
  * connection after a few PINGs. A silent connection gets no new calls. Its open ones continue,
  * because the server may only be paused.
+ *
+ * <p>The frame is sent after 2 s, and after 6 s of silence new calls get a new connection. On
+ * Linux, TCP ends the open calls, and quiet streams, once the host has acknowledged nothing for a
+ * minute. If the new connection's handshake takes 20 s, or its TLS part 10 s, the calls that wait
+ * for it fail unsent.
  */
 // A write that fails closes the connection.
 @SuppressWarnings("FutureReturnValueIgnored")

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Implements {@code grpc.health.v1.Health}. It reports the state of the gateway, not of its
  * upstreams: otherwise one failing service would take every gateway out of its load balancer.
+ *
+ * <p>Open watches end once the gateway drains. A name without a route gets {@code NOT_FOUND} from
+ * {@code Check}, and {@code SERVICE_UNKNOWN} from {@code Watch}, which follows reloads.
  */
 final class HealthService implements LocalChannel.Service {
   private final Set<Watch> watches = ConcurrentHashMap.newKeySet();

@@ -26,6 +26,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A call that cannot be repeated should not learn too late that its response does not fit. If
  * the method's latest response was large, the call waits while the budget is nearly full. It holds
  * no reservation while the service works, because that would limit the concurrency of slow methods.
+ *
+ * <p>The service's window is 32 to 256 KiB, by the budget, and a stream is idle after 3 s without
+ * much traffic. It can therefore fail later if its client falls behind or its messages are large. A
+ * subscription whose client falls behind, as many streams on one slow HTTP/2 connection do,
+ * reserves its window, or is cut off if that does not fit. A response is large if it exceeded 64
+ * KiB.
  */
 final class CallBuffers {
   private static final int SMALL_BYTES = 16 << 10;

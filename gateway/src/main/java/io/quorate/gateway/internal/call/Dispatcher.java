@@ -15,6 +15,36 @@ import org.slf4j.LoggerFactory;
 /**
  * Routes a request to a gRPC method, or else to the HTTP proxy. A request uses the same route table
  * from start to finish, even during a reload.
+ *
+ * <p>These methods implement the rules of the gateway chapter's protocol. {@code Relay} forwards
+ * calls to gRPC services, and {@code ProxyCall} forwards requests to HTTP services.
+ *
+ * <ul>
+ *   <li>Match a gRPC method: {@code Dispatcher.grpc}. A gRPC client gets a gRPC status instead of
+ *       an HTTP one, such as {@code UNIMPLEMENTED} for an unknown method.
+ *   <li>Match a transcoding rule or an HTTP route, else 404: {@code Dispatcher.json}, which tries
+ *       {@code HttpRoutes.handle} if no transcoding rule matches.
+ *   <li>Reject an ambiguous path with 400: {@code HttpRoutes.select} throws, and {@code
+ *       HttpRoutes.handle} responds. {@code RequestPath.parse} has already rejected malformed paths
+ *       and dot segments.
+ *   <li>Remove the gateway's headers: {@code HeaderTranslation.toMetadata} for gRPC, {@code
+ *       RequestHead.writeClientHeaders} for HTTP, and {@code ClaimHeaders.removeForged} for token
+ *       claims. An HTTP route removes them after the checks, while it writes the upstream request.
+ *   <li>Identify the caller, else 401: {@code AccessControl.check}.
+ *   <li>Check the scopes, else 403, and take a permit, else 429: {@code AccessControl.admit} and
+ *       {@code enforce}.
+ *   <li>Choose a version and an instance: {@code Canary.takes}, then {@code Visits.select}.
+ *   <li>Convert a message: {@code ClientProtocol.read} for a request, and {@code
+ *       ClientProtocol.message} for a response.
+ *   <li>Forward the request while the service is ready: {@code Relay.onData} and {@code
+ *       ProxyCall.onUpstreamWritable}.
+ *   <li>Forward the response while the client is ready: {@code Relay.onMessage} and {@code
+ *       Attempt.onMessage}. {@code Relay.onWritable} requests the next message when the client has
+ *       caught up.
+ *   <li>Cancel on a timeout: {@code Relay.withDeadline} and {@code ProxyCall.expire}.
+ *   <li>Cancel on a disconnect: {@code Relay.onCancel} and {@code ProxyCall.onCancel}. A stalled
+ *       HTTP/1.1 upload can hide the disconnect until a timeout.
+ * </ul>
  */
 public final class Dispatcher implements Exchange.Handler {
   private static final String GRPC = "application/grpc";

@@ -39,6 +39,15 @@ import org.jspecify.annotations.Nullable;
  * Runs the calls to one gRPC target under their policy, if there is one, and tracks the health of
  * its endpoints. All channels to the target share one instance, and must use the {@code
  * EndpointBalancer}.
+ *
+ * <p>A gRPC call counts as a success from its first response message, and abandoning a response
+ * stream is no failure. The circuit breaker still counts an ejected endpoint's calls that exceed a
+ * {@code slowAfter} below the timeout.
+ *
+ * <p>gRPC servers usually send their headers with the first message. Until then, an unmarked stream
+ * holds a probe of a half-open circuit breaker, and its timeout counts as a failure. A subscription
+ * holds no probe, and the breaker counts its headers and errors, but not its timeouts. This also
+ * applies with {@code descriptors: none}.
  */
 public final class EndpointCalls implements ClientInterceptor {
   /** How many disconnected endpoints are remembered before their state is dropped. */

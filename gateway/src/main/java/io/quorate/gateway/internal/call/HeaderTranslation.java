@@ -21,6 +21,10 @@ import java.util.stream.Stream;
  * Converts between HTTP headers and gRPC metadata. Hop-by-hop and protocol headers are dropped. So
  * are the headers that upstreams trust the gateway to set, which prevents clients from spoofing
  * them.
+ *
+ * <p>gRPC cannot carry a header with characters other than {@code a-z0-9_.-} in its name, or beyond
+ * printable ASCII in its value, so the service gets only its name, in {@code
+ * quorate-omitted-header}.
  */
 final class HeaderTranslation {
   private static final Set<String> RESERVED =

@@ -20,7 +20,12 @@ import java.util.Map;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the messages of one HTTP request from its path, query and body. */
+/**
+ * Reads the messages of one HTTP request from its path, query and body.
+ *
+ * <p>A rule's {@code body} cannot name a nested field. The header {@code grpc-timeout} also applies
+ * to JSON requests, and has at most eight digits.
+ */
 final class JsonRequest {
   private static final int CHUNK_BYTES = 32 << 10;
 

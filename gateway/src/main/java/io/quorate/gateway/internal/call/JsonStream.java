@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  * Writes a server stream as an HTTP response. The head is held back until the first message, so
  * that an early error still gets its own status code, but only for a short time: browsers and
  * proxies give up on a response that does not start, or that stays silent.
+ *
+ * <p>Unless it is an {@code HttpBody}, an idle stream gets its headers 1 s after the service's
+ * headers, or after the heartbeat interval if the service sends none. From then on an error is the
+ * last element of the stream, and headers that the service sends later are lost.
  */
 final class JsonStream {
   /** The wait for a message or an error once the service has sent its headers. */

@@ -9,6 +9,13 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Transcoding needs several times the size of a request, while the limit may be as low as one
  * message. If only one large request is in flight, it may therefore exceed the limit, up to a
  * quarter of the heap.
+ *
+ * <p>Beyond its first 64 KiB a request counts against the limit until the call ends, or in a stream
+ * until the message is sent. Its body, one copy of it and its wire form all count. The wire form is
+ * usually smaller than the JSON, but can take 7.5 bytes per byte. A 4 MiB {@code Struct} thus takes
+ * at most 30 MiB, which fits the default limit of a 256 MiB heap. Temporary arrays for {@code
+ * bytes} values and the conversion of responses are not counted, because each event loop converts
+ * one message at a time.
  */
 public final class RequestMemory {
   /** The first bytes of each call, which count as transport buffers instead. */

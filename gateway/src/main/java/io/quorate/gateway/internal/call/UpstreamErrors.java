@@ -22,6 +22,11 @@ import org.slf4j.LoggerFactory;
  * Replaces the errors that arise between the gateway and a service. Their descriptions contain
  * addresses and other internals, so they go to the log and the client gets a general one. Errors
  * that the service itself has sent pass unchanged.
+ *
+ * <p>An error whose description and details exceed {@code limits.message} keeps its code, and its
+ * description says that the rest was left out. Only trailers beyond 256 MiB close the connection.
+ * An oversized response, or request headers beyond the service's limit, do not count against the
+ * circuit breaker.
  */
 public final class UpstreamErrors implements ClientInterceptor {
   /** Marks the trailers that have come over the wire; gRPC reports its own errors without them. */

@@ -25,6 +25,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Loads service descriptors from a file, a registry or server reflection. If one of the latter two
  * is unavailable or returns an unusable descriptor, the previous descriptor stays in use.
+ *
+ * <p>A {@code .proto} file that many services import is kept in memory once, and a descriptor set
+ * that many services name is read once per reload or refresh. Reflection asks only a route's {@code
+ * to}, and never its canary.
  */
 final class Descriptors {
   private static final Logger LOG = LoggerFactory.getLogger(Descriptors.class);

@@ -8,6 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when a new gateway can take traffic. It stays ready afterwards, because an outage of etcd
  * would otherwise remove all replicas from their load balancer together. Thread-safe.
+ *
+ * <p>The gateway is ready once everything that the routes take from the registry has been loaded,
+ * from etcd or from the cache. It waits up to 10 s more for missing descriptors. Without a cache, a
+ * replica is not ready during an outage of etcd, which stops a rollout.
  */
 final class Readiness {
   /** One service that is down must not hold up the others for longer. */

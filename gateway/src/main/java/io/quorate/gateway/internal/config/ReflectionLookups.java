@@ -24,6 +24,9 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A target gets one lookup at a time, because a burst could exceed its limit on concurrent
  * calls. Once one has timed out, its remaining lookups start together. Not thread-safe.
+ *
+ * <p>Unresponsive gRPC servers thus delay a start or reload by about 10 s in all, plus 0.2 s for
+ * each.
  */
 final class ReflectionLookups implements AutoCloseable {
   private static final Duration HEAD_START = Duration.ofMillis(200);

@@ -12,6 +12,9 @@ import java.util.stream.Stream;
 /**
  * Publishes the meters of the active policies, which are named after their targets. Not
  * thread-safe.
+ *
+ * <p>A target's policies share their counters, and its gauges show their maximum. Removing a target
+ * removes its policy meters.
  */
 final class TargetMeters {
   private final MeterRegistry registry;

@@ -22,7 +22,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** Describes routes in <a href="https://spec.openapis.org/oas/v3.1.1.html">OpenAPI 3.1</a>. */
+/**
+ * Describes routes in <a href="https://spec.openapis.org/oas/v3.1.1.html">OpenAPI 3.1</a>.
+ *
+ * <p>{@code operationId} is the method's full name, with {@code .2}, {@code .3} and so on for
+ * further rules. Where OpenAPI cannot distinguish rules, the one that the router prefers is shown.
+ * A rule for every HTTP method appears as POST, and methods that OpenAPI lacks are left out.
+ */
 public final class OpenApi {
   /** OpenAPI 3.1 cannot describe other HTTP methods. */
   private static final Set<String> METHODS =

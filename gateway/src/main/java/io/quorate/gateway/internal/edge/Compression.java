@@ -15,7 +15,26 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Compresses textual responses with gzip for clients that accept it (RFC 9110 §12.5.3). */
+/**
+ * Compresses textual responses with gzip for clients that accept it (RFC 9110 §12.5.3).
+ *
+ * <p>A response is compressed if it meets all of these conditions:
+ *
+ * <ul>
+ *   <li>{@code Accept-Encoding} gives {@code gzip}, {@code x-gzip} or {@code *} a weight above 0,
+ *       and not below that of {@code identity}. A missing or malformed header means no compression.
+ *   <li>Its type is text, ends in {@code +json} or {@code +xml}, or is {@code application/json},
+ *       {@code x-ndjson}, {@code xml}, {@code javascript}, {@code yaml} or {@code wasm}.
+ *   <li>Its {@code Content-Length} is at least 1 KiB, or unknown.
+ *   <li>It has no {@code Content-Encoding}, and neither it nor the request has {@code
+ *       Cache-Control: no-transform}.
+ *   <li>It is not a response to HEAD, and its status is not 101, 204, 206 or 304.
+ * </ul>
+ *
+ * <p>A compressed response loses {@code Content-Length}, {@code Accept-Ranges} and its digest
+ * headers, and its {@code ETag} becomes weak. {@code Vary: accept-encoding} is set, the compression
+ * level is 1, and streams are not delayed.
+ */
 final class Compression implements Exchange.Handler {
   /** A smaller body fits into one packet anyway. */
   private static final int BYTES_MIN = 1024;

@@ -27,6 +27,15 @@ import org.jspecify.annotations.Nullable;
  * Implements the <a href="https://fetch.spec.whatwg.org/#http-cors-protocol">CORS protocol</a> for
  * all routes: answers preflight requests, and replaces the CORS headers of every response, so that
  * an upstream cannot allow more than the gateway does.
+ *
+ * <p>If the origins are a plain list without {@code *}, the upstream's {@code
+ * Access-Control-Allow-Credentials} is kept for allowed origins. A preflight is then forwarded to
+ * an HTTP route on which OPTIONS is public, with a rate-limit bucket of its own, and only that
+ * header is taken from its response. The CORS headers that {@code headers.response.set} adds are
+ * treated like an upstream's.
+ *
+ * <p>With credentials, {@code Access-Control-Expose-Headers} lists the response headers by name.
+ * Every response has {@code Vary: Origin}.
  */
 public final class Cors implements Exchange.Handler {
   /** Matches every origin. */

@@ -20,6 +20,10 @@ import java.util.function.Function;
 /**
  * Creates access controls, and owns the state that they share and that survives a reload: token
  * buckets and the cached keys of issuers. Not thread-safe.
+ *
+ * <p>Buckets survive a reload if the route or rule that declares the limit keeps its name and rate.
+ * Each limit takes about 150 bytes per active caller, or 400 with Redis. Callers whose buckets are
+ * full again are dropped as new ones arrive.
  */
 public final class Guards {
   private record SharedLimit(Limit limit, RedisAccess redis) {}

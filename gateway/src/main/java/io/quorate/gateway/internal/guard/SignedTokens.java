@@ -10,6 +10,10 @@ import java.util.LinkedHashMap;
 /**
  * Remembers the most recently used tokens whose signatures are valid. It keeps only their digests,
  * so its size does not depend on theirs, and a heap dump reveals none of them. Thread-safe.
+ *
+ * <p>A token's signature is thus verified once, and its claims on every request. The digests of
+ * each issuer's 100,000 most recently used tokens take about 10 MB, and are kept until a fetch
+ * withdraws one of its keys.
  */
 final class SignedTokens {
   /** How many tokens are remembered, in about 10 MB. */

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * Reads a token from a cookie, with protection against cross-site request forgery (CSRF). Browsers
  * also attach cookies to cross-site requests, including WebSocket handshakes, so the cookie is
  * accepted only if the request comes from a trusted origin.
+ *
+ * <p>Two different cookies of that name get 401.
  */
 final class TokenCookie {
   private TokenCookie() {}

@@ -15,6 +15,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Consecutive failures eject the endpoint, unless it is the last one of its target. After a
  * backoff, one request at a time probes it, and the first success readmits it.
+ *
+ * <p>A probe is a client's request, and may fail; one that hangs is followed by the next after 30
+ * s. Without other traffic, a path that fails everywhere briefly ejects healthy endpoints.
  */
 public final class EndpointHealth {
   private static final Logger LOG = LoggerFactory.getLogger(EndpointHealth.class);

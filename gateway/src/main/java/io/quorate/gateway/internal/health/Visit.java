@@ -6,7 +6,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** One attempt at one endpoint. Only the first outcome that is reported counts. Thread-safe. */
+/**
+ * One attempt at one endpoint. Only the first outcome that is reported counts. Thread-safe.
+ *
+ * <p>A timeout is a failure if the endpoint has served no other request meanwhile, and the upload
+ * has not used up the time. The same applies to a client that gives up after at least 500 ms (50 ms
+ * by {@code grpc-timeout}). A broken connection is a failure before the response, or within its
+ * {@code Content-Length}.
+ */
 public final class Visit {
   /**
    * The minimum wait before a cancellation suggests a hung endpoint rather than an impatient

@@ -11,6 +11,24 @@ import org.slf4j.LoggerFactory;
 /**
  * Limits the total bytes buffered between clients and upstreams. The gateway applies back-pressure
  * and then sheds load as usage grows; see {@link Level}. Thread-safe.
+ *
+ * <p>The restrictions grow with the used part of the budget:
+ *
+ * <ul>
+ *   <li>Beyond 1/4, each request's queues shrink from about 128 to 12 KiB, and HTTP/2 upload
+ *       windows from at most 4 MiB to 64 KiB.
+ *   <li>Beyond 3/4, new gRPC response streams wait, which leaves room for other requests.
+ *   <li>Beyond 13/16, new HTTP uploads above 64 KiB get 503, and so do responses to GET whose
+ *       {@code Content-Length} or first message exceeds 64 KiB.
+ *   <li>Beyond 7/8, uploads that their upstream does not read fail, as do gRPC calls that need more
+ *       than they have reserved.
+ *   <li>When all is used, new calls to gRPC services wait, and other requests get 503. Unary calls
+ *       have their own queue, so they never wait behind streams.
+ * </ul>
+ *
+ * <p>A paused download from a TLS upstream counts 64 KiB more. An upload that its upstream does not
+ * read keeps its share until a timeout, even if the HTTP/1.1 client has gone. {@code /health}
+ * ignores the budget, because removing a full gateway would overload the others.
  */
 public final class BufferBudget {
   private static final Logger LOG = LoggerFactory.getLogger(BufferBudget.class);

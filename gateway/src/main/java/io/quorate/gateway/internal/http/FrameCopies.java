@@ -13,6 +13,9 @@ import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
  * the first subscription. A busy service interleaves its responses, so each frame that gRPC holds
  * would keep a larger read buffer allocated, even after the other calls in that buffer have ended
  * and returned their charge.
+ *
+ * <p>From the first subscription until a restart, this applies to the response data of all gRPC
+ * services. It costs a download about 5 % more CPU time.
  */
 final class FrameCopies extends Http2FrameListenerDecorator {
   private final BufferBudget budget;

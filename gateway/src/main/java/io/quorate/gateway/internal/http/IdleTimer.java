@@ -5,7 +5,11 @@ import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 
-/** Runs an action when something has made no progress for a time. Confined to an event loop. */
+/**
+ * Runs an action when something has made no progress for a time. Confined to an event loop.
+ *
+ * <p>It checks periodically, so {@code idle_timeout} ends a transfer up to 25% late.
+ */
 public final class IdleTimer {
   private final IdleTracker idle = new IdleTracker();
   private final Future<?> ticks;

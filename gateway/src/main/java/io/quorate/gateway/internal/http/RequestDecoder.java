@@ -21,7 +21,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes HTTP/1.1 requests strictly, and converts their heads to the form of HTTP/2. */
+/**
+ * Decodes HTTP/1.1 requests strictly, and converts their heads to the form of HTTP/2.
+ *
+ * <p>A request gets 400, and its connection is closed, if it has both {@code Content-Length} and
+ * {@code Transfer-Encoding}, conflicting or malformed lengths, a malformed chunk, a last transfer
+ * coding other than {@code chunked}, or {@code Transfer-Encoding} in HTTP/1.0. The connection is
+ * also closed after a request with further codings (501), or beyond {@code limits.headers} (414,
+ * 431). If the request line has an absolute URL, its host replaces the {@code Host} header.
+ */
 final class RequestDecoder extends HttpRequestDecoder {
   /** The start of a target in absolute form, whose authority replaces {@code Host}. */
   private static final Pattern ABSOLUTE = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*://([^/?]*)/?");

@@ -5,6 +5,10 @@ import io.quorate.core.time.Ticker;
 /**
  * Measures whether a request has waited longer for its client's body or for its upstream. Written
  * on the event loop, and read by any thread.
+ *
+ * <p>If a timeout expires while the request is still incomplete, and most of the time was spent
+ * waiting for the client, the status is 408 instead of 504, and nothing counts against the
+ * upstream.
  */
 final class WaitClock {
   private static final int CLIENT = 1;

@@ -3,7 +3,13 @@ package io.quorate.gateway.internal.json;
 import io.quorate.gateway.internal.json.JsonInput.Token;
 import java.util.List;
 
-/** The JSON form of {@code google.protobuf.FieldMask}, and the mask that a body implies. */
+/**
+ * The JSON form of {@code google.protobuf.FieldMask}, and the mask that a body implies.
+ *
+ * <p>The paths of an implied mask have proto names and lead to the leaves of the body. Maps, lists,
+ * well-known types, {@code null} and empty objects are leaves. Ignored unknown fields and enum
+ * values are not listed, and an empty body leaves the mask unset.
+ */
 final class FieldMasks {
   /** Bounds a mask for a recursive type, in which each path repeats the names above it. */
   private static final int INFERRED_CHARS_MAX = 64 << 10;

@@ -12,6 +12,32 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts the JSON body and the parameters of one request to the wire format, by the proto3 JSON
  * mapping. Methods that convert a value start with its first token as the current one.
+ *
+ * <p>It rejects the following invalid input, which protobuf's {@code JsonFormat} accepts:
+ *
+ * <ul>
+ *   <li>Text that is not RFC 8259 JSON in UTF-8, such as comments.
+ *   <li>A field or map key that occurs twice, in any spelling.
+ *   <li>A value of the wrong JSON type: {@code [5]} for a number, {@code 123} for a string, or
+ *       {@code "true"} for a boolean outside map keys, paths and queries.
+ *   <li>Numbers in Java's syntax ({@code "1f"}), or that would become infinite.
+ *   <li>Timestamps and durations that are malformed, do not exist (including leap seconds), or are
+ *       more precise than a nanosecond.
+ *   <li>An {@code Any} of a well-known type without {@code value}, or with other members.
+ *   <li>An invalid enum value such as {@code 1.5}, even while unknown values are ignored.
+ * </ul>
+ *
+ * <p>For three kinds of valid input it is more exact than {@code JsonFormat}: {@code -0} keeps its
+ * sign, a float is rounded once rather than by way of a double, and an exponent may have any length
+ * ({@code 0e9999999999}).
+ *
+ * <p>Like {@code JsonFormat}, it accepts a byte order mark, quoted numbers with a plus sign or
+ * leading zeros ({@code "007"}), integers written as {@code 1.5e2}, enum numbers in quotes, both
+ * base64 alphabets with or without padding, and {@code FieldMask} paths in snake case.
+ *
+ * <p>The bytes skipped in search of a type that is not the first member of its {@code Any} are
+ * limited to 8 times the body plus 1 MiB in total. Only more than eight nested {@code Any} values
+ * can reach that limit.
  */
 final class JsonToWire {
   private static final String TYPE = "@type";

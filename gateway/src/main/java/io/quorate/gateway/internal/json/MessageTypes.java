@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The message types that an {@code Any} may hold, and the transcoder's tables for all types in use.
  * Both are computed on first use, which keeps startup and reloads short. Thread-safe.
+ *
+ * <p>For a descriptor set, the types are those of all files in it, whether or not the service
+ * imports them. If two routes declare a type with the same name, the earlier route's is used.
  */
 public final class MessageTypes {
   private final List<FileDescriptor> files;

@@ -18,6 +18,11 @@ import org.jspecify.annotations.Nullable;
  * Builds the request messages of one {@code google.api.http} rule. The path sets its variables, the
  * body sets the whole message or one field, and the query sets the remaining fields. A path
  * variable takes precedence over the other two. Thread-safe.
+ *
+ * <p>Path variables apply to every message of a client stream. In a query, {@code +} is a space,
+ * and two values for a singular field or a oneof are rejected. So is a request that lacks a proto2
+ * {@code required} field, which may come from the body, the path or the query. An error quotes the
+ * first 64 bytes of the invalid value.
  */
 public final class RequestReader {
   /** The {@code body} of a rule whose body is the whole message. */

@@ -12,6 +12,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts one message from the wire format to JSON, by the proto3 JSON mapping. The parameters
  * {@code from} and {@code to} delimit the records of one field in the {@link WireInput}.
+ *
+ * <p>Fields may arrive in any order. For a singular field, a oneof or a map key the last value
+ * wins, and the parts of a split message are merged. Unknown fields and undeclared values of closed
+ * enums are omitted. In a {@code FieldMask}, capital letters in a path are kept, whereas {@code
+ * JsonFormat} lowers them.
+ *
+ * <p>The conversion fails if the response is malformed or truncated, has invalid UTF-8 in a string
+ * (also in proto2), lacks a required field, or has a value without a JSON form: NaN or infinity in
+ * a {@code Value}, a timestamp or duration out of range, or an {@code Any} of an unknown type.
+ *
+ * <p>Conversion time is linear in the size of the message, apart from sorting map keys and fields
+ * that arrive out of order. The content of a group is scanned once for each group around it.
  */
 final class WireToJson {
   /** A level of JSON in a {@code Struct} takes two messages, so any accepted request fits. */

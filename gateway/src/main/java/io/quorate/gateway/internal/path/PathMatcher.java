@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Immutable. A traversal visits each node at most once.
  *
+ * <p>An empty segment matches only {@code **}, and {@code ..} is rejected even if escaped. Escapes
+ * are compared by their meaning, and variables are decoded as UTF-8. Method overrides are ignored.
+ *
  * @param <R> the value associated with a rule
  */
 public final class PathMatcher<R> {

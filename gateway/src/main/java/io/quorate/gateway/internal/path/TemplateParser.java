@@ -22,6 +22,9 @@ import java.util.Locale;
  * }</pre>
  *
  * <p>{@code **} is the last segment, variables are not nested, and no field is set twice.
+ *
+ * <p>The root path {@code /} and an empty verb are invalid. Literals have the characters of RFC
+ * 3986 except {@code :} and {@code *}.
  */
 final class TemplateParser {
   private final String text;

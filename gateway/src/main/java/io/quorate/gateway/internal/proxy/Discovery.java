@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Follows the addresses of a target. Names are resolved on a virtual thread, every few seconds and
  * whenever the registry reports a change; a name that fails to resolve keeps its last addresses.
+ *
+ * <p>The interval is 2 s, and lookups go through the JVM's cache ({@code
+ * networkaddress.cache.ttl}).
  */
 final class Discovery {
   private static final Duration REFRESH = Duration.ofSeconds(2);

@@ -22,6 +22,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * One server, with its health and a pool of idle connections for each event loop. Thread-safe; each
  * pool is confined to its loop.
+ *
+ * <p>Pooled connections close after 30 to 45 s of idleness. A request that cannot be repeated uses
+ * only connections that were active within the last second, which avoids keep-alive timeouts of 2 s
+ * or more.
+ *
+ * <p>An endpoint that cannot be connected to within 3 s, or fails the TLS handshake (10 s), is
+ * skipped, and probed with one request every 2 s. If all are down, each request still tries up to
+ * three.
  */
 final class Endpoint {
   static final int CONNECT_TIMEOUT_MILLIS = 3_000;

@@ -16,6 +16,10 @@ import java.util.stream.Stream;
 /**
  * A route to a plain HTTP upstream, as configured.
  *
+ * <p>If the route replaces its prefix, an absolute {@code Location} is rewritten too, with the
+ * client's scheme and host, if it names the endpoint or the {@code Host} that was sent, with that
+ * header's port or the endpoint's. Other hosts and relative references stay unchanged.
+ *
  * @param hosts in lower case: names, patterns such as {@code *.shop.example}, or {@link #ANY}
  * @param replacement the prefix that the upstream gets instead of the path
  * @param tls reads the TLS files; throws {@link IllegalArgumentException} if one is unusable

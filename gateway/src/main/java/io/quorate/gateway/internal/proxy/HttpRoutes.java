@@ -24,6 +24,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Selects the HTTP route for a request: by the most specific host, then by the longest path prefix.
  * Immutable; a reload creates a new table.
+ *
+ * <p>The routes of the exact host come first, then those of the longest wildcard, and then those
+ * without a host. While the descriptors of a gRPC service are not known yet, a route that covers
+ * its paths gets their requests.
+ *
+ * <p>{@code X-HTTP-Method-Override}, {@code X-HTTP-Method} or {@code X-Method-Override} with a
+ * method that has other rules gets 400, and so does a malformed host. CONNECT, TRACE and methods
+ * with lower-case letters get 501.
  */
 public final class HttpRoutes {
   /** A table without routes. */

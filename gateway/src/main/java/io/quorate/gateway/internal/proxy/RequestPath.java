@@ -12,6 +12,9 @@ import java.util.regex.Pattern;
  * differ in how far they normalize paths. A request is therefore forwarded only if both forms
  * select the same route and rule, so that an alternative spelling cannot bypass access control.
  *
+ * <p>Also rejected are {@code .} and {@code ..} segments in any spelling, malformed escapes, {@code
+ * %00}, {@code #}, and a backslash or escaped slash inside a {@code ;parameter}.
+ *
  * @param literal as it was sent, with all escapes in upper case
  * @param lenient decoded and case-folded, without empty segments and {@code ;parameters}, and with
  *     backslashes and escaped slashes as separators
