@@ -14,48 +14,47 @@ import java.util.List;
  * @param ratios a regular expression for the names of the ratios in that file, one for each load
  */
 record Headline(String work, String peer, String result, String ratios) {
-  private static final String XA_PEERS =
-      "the fastest of Atomikos, Bitronix and Narayana, tuned or not";
+  private static final String XA_PEERS = "the fastest of Atomikos, Bitronix and Narayana";
 
   static final List<Headline> THROUGHPUT =
       List.of(
           new Headline(
-              "sagas that insert three rows through the barrier; 16 callers, 1 or 8 replicas",
+              "concurrent sagas that write to PostgreSQL",
               "DBOS 1.1.0-m6",
               "saga",
               "writes.*barrier / .*DBOS.*, throughput@16"),
           new Headline(
-              "the same with `@Branch`, at 1 ms per round trip; 1 or 8 callers, 1 replica",
+              "such sagas in Spring, with 1 ms of latency",
               "DBOS 1.1.0-m6",
               "saga",
               "1 ms: .*@Branch / .*DBOS.*, throughput@(1|8)"),
           new Headline(
-              "sagas of empty steps, on PostgreSQL or MySQL; 1 or 16 callers",
+              "sagas of empty steps",
               "Seata 2.6.0",
               "saga",
               ".*Quorate, share / .*Seata.*, throughput@(1|16)"),
           new Headline(
-              "TCC with the JDBC log, on loopback; 1 or 16 callers",
-              "dtm's commits as SQL",
+              "TCC on one machine",
+              "a replay of dtm's SQL",
               "tx",
               "TCC: Quorate, JDBC log / .*dtm.*, throughput@(1|16)"),
           new Headline(
-              "the same at 1 ms per round trip; 1 or 8 callers",
-              "dtm's commits as SQL",
+              "the same with 1 ms of latency",
+              "a replay of dtm's SQL",
               "tx",
               "1 ms: TCC: .* / .*dtm.*, throughput@(1|8)"),
           new Headline(
-              "two-phase commit with a file log, on loopback; 1 or 16 callers",
+              "two-phase commit on one machine",
               XA_PEERS,
               "tx",
               "PostgreSQL: Quorate, file log / best peer, throughput@(1|16)"),
           new Headline(
-              "the same at 1 ms per round trip; 1 or 8 callers",
+              "the same with 1 ms of latency",
               XA_PEERS,
               "tx",
               "1 ms: PostgreSQL: Quorate, file log / best peer, throughput@(1|8)"),
           new Headline(
-              "Raft; 1 or 64 entries in flight",
+              "Raft replication",
               "tuned JRaft 1.4.1",
               "raft",
               "Quorate raft / best peer, throughput@(1|64)x.*"));

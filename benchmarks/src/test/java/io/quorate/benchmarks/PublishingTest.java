@@ -104,8 +104,8 @@ final class PublishingTest {
     assertThat(pages.regenerated(front, PageWords.of(page)))
         .contains(
             "| DBOS 1.1.0-m6 | 1.20–2.00 |",
-            "tuned or not | 0.13 |",
-            "tuned or not | 0.63 |",
+            "and Narayana | 0.13 |",
+            "and Narayana | 0.63 |",
             "JRaft 1.4.1 | 0.17 |")
         .doesNotContain("not measured");
   }
