@@ -9,7 +9,7 @@
   <groupId>com.example</groupId>
   <artifactId>kafka-listeners</artifactId>
   <version>1</version>
-  <description>Tests the request step and the listeners that docs/spring/participants.md prints.</description>
+  <description>Tests the request step and the listeners that examples/saga-kafka/README.md prints.</description>
   <properties>
     <java.version>25</java.version>
   </properties>
