@@ -11,7 +11,6 @@ navigation:
     pages:
       - { page: README.md, title: { en: Introduction, zh: 简介 }, keywords: [getting started, quick start, 快速开始, 快速入门] }
       - { page: /paths }
-      - { page: docs/labs.md }
       - { page: spring/starter/README.md }
       - { page: examples/spring-shop/README.md }
       - { page: docs/without-spring.md, keywords: [Quarkus] }
@@ -31,8 +30,11 @@ navigation:
       - { page: docs/spring/monitoring.md, title: { en: Monitoring, zh: 监控 } }
       - { page: docs/spring/repair.md, title: { en: Repair, zh: 修复 } }
       - { page: docs/spring/paying-out.md, title: { en: Paying out, zh: 打款 } }
-      - { page: docs/spring/charging-a-card.md, title: { en: Charging a card, zh: 银行卡扣款 } }
       - { page: docs/spring/going-live.md, title: { en: Going live, zh: 上线 } }
+  - title: { en: More with Spring Boot, zh: Spring Boot 进阶 }
+    kind: guide
+    pages:
+      - { page: docs/spring/charging-a-card.md, title: { en: Charging a card, zh: 银行卡扣款 } }
       - { page: docs/spring/batches.md, title: { en: Batches, zh: 批量任务 } }
       - { page: docs/spring/mybatis.md, title: { en: MyBatis and other stacks, zh: MyBatis 与其他技术栈 } }
       - { page: docs/spring/tcc.md, title: { en: TCC reservation, zh: TCC 预留 } }
@@ -95,7 +97,6 @@ navigation:
       - { page: docs/operations/replicated-databases.md }
       - { page: docs/operations/two-phase-commit.md }
       - { page: docs/operations/raft.md }
-      - { page: docs/operations/etcd.md }
       - { page: docs/operations/gateway.md }
       - { page: docs/operations/command-line.md }
       - { page: docs/upgrading.md }
@@ -104,7 +105,7 @@ navigation:
     kind: reference
     collapsed: true
     pages:
-      - { page: docs/README.md, title: { en: Overview, zh: 总览 } }
+      - { page: docs/README.md, title: { en: Index and labs, zh: 索引与动手实验 } }
       - { page: docs/reference/saga.md }
       - { page: docs/reference/tcc.md }
       - { page: docs/reference/two-phase-commit.md }
@@ -120,7 +121,6 @@ navigation:
       - { page: docs/reference/write-ahead-log.md }
       - { page: docs/reference/telemetry.md }
       - { page: docs/reference/raft.md }
-      - { page: docs/reference/raft-log.md }
       - { page: docs/reference/registry.md }
       - { page: docs/reference/resilience.md }
       - { page: docs/reference/gateway.md }
@@ -218,8 +218,8 @@ bundles:
   saga: [saga/README.md, docs/long-running-sagas.md, docs/recipes.md, docs/without-spring.md, docs/reference/saga.md, docs/operations/transactions.md, docs/operations/replicas.md]
   tcc: [tcc/README.md, docs/spring/tcc.md, docs/reference/tcc.md, docs/operations/transactions.md]
   twopc: [twopc/README.md, docs/spring/jta.md, docs/reference/two-phase-commit.md, docs/operations/two-phase-commit.md]
-  raft: [raft/README.md, docs/raft-safety.md, docs/reference/raft.md, docs/reference/raft-log.md, docs/formats.md, docs/operations/raft.md]
-  etcd: [etcd/README.md, etcd/api/README.md, docs/operations/etcd.md]
+  raft: [raft/README.md, docs/raft-safety.md, docs/reference/raft.md, docs/formats.md, docs/operations/raft.md]
+  etcd: [etcd/README.md, etcd/api/README.md]
   registry: [registry/README.md, docs/reference/registry.md]
   registry-spring: [spring/registry/README.md]
   spring-boot-starter:
@@ -233,8 +233,8 @@ bundles:
     - docs/spring/monitoring.md
     - docs/spring/repair.md
     - docs/spring/paying-out.md
-    - docs/spring/charging-a-card.md
     - docs/spring/going-live.md
+    - docs/spring/charging-a-card.md
     - docs/spring/batches.md
     - docs/spring/mybatis.md
     - docs/reference/spring.md
@@ -948,6 +948,7 @@ tasks:
   docs/spring/first-saga.md#create-the-project: [set up new Spring project, add Maven dependency, 引入依赖, 搭建项目]
   docs/spring/first-saga.md#define-the-saga: [write steps with undo, declare order workflow, 编写补偿方法, 定义下单流程]
   docs/spring/first-saga.md#start-a-saga-in-a-transaction: [trigger saga from controller, save order and launch saga, 接口里发起 saga, 保存订单后启动流程]
+  docs/spring/first-saga.md#when-a-step-fails: [what happens if a step throws, refusal versus exception, 步骤抛异常会怎样, 拒绝与异常的区别]
   docs/spring/participants.md#write-an-idempotent-participant: [avoid charging twice, make endpoint ignore duplicates, 防止重复扣款, 接口幂等注解]
   docs/spring/participants.md#call-it-over-http: [invoke remote service from step, step calls REST API, 步骤调用远程服务, 调用下游接口]
   docs/spring/approvals.md#wait-for-a-human-approval-or-a-webhook: [pause until manager approves, add manual review, 等待人工审核, 主管批准后继续]
@@ -998,9 +999,9 @@ tasks:
   docs/operations/console.md#starting-the-console: [enable admin UI, view transactions in browser, 开启管理后台, 可视化查看事务]
   docs/operations/console.md#graph-and-timeline: [see which step failed, inspect execution history, 查看执行到哪一步, 查看执行历史]
   docs/operations/console.md#security: [protect admin page, require console login, 控制台加登录, 限制后台访问]
-  docs/operations/etcd.md#start-a-cluster: [set up three etcd nodes, bootstrap etcd cluster, 搭建 etcd 集群, 三节点 etcd 部署]
-  docs/operations/etcd.md#storage-quota-exceeded: [etcd out of space, clear NOSPACE alarm, etcd 空间不足, etcd 写满恢复]
-  docs/operations/etcd.md#back-up-and-restore: [save etcd data, recover etcd from snapshot, 备份 etcd 数据, 快照还原 etcd]
+  etcd/README.md#start-a-cluster: [set up three etcd nodes, bootstrap etcd cluster, 搭建 etcd 集群, 三节点 etcd 部署]
+  etcd/README.md#storage-quota-exceeded: [etcd out of space, clear NOSPACE alarm, etcd 空间不足, etcd 写满恢复]
+  etcd/README.md#back-up-and-restore: [save etcd data, recover etcd from snapshot, 备份 etcd 数据, 快照还原 etcd]
   docs/operations/raft.md#start-a-group: [set up Raft cluster, bootstrap three Raft nodes, 搭建 Raft 集群, 初始化 Raft 节点]
   docs/operations/raft.md#tls: [encrypt traffic between nodes, secure Raft port, 节点通信加密, 节点双向认证]
   docs/operations/raft.md#check-group-health: [find current leader, see follower lag, 查看谁是主节点, 查看集群状态]

@@ -32,7 +32,7 @@ const playgrounds = computed((): Record<string, string> => ({
           <a class="q-button primary" :href="href('/introduction')">{{ copy.start }}</a>
           <a class="q-button" :href="href('/docs/spring/first-saga')">{{ copy.spring }}</a>
           <a class="q-button" :href="href('/playground/raft')">{{ copy.play }}</a>
-          <a class="q-button" :href="href('/docs/labs')">{{ copy.labs }}</a>
+          <a class="q-button" :href="href(copy.labsRoute)">{{ copy.labs }}</a>
         </div>
       </div>
       <figure>

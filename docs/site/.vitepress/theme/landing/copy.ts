@@ -8,6 +8,7 @@ const en = {
   spring: 'Use it with Spring Boot',
   play: 'Open the playground',
   labs: 'Try the labs',
+  labsRoute: '/docs/#labs',
   picture:
     'A Raft group of five nodes in a network partition. The leader and two followers form a quorum and commit entries 4 and 5.',
   caption: 'Three of five nodes are a quorum, so the log keeps growing.',
@@ -64,6 +65,7 @@ const zh: typeof en = {
   spring: '在 Spring Boot 中使用',
   play: '进入演练场',
   labs: '动手实验',
+  labsRoute: '/docs/#动手实验',
   picture: '发生网络分区的五节点 Raft 组。leader 和两个 follower 构成 quorum，提交了第 4、5 条日志。',
   caption: '五个节点中的三个构成 quorum，日志得以继续提交。',
   partition: '网络分区',
