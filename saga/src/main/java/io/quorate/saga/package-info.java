@@ -14,6 +14,30 @@
  *   Steps&lt;Order&gt; steps ──▶ Step, Step, … ──▶ SagaDefinition ──▶ SagaCoordinator ──▶ Outcome
  * </pre>
  *
+ * <h2>Source map</h2>
+ *
+ * <p>To read the implementation, start with {@code SagaProtocol}, the state machine, and {@code
+ * SagaPlan}, which decides what a saga does next.
+ *
+ * <ul>
+ *   <li>Definitions: {@code Steps}, {@code SagaBuilder}, {@code StepPolicy}, {@code SagaShape},
+ *       {@code ForEach}, {@code Choice} and {@code Nesting}.
+ *   <li>Transitions: {@code SagaReply}, {@code SagaResolution}, {@code SagaWaits}, {@code
+ *       SagaLists}, {@code SagaLocks} and {@code SagaTransitionBuilder}.
+ *   <li>State: {@code SagaState}, {@code SagaLedger}, {@code StepState}, {@code StepFlow} and
+ *       {@code StepEvidence}.
+ *   <li>Log records: {@code SagaFact}, {@code SagaHistory}, {@code RetryRecords}, {@code
+ *       QueuedMark}, {@code SagaDueTimes} and the "Codec" classes.
+ *   <li>Calling steps: {@code StepCalls}, {@code StepContext}, {@code SagaChecks}, {@code
+ *       ExternalCalls}, {@code Lookups}, {@code PivotWork} and {@code InputChanges}.
+ *   <li>Signals and replies: {@code Signals}, {@code SignalRelay} and {@code SagaRequests}.
+ *   <li>Versions: {@code Migration}, {@code StepNames} and {@code DeploymentCheck}.
+ *   <li>Results and operator views: {@code SagaResults}, {@code SagaStanding}, {@code SagaGraph}
+ *       and {@code SagaTimeline}.
+ *   <li>Test support: {@code TestSagas}, {@code ManualPort}, {@code MemoryLog} and {@code
+ *       SagaSimulation}.
+ * </ul>
+ *
  * <h2>Terminology</h2>
  *
  * <ul>

@@ -1,14 +1,32 @@
 /**
  * Two-phase commit across databases: a transaction commits in all of them or in none.
  *
- * <p>Start with {@link io.quorate.twopc.TwoPhaseCoordinator}, which runs transactions on a durable
- * log. A {@link io.quorate.twopc.Participant} represents a database, a {@link
- * io.quorate.twopc.TwoPhaseTransaction} provides the connections of one transaction, and {@link
- * io.quorate.twopc.InDoubt} lists the prepared transactions. The package {@code
- * io.quorate.twopc.jta} adds support for Jakarta Transactions.
+ * <p>The package {@code io.quorate.twopc.jta} adds support for Jakarta Transactions.
  *
  * <p>A branch's <em>evidence</em> is the data, such as a PostgreSQL transaction ID, with which any
  * process can look up its state.
+ *
+ * <h2>Source map</h2>
+ *
+ * <p>Start with {@link io.quorate.twopc.TwoPhaseCoordinator}, which runs transactions on a durable
+ * log, and {@link io.quorate.twopc.TwoPhaseTransaction}, which provides the connections of one
+ * transaction.
+ *
+ * <ul>
+ *   <li>Commit and rollback: {@code TransactionCompletion}, {@code PreCommitChecks}, {@code
+ *       CommitStrategies}, {@code LastResourceCommit} and {@code OutcomeHandler}.
+ *   <li>Databases and their branches: {@link io.quorate.twopc.Participant}, {@code
+ *       ResourceManager}, {@code Branch}, {@code Branches} and {@code BranchId}.
+ *   <li>PostgreSQL: {@code PostgresStore}, {@code PostgresBranch}, {@code XactId} and {@code
+ *       ServerIdentity}.
+ *   <li>XA: {@code XaStore}, the other "Xa" classes, {@code MySqlBranch} and {@code
+ *       ApplicationResource}.
+ *   <li>Guarding the application's connections: {@code EnlistedConnection}, {@code JdbcView},
+ *       {@code TransactionGuard}, {@code SessionState} and the "Sql" classes.
+ *   <li>Recovery: {@link io.quorate.twopc.InDoubt} lists the prepared transactions, and {@code
+ *       InDoubtRecovery} resolves them. See also {@code EnlistedRecovery}, {@code
+ *       RecoveryConnections} and {@code InDoubtTool}.
+ * </ul>
  *
  * <h2>Where each rule is implemented</h2>
  *

@@ -1,10 +1,6 @@
 /**
- * A deterministic simulator for the three coordinators. {@code Simulation} runs one seed on an
- * {@code EventLoop}: a {@code Cluster} of production coordinators, each in a {@code SimProcess},
- * serves the clients of a {@code Workload}, while the {@code Nemesis} injects faults. Sagas and TCC
- * call participants behind the production barrier, and two-phase commit runs its SQL on a {@code
- * SimPostgres}. The checks compare the log and every reported outcome with what the participants
- * did.
+ * A deterministic simulator for the three coordinators. Its checks compare the log and every
+ * reported outcome with what the participants did.
  *
  * <p>It runs two to four replicas over an in-memory log, or in a quarter of the seeds coordinators
  * with {@code open}. Each seed starts 12 sagas with lists, requests, waits, a choice and a deadline
@@ -30,6 +26,26 @@
  * <p>The command prints how often each event occurred, such as {@code merged-append} and {@code
  * woken-waiter}, which shows what a run has reached. It does not simulate the log's SQL and clock,
  * connection pools, interrupts, {@code join}, search, XA or row conflicts.
+ *
+ * <h2>Source map</h2>
+ *
+ * <p>Start with {@code Simulation}, which runs one seed: a {@code Cluster} of production
+ * coordinators serves the clients of a {@code Workload}, while the {@code Nemesis} injects faults.
+ *
+ * <ul>
+ *   <li>Commands, parameters and output: {@code SimulateTransactions}, {@code Scenario}, {@code
+ *       Variations}, {@code Occurrence} and {@code TraceLogger}.
+ *   <li>Simulated processes: {@code EventLoop}, {@code Replica}, {@code SimProcess} and {@code
+ *       SimPort}.
+ *   <li>Sagas: {@code SagaWorkload}, {@code Release}, {@code Client}, {@code SagaOperator}, {@code
+ *       Participants} and {@code SimBarrier}.
+ *   <li>Races and faulty applications: {@code CancelRace}, {@code RepeatedStarts}, {@code
+ *       CarelessCode} and {@code WrongRefusals}.
+ *   <li>TCC: {@code TccWorkload}, {@code TccClient} and {@code Booking}.
+ *   <li>Two-phase commit: {@code TwoPhaseWorkload}, {@code SimPool} and {@code SimPostgres}.
+ *   <li>Checks: {@code Invariant} lists the guarantees. See the "Checker" classes, {@code
+ *       CommitHistory}, {@code Waits}, {@code Retention} and {@code HeapSearch}.
+ * </ul>
  */
 @NullMarked
 package io.quorate.sagasim;

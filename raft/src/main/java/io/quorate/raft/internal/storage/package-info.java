@@ -1,13 +1,26 @@
 /**
- * Durable storage of a node's groups. A {@link io.quorate.raft.internal.storage.RaftStore} owns the
- * log that all groups share. Each group uses it through its {@link
- * io.quorate.raft.internal.storage.GroupStore}, which carries out the writes of {@link
- * io.quorate.raft.core.Effects} and reports when they are durable. Each group has a {@link
- * io.quorate.raft.internal.storage.SnapshotStore} for its snapshots.
+ * Durable storage of a node's groups.
  *
- * <p>Recovery reads the log once ({@code StoreReplay}), reconstructs each group's log ({@code
- * LogFold}) and its term and vote ({@code HardStateRecovery}), and makes the result durable before
- * the group responds to any message.
+ * <h2>Source map</h2>
+ *
+ * <p>Start with {@code RaftStore}, which owns the log that all groups share, and {@code
+ * StoredReplica}, which combines one group's log and snapshots.
+ *
+ * <ul>
+ *   <li>A group's log: {@code GroupStore} carries out the writes of {@link
+ *       io.quorate.raft.core.Effects} and reports when they are durable, with {@code WriteLedger},
+ *       {@code LogPositions} and {@code EntryRange}.
+ *   <li>The shared log's format and cleanup: {@code StoreRecords}, {@code Checkpoint}, {@code
+ *       Rewrite} and {@code Tombstones}.
+ *   <li>Term and vote: {@code GroupState}, {@code HardStateSlots} and {@code SlotWriter}.
+ *   <li>Recovery: {@code StoreReplay} reads the log once, {@code LogFold} reconstructs each group's
+ *       log, and {@code HardStateRecovery} its term and vote. {@code GroupOpening} makes the result
+ *       durable before the group responds to any message.
+ *   <li>Snapshots: one {@code SnapshotStore} per group, and the other "Snapshot" classes.
+ *   <li>Metadata files: {@code NodeIdentity}, {@code StoredIdentity}, {@code StoredSessions},
+ *       {@code StartsFile} and {@code SmallFile}.
+ *   <li>Disk access and errors: {@code Background}, {@code ClosableDisk} and the exceptions.
+ * </ul>
  *
  * <h2>Terminology</h2>
  *

@@ -8,8 +8,29 @@
  * <pre>
  *   CrashPoints ──▶ choices ──▶ one run: coordinators, network, participants ──▶ invariants
  *        ▲             │                                                            │
- *        └── next ─────┘            CrashReport  ◀── all hold ── ┴ ── one does not ─┴▶ CrashViolation
+ *        └── next ─────┘                                 CrashReport ◀── all hold ──┤
+ *                                                 CrashViolation ◀── one does not ──┘
  * </pre>
+ *
+ * <h2>Source map</h2>
+ *
+ * <p>To read the implementation, start with {@code Explorer}, which searches the runs, and {@code
+ * Run}, which executes one.
+ *
+ * <ul>
+ *   <li>Settings and reports: {@code Settings}, {@code Fault}, {@code Statistics}, {@code
+ *       CrashTrace}, and {@code CrashPointTests} for JUnit.
+ *   <li>Search: {@code Choices}, {@code DepthFirst}, {@code RandomWalk}, {@code Script} and {@code
+ *       Budget}.
+ *   <li>Simulated coordinators: {@code SimProcess}, {@code SimPort}, {@code SimMailbox} and {@code
+ *       ObservedProtocol}.
+ *   <li>The log: {@code FaultInjectingLog}, and {@code LogHandle} with its implementations.
+ *   <li>Network and participants: {@code Network}, {@code Messages}, {@code ParticipantRule} and
+ *       {@code OneRowBarrier}.
+ *   <li>Checks: {@code Monitor} passes events to each {@code Invariant}, such as {@code Atomicity},
+ *       {@code SagaOrder} or {@code Fencing}. {@code TxFacts} and {@code BranchFacts} record what
+ *       really happened.
+ * </ul>
  *
  * <h2>Limits of the search</h2>
  *

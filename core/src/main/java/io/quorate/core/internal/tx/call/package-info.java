@@ -1,13 +1,27 @@
 /**
  * Turns one call of a step or participant into a verdict; not API.
  *
- * <p>While the application's code runs, clients and barriers record each request and its response
- * as an {@link io.quorate.core.internal.tx.call.Exchange} in the current {@link
- * io.quorate.core.internal.tx.call.Attempt}. They decide nothing. {@link
- * io.quorate.core.internal.tx.call.CallRules} then derives the verdict from that record and from
- * how the code ended. The protocols handle an unknown outcome by its {@link
- * io.quorate.core.internal.tx.call.Failure}, whose phrase begins the text that is stored and sent.
- * {@link io.quorate.core.internal.tx.call.Causes} reads the rest of that text.
+ * <h2>Source map</h2>
+ *
+ * <p>Start with {@code CallRules}, which derives the verdict from the record of an attempt and from
+ * how the application's code ended.
+ *
+ * <ul>
+ *   <li>The record: while the code runs, clients and barriers add each request and its response as
+ *       an {@code Exchange} to the {@code ExchangeLog} of the current {@code Attempt}. They decide
+ *       nothing.
+ *   <li>Rules: {@code DefaultRule}, {@code ReceiptRule} and {@code UncheckedRule}, with their
+ *       inputs {@code Check}, {@code Situation} and {@code Ending}.
+ *   <li>Failures: the protocols handle an unknown outcome by its {@code Failure}, whose phrase
+ *       begins the text that is stored and sent. {@code Causes} reads the rest of that text. {@code
+ *       LostRaces}, {@code CallbackFailures} and {@code ForeignText} classify or clean errors.
+ *   <li>Requests and responses: {@code CallHeaders}, {@code OwnKeys}, {@code HttpVerdicts}, {@code
+ *       PollAfter} and {@code VerdictException}.
+ *   <li>Barriers: {@code BarrierCalls}, {@code BarrierResponse}, {@code DueTimes}, kinds of work
+ *       such as {@code NamedWork}, and exceptions such as {@code RejectedCallException}.
+ *   <li>Optional interfaces: {@code QueuedCalls}, {@code ExpiringCalls} and {@code DescribedChecks}
+ *       for protocols; {@code WaitObserver} and {@code HandoverObserver} for observers.
+ * </ul>
  *
  * <h2>Terminology</h2>
  *
