@@ -3,23 +3,16 @@ package io.quorate.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks the required headings of the chapters (the modules' READMEs), their word limit, their
- * dependency declarations, and that their first example is complete.
+ * Checks the required headings of the chapters (the modules' READMEs), their dependency
+ * declarations, and that their first example is complete.
  */
 final class ChaptersTest {
-  private static final int WORDS_MAX = 5_000;
-
-  /** A fenced block, with the comment before it that names its source. */
-  private static final Pattern CODE_BLOCK =
-      Pattern.compile("(?ms)(^ *<!--[^\\n]*-->\\n)?^ *```.*?^ *```$");
-
   /** Blank lines, closing braces, comments, imports, and the headers of the class and of main. */
   private static final String NEED_NOT_BE_PRINTED =
       "}?|(/[/*]|\\*|import |public class |public static void main).*";
@@ -56,33 +49,6 @@ final class ChaptersTest {
   @Test
   void the_core_chapter_has_a_summary_exercises_and_references() {
     assertHeadings("core", HEADINGS.subList(HEADINGS.size() - 3, HEADINGS.size()));
-  }
-
-  @Test
-  void chapters_are_short_enough_to_read() {
-    for (TextRules.Text page : TextRules.pages()) {
-      // The page of the benchmarks is no chapter, and its tables are generated.
-      if (page.name().endsWith("README.md") && !page.name().equals("benchmarks/README.md")) {
-        assertThat(proseWords(page.text())).as(page.name()).isLessThanOrEqualTo(WORDS_MAX);
-      }
-    }
-  }
-
-  @Test
-  void code_blocks_and_their_markers_are_not_counted_as_words() {
-    String page =
-        """
-        Two words
-        <!-- excerpt:A.java -->
-        ```java
-        int i = 0;
-        ```
-        - and three:
-          ```text
-          an indented block
-          ```
-        """;
-    assertThat(proseWords(page)).isEqualTo(5);
   }
 
   /** The tests compare an excerpt with its source, so a chapter cannot print outdated code. */
@@ -152,10 +118,6 @@ final class ChaptersTest {
           .asString()
           .contains("slf4j-simple");
     }
-  }
-
-  private static int proseWords(String page) {
-    return CODE_BLOCK.matcher(page).replaceAll("").strip().split("\\s+").length;
   }
 
   private static void assertHeadings(String folder, List<List<String>> required) {

@@ -5,11 +5,16 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Checks each {@code Class.method} in the sections that map a chapter's protocol to its code. */
+/**
+ * Checks each {@code Class.method} in the protocol sections of the chapters, and in the package
+ * descriptions, which name the method for each rule.
+ */
 final class MethodNames {
   private static final Pattern SECTION =
       Pattern.compile("(?ms)^(?:### Protocol|### 协议|## Idempotency|## 幂等性?)$.*?(?=^##)");
   private static final Pattern NAME = Pattern.compile("`([A-Z]\\w*\\.[a-z]\\w*)(?:\\([^`]*)?`");
+  private static final Pattern NAME_IN_JAVADOC =
+      Pattern.compile("\\{@code[\\s*]+([A-Z]\\w*\\.[a-z]\\w*)}");
 
   private final List<Text> sources;
 
@@ -17,8 +22,15 @@ final class MethodNames {
     sources = texts.stream().filter(text -> text.name().contains("/src/main/java/")).toList();
   }
 
-  /** Returns the names in a chapter, each as the message of a finding. */
+  /** Returns the names in a chapter or a package description, each as the message of a finding. */
   static List<Finding> named(Text page) {
+    if (page.name().endsWith("/package-info.java")) {
+      return NAME_IN_JAVADOC
+          .matcher(page.text())
+          .results()
+          .map(name -> new Finding(page.name(), 0, name.group(1)))
+          .toList();
+    }
     if (!page.name().matches("\\w+/README(\\.zh-CN)?\\.md")) {
       return List.of();
     }

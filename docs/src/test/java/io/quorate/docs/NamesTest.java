@@ -58,7 +58,7 @@ final class NamesTest {
   }
 
   @Test
-  void the_methods_that_the_chapters_name_exist() {
+  void the_methods_that_chapters_and_packages_name_exist() {
     var methods = new MethodNames(texts);
 
     assertThat(texts.stream().flatMap(page -> MethodNames.named(page).stream()))
