@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  *   &lt;!-- figures:txsafety verdicts --&gt;, &lt;!-- figures:txfailover times --&gt;
  *   &lt;!-- figures:all headlines --&gt;, &lt;!-- figures:all costs --&gt;  each {@link Headline}
  * </pre>
+ *
+ * <p>Tables and charts of a result with one round are marked "single round", and show no range. The
+ * Chinese labels come from the resource {@code words.zh-CN.txt}.
  */
 final class ResultPages {
   private static final Pattern BLOCK =

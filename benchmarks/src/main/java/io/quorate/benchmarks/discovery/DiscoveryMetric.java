@@ -4,6 +4,10 @@ package io.quorate.benchmarks.discovery;
  * The metrics recorded for each library, in the order of the result tables. The phase {@code end}
  * is an instance's deregistration, {@code restart} is one registration plus one deregistration, and
  * {@code steady} is an idle period without changes.
+ *
+ * <p>The CPU times of {@code restart} are those of all consumers ({@code cpu}) and of the server
+ * ({@code serverCpu}), per registration and deregistration. The requests and streams of the idle
+ * phase are read from the server's own counters.
  */
 public enum DiscoveryMetric {
   REGISTER_P50("p50@register", "ms"),

@@ -11,7 +11,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** Starts the JVMs in which subjects are measured. */
+/**
+ * Starts the JVMs in which subjects are measured. The memory and CPU time of the command itself are
+ * therefore not included in any result. Every child process has a timeout. It also watches a pipe
+ * to the command, so it exits even if the command is killed.
+ */
 public final class Forks {
   /**
    * The flags of every subject: a heap large enough for cached Raft logs, no memory-mapped
