@@ -46,6 +46,9 @@ final class BudgetsTest {
   }
 
   private int sum(String pages) {
-    return budgets.keySet().stream().filter(page -> page.matches(pages)).mapToInt(budgets::get).sum();
+    return budgets.keySet().stream()
+        .filter(page -> page.matches(pages))
+        .mapToInt(budgets::get)
+        .sum();
   }
 }

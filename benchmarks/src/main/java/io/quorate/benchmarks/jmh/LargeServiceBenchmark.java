@@ -36,7 +36,8 @@ import org.openjdk.jmh.annotations.Warmup;
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
 @State(Scope.Benchmark)
-@Fork(1)
+// Memory that is touched for the first time would cost more than the work.
+@Fork(value = 1, jvmArgs = "-Xmn128m")
 @Warmup(iterations = 3, time = 1)
 @Measurement(iterations = 3, time = 1)
 public class LargeServiceBenchmark {

@@ -45,14 +45,13 @@ final class SnapshotReceiver implements AutoCloseable {
     requireOpen();
     if (offset == wanted) {
       int length = bytes.remaining();
-      store.receiving.lock();
-      try {
-        store.requireLatest(this);
-        file.write(bytes, offset);
-      } catch (IOException e) {
-        throw new SnapshotStorageException(name, "write at " + offset, e);
-      } finally {
-        store.receiving.unlock();
+      synchronized (store.receiving) {
+        try {
+          store.requireLatest(this);
+          file.write(bytes, offset);
+        } catch (IOException e) {
+          throw new SnapshotStorageException(name, "write at " + offset, e);
+        }
       }
       wanted += length;
     }
@@ -69,20 +68,19 @@ final class SnapshotReceiver implements AutoCloseable {
    */
   public void finish() {
     requireOpen();
-    store.receiving.lock();
-    try {
-      store.requireLatest(this);
-      store.requireIntact(name, mark);
-      ended = true;
-      store.publishReceived(name, file, mark);
-    } catch (SnapshotDamagedException damaged) {
-      ended = true;
-      store.discard(name, file);
-      throw damaged;
-    } catch (IOException e) {
-      throw new SnapshotStorageException(name, "finish", e);
-    } finally {
-      store.receiving.unlock();
+    synchronized (store.receiving) {
+      try {
+        store.requireLatest(this);
+        store.requireIntact(name, mark);
+        ended = true;
+        store.publishReceived(name, file, mark);
+      } catch (SnapshotDamagedException damaged) {
+        ended = true;
+        store.discard(name, file);
+        throw damaged;
+      } catch (IOException e) {
+        throw new SnapshotStorageException(name, "finish", e);
+      }
     }
   }
 
